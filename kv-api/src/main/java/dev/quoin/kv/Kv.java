@@ -147,7 +147,8 @@ public interface Kv extends AutoCloseable {
    *
    * <p>A snapshot keeps old data on disk. The store therefore ends it after its lifetime, before it
    * would reject a write for lack of space, and when a node that holds it restarts or gives up its
-   * replica. Further reads then fail with {@link ErrorCode#HISTORY_GONE}.
+   * replica. A node also ends it if it has not heard from the client for 15 seconds; the client
+   * renews it in the background. Further reads then fail with {@link ErrorCode#HISTORY_GONE}.
    *
    * @param keyspaces the keyspaces that the function reads; one that does not exist is empty
    * @param lifetime how long the function may take, at most one hour

@@ -14,6 +14,7 @@ import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.client.call.FirstUse;
 import dev.quoin.kv.client.keyspace.ClientAsyncKeyspace;
 import dev.quoin.kv.client.keyspace.ClientKeyspace;
+import dev.quoin.kv.client.keyspace.ClientSnapshot;
 import dev.quoin.kv.client.keyspace.ClientTransactions;
 import dev.quoin.kv.client.keyspace.ClientWatches;
 import dev.quoin.kv.client.pool.Nodes;
@@ -145,10 +146,9 @@ public final class KvClient implements Kv, BackupSource {
   @Override
   public <T extends @Nullable Object> T read(
       Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
-    SnapshotView.Requests requests =
-        (request, time) ->
-            Calls.await(calls.call(Arguments.nanos(time), request, Function.identity()));
-    return SnapshotView.run(this, requests, timeout, keyspaces, lifetime, work);
+    try (ClientSnapshot requests = new ClientSnapshot(calls, scheduler)) {
+      return SnapshotView.run(this, requests, timeout, keyspaces, lifetime, work);
+    }
   }
 
   @Override

@@ -35,8 +35,13 @@ record EmbeddedSnapshots(EmbeddedStore store) implements SnapshotView.Requests {
     } else if (request instanceof Request.ReadSnapshot read) {
       return read(context, SnapshotToken.decode(read.snapshot()), read.read());
     }
-    SnapshotToken token = SnapshotToken.decode(((Request.CloseSnapshot) request).snapshot());
-    store.snapshots.end(SnapshotQuery.Id.of(token, context));
+    Request.CloseSnapshot close = (Request.CloseSnapshot) request;
+    SnapshotQuery.Id id = SnapshotQuery.Id.of(SnapshotToken.of(close), context);
+    if (SnapshotToken.isRenewal(close)) {
+      store.snapshots.renew(id);
+    } else {
+      store.snapshots.end(id);
+    }
     return Response.Done.INSTANCE;
   }
 

@@ -6,7 +6,6 @@ import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.core.state.HeldSnapshots;
-import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.runtime.Callbacks;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -50,8 +49,7 @@ final class EmbeddedStore {
               .formatted(engine.name()));
     }
     this.snapshots =
-        new HeldSnapshots(
-            options.platform(), HeldSnapshots.Budget.of(HeapShare.WHOLE), any -> false);
+        new HeldSnapshots(options.platform(), HeldSnapshots.Budget.EMBEDDED, any -> false);
     this.engine = new SnapshotsGiveWay(engine, snapshots);
     this.options = options;
     this.durability = options.durability();

@@ -86,6 +86,11 @@ public final class StoreService implements AutoCloseable {
     return sessions.count();
   }
 
+  /** Returns the number of open snapshots. */
+  public int snapshots() {
+    return store.snapshots.size();
+  }
+
   /**
    * Executes a request. Blocks. A failed condition is a response, not an exception. For a scan,
    * returns the first page; {@link #scan} returns all pages.

@@ -8,7 +8,12 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.operation.SnapshotQuery;
+import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.core.state.HeldSnapshot;
+import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -16,8 +21,10 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.reference.ReferenceEngineFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +62,27 @@ class SnapshotOwnerTest {
           .isEqualTo(ErrorCode.OVERLOADED);
       assertThat(snapshots.execute(as("bob"), open)).isInstanceOf(Response.SnapshotOpened.class);
     }
+  }
+
+  @Test
+  void rangesCountAgainstTheBudget() {
+    HeldSnapshots.Budget budget = HeldSnapshots.Budget.of(new HeapShare(8 << 20));
+    KeyRange range = KeyRange.atLeast(Bytes.copyOf(new byte[1_000]));
+    List<SnapshotQuery.Part> parts = Collections.nCopies(600, new SnapshotQuery.Part(1, range));
+    try (EmbeddedKv kv = open();
+        HeldSnapshots held = new HeldSnapshots(Platform.system(), budget, engine -> false)) {
+      IntConsumer add =
+          number ->
+              held.add(
+                  new SnapshotQuery.Id(new TransactionId(1, number), ""),
+                  new HeldSnapshot(kv.store().engine, parts, keyspace -> null, false, () -> 1),
+                  3_600_000);
+      add.accept(1);
+
+      assertThat(catchThrowableOfType(KvException.class, () -> add.accept(2)).code())
+          .isEqualTo(ErrorCode.OVERLOADED);
+    }
+    assertThat(budget.usedBytes()).hasValue(0);
   }
 
   @Test

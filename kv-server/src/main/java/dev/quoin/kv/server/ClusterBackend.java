@@ -202,6 +202,11 @@ final class ClusterBackend implements NodeBackend {
   }
 
   @Override
+  public int snapshots() {
+    return cluster.snapshots();
+  }
+
+  @Override
   public List<EvictionLog.Summary> evictions() {
     return cluster.evictions();
   }

@@ -25,6 +25,9 @@ interface NodeBackend {
 
   int sessions();
 
+  /** Returns the number of open snapshots. In a cluster, each replica's part counts as one. */
+  int snapshots();
+
   /** Returns the keyspaces that have a capacity, with the entries that this node has evicted. */
   List<EvictionLog.Summary> evictions();
 

@@ -99,7 +99,8 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
                 "token.keys.missing",
                 "1 if the node has not yet fetched the token keys from its JWKS URL",
                 source -> probe.lacksTokenKeys() ? 1 : 0)
-            .add("sessions", "Client sessions", source -> backend.sessions());
+            .add("sessions", "Client sessions", source -> backend.sessions())
+            .add("snapshots", "Open snapshots of clients", source -> backend.snapshots());
     node.whenStopped(nodeGauges::remove);
     node.whenStopped(storage.watch(node.name(), engines)::remove);
     KeyspaceMetrics keyspaces = new KeyspaceMetrics(registry, node.name());

@@ -98,6 +98,11 @@ final class StandaloneBackend implements NodeBackend {
   }
 
   @Override
+  public int snapshots() {
+    return service.snapshots();
+  }
+
+  @Override
   public List<EvictionLog.Summary> evictions() {
     return StoreKeyspaces.evictions(store);
   }

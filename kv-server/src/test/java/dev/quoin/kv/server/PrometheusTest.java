@@ -3,6 +3,7 @@ package dev.quoin.kv.server;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.transport.ClientTransport;
@@ -196,6 +197,8 @@ class PrometheusTest {
       assertThat(scrape("one").value("quoin_server_connections{node=\"one\"}")).isEqualTo(1);
       Nodes.call(connection, new Request.Put("k", utf8("a"), utf8("1"), PutOptions.ALWAYS));
       Nodes.call(connection, new Request.OpenSession(5));
+      var all = new Request.OpenSnapshot.Part("k", KeyRange.all());
+      Nodes.call(connection, new Request.OpenSnapshot(List.of(all), 3_600_000));
       // The JVM reports GC pause metrics only after the first pause.
       System.gc();
       Awaits.until(() -> scrape("one").names().contains("jvm_gc_pause_seconds_sum"));
@@ -203,6 +206,7 @@ class PrometheusTest {
       String puts = "quoin_server_requests_seconds_count{kind=\"put\",outcome=\"ok\"}";
       assertThat(scrape.value(puts)).isEqualTo(1);
       assertThat(scrape.value("quoin_server_sessions{node=\"one\"}")).isEqualTo(1);
+      assertThat(scrape.value("quoin_server_snapshots{node=\"one\"}")).isEqualTo(1);
       assertThat(scrape.value("quoin_storage_entries{node=\"one\"}")).isPositive();
       assertThat(scrape.names())
           .containsAll(

@@ -61,13 +61,20 @@ public final class Router implements Interceptor {
         : new Routed(group, context, request, reply).start(choose(group, request, null));
   }
 
-  /** Prefers the node that has taken a snapshot, because the others would forward its pages. */
+  /**
+   * Prefers the node that has taken a snapshot, because the others would forward its pages. During
+   * an upgrade, it also accepts either all renewals or none.
+   */
   private Node anyNode(Request request) {
     RoutingTable table = maps.table();
-    Node holder =
-        table != null && request instanceof Request.ReadSnapshot read
-            ? table.node(SnapshotToken.decode(read.snapshot()).node())
-            : null;
+    Node holder = null;
+    if (table != null && request instanceof Request.ReadSnapshot read) {
+      holder = table.node(SnapshotToken.decode(read.snapshot()).node());
+    } else if (table != null
+        && request instanceof Request.CloseSnapshot close
+        && SnapshotToken.isRenewal(close)) {
+      holder = table.node(SnapshotToken.of(close).node());
+    }
     return holder == null || holder.isUnavailable() ? nodes.choose(null) : holder;
   }
 

@@ -119,6 +119,11 @@ public interface ClusterReports {
     return 0;
   }
 
+  /** Returns the number of snapshots that this node's replicas hold for clients. */
+  default int snapshots() {
+    return 0;
+  }
+
   /** Returns the approximate size on disk of the log that this node's replicas share. */
   long logBytes();
 

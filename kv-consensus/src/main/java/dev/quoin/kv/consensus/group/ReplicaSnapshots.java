@@ -47,6 +47,10 @@ final class ReplicaSnapshots implements AutoCloseable {
       // Only a linearizable read proves that the locks were held after the last shard took its own.
       return replica.readWhen(
           replica.linearizable(deadlineNanos), executor, machine -> open(open, machine));
+    } else if (HeldSnapshots.isRenewal(query)) {
+      // Not on the executor, where it could wait behind slow reads.
+      held.renew(query.id());
+      return CompletableFuture.completedFuture(new ReadResult(1, new Response.Counted(0)));
     }
     return CompletableFuture.supplyAsync(
         () ->

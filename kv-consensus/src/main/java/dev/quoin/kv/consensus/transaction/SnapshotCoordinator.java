@@ -100,13 +100,11 @@ public final class SnapshotCoordinator {
             });
   }
 
-  /** Ends a group's part of a snapshot. If the message is lost, it ends after its lifetime. */
-  public void close(SnapshotQuery.Id id, long group, String node) {
+  /** Ends or renews a group's part of a snapshot, without waiting. The message may be lost. */
+  public void send(SnapshotQuery query, long group, String node) {
     var unused =
         CompletableFuture.completedFuture(group)
-            .thenCompose(
-                it ->
-                    cluster.shard(it).readAt(node, new SnapshotQuery.Close(id), cleanupDeadline()));
+            .thenCompose(it -> cluster.shard(it).readAt(node, query, cleanupDeadline()));
   }
 
   private long cleanupDeadline() {
@@ -209,7 +207,7 @@ public final class SnapshotCoordinator {
     private void discard(long group) {
       CatalogState.Group known = cluster.catalog().groups().get(group);
       if (known != null) {
-        known.replicas().forEach(node -> close(id, group, node));
+        known.replicas().forEach(node -> send(new SnapshotQuery.Close(id), group, node));
       }
     }
   }

@@ -21,10 +21,14 @@ import org.jspecify.annotations.Nullable;
 public final class HeldSnapshot implements AutoCloseable {
   private static final Bytes ANY_KEY = Bytes.utf8("any key");
 
+  /** The approximate size of the objects of a part, without its keys. */
+  private static final int PART_BYTES = 150;
+
   private final StorageEngine engine;
   private final Snapshot snapshot;
   private final List<SnapshotQuery.Part> parts;
   private final Map<Integer, KeyspaceReader> readers = new HashMap<>();
+  private final long rangeBytes;
   private final long time;
   private final boolean hasExpiring;
 
@@ -44,10 +48,33 @@ public final class HeldSnapshot implements AutoCloseable {
       readers.computeIfAbsent(part.keyspace(), current::apply);
     }
     this.engine = engine;
-    this.parts = parts;
+    this.parts = parts.stream().map(HeldSnapshot::copy).toList();
+    this.rangeBytes = parts.stream().mapToLong(part -> bytes(part.range())).sum();
     this.hasExpiring = hasExpiring;
     this.snapshot = engine.snapshot();
     this.time = clock.getAsLong();
+  }
+
+  /** The keys may be views of a whole request. */
+  private static SnapshotQuery.Part copy(SnapshotQuery.Part part) {
+    KeyRange range = part.range();
+    return new SnapshotQuery.Part(
+        part.keyspace(), new KeyRange(copy(range.from()), copy(range.to())));
+  }
+
+  private static @Nullable Bytes copy(@Nullable Bytes key) {
+    return key == null ? null : Bytes.copyOf(key.asByteBuffer());
+  }
+
+  private static long bytes(KeyRange range) {
+    return (long) PART_BYTES
+        + (range.from() == null ? 0 : range.from().length())
+        + (range.to() == null ? 0 : range.to().length());
+  }
+
+  /** Returns the memory that the list of readable ranges takes. */
+  long rangeBytes() {
+    return rangeBytes;
   }
 
   StorageEngine engine() {

@@ -12,9 +12,11 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The snapshots that clients have open on one store or replica. They are limited in number, age and
  * memory, and exist only until the process ends. Thread-safe.
+ *
+ * <p>A client that has {@linkplain #renew renewed} a snapshot once must keep doing so, or the
+ * snapshot ends as abandoned. Clients of earlier releases never renew.
  */
 public final class HeldSnapshots implements AutoCloseable {
   /** A quarter of LMDB's readers. */
@@ -35,6 +40,10 @@ public final class HeldSnapshots implements AutoCloseable {
   private static final int FEW = 4;
 
   private static final Duration CHECK_PERIOD = Duration.ofMillis(250);
+
+  /** 15 seconds, counted in checks so that a pause of this process abandons nothing. */
+  private static final int MAX_SILENT_CHECKS = 60;
+
   private static final Duration RETRY_PERIOD = Duration.ofSeconds(5);
 
   /** The size of a leaf of the mmap engine's tree, which one write can replace. */
@@ -42,10 +51,18 @@ public final class HeldSnapshots implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(HeldSnapshots.class.getName());
 
-  /** The heap that the snapshots of all replicas of a node may keep for old indexes. */
-  public record Budget(long limitBytes, AtomicLong usedBytes) {
+  /**
+   * The heap that snapshots may keep for old indexes and for their ranges.
+   *
+   * @param snapshots the number of open snapshots
+   */
+  public record Budget(long limitBytes, AtomicLong usedBytes, AtomicInteger snapshots) {
+    /** The budget that the embedded stores of this process share. */
+    public static final Budget EMBEDDED = of(HeapShare.WHOLE);
+
+    /** Returns a budget for all replicas of a node. */
     public static Budget of(HeapShare heap) {
-      return new Budget(heap.heapBytes() / 8, new AtomicLong());
+      return new Budget(heap.heapBytes() / 8, new AtomicLong(), new AtomicInteger());
     }
   }
 
@@ -68,6 +85,10 @@ public final class HeldSnapshots implements AutoCloseable {
   /** Oldest first. */
   @GuardedBy("this")
   private final Map<SnapshotQuery.Id, Held> open = new LinkedHashMap<>();
+
+  /** For each snapshot that was ever renewed, the checks since its client was last heard. */
+  @GuardedBy("this")
+  private final Map<SnapshotQuery.Id, Integer> silentChecks = new HashMap<>();
 
   @GuardedBy("this")
   private long chargedBytes;
@@ -98,7 +119,7 @@ public final class HeldSnapshots implements AutoCloseable {
    * next one quick, such as merging an index. Blocks.
    */
   public void prepare(StorageEngine engine) {
-    checkRoom(Index.of(engine));
+    checkRoom(Index.of(engine), 0);
     engine.snapshot().close();
   }
 
@@ -120,9 +141,10 @@ public final class HeldSnapshots implements AutoCloseable {
     if (isClosed || open.containsKey(id)) {
       return false;
     }
-    checkRoom(held.index);
+    checkRoom(held.index, held.snapshot.rangeBytes());
     checkShare(id.owner());
     open.put(id, held);
+    budget.snapshots.incrementAndGet();
     charge();
     return true;
   }
@@ -141,8 +163,8 @@ public final class HeldSnapshots implements AutoCloseable {
     }
   }
 
-  private synchronized void checkRoom(Index now) {
-    long more = retainedBytes(now) - chargedBytes;
+  private synchronized void checkRoom(Index now, long rangeBytes) {
+    long more = retainedBytes(now) + rangeBytes - chargedBytes;
     if (open.size() >= MAX_OPEN
         || (more > 0 && budget.usedBytes.get() + more > budget.limitBytes)) {
       throw KvException.notApplied(
@@ -153,8 +175,8 @@ public final class HeldSnapshots implements AutoCloseable {
   }
 
   /**
-   * Returns at most the index memory that each snapshot does not share with the next. The newest is
-   * free, because an index's own budget includes one copy.
+   * Returns the size of the snapshots' ranges, plus at most the index memory that each does not
+   * share with the next. The newest index is free, because an index's own budget includes one copy.
    *
    * @param added a further snapshot, or null
    */
@@ -162,7 +184,7 @@ public final class HeldSnapshots implements AutoCloseable {
   private long retainedBytes(@Nullable Index added) {
     List<Index> all =
         Stream.concat(open.values().stream().map(Held::index), Stream.ofNullable(added)).toList();
-    long bytes = 0;
+    long bytes = open.values().stream().mapToLong(held -> held.snapshot.rangeBytes()).sum();
     for (int i = 1; i < all.size(); i++) {
       Index older = all.get(i - 1);
       bytes += Math.min(older.bytes, Math.abs(all.get(i).writes - older.writes) * BYTES_PER_WRITE);
@@ -191,15 +213,44 @@ public final class HeldSnapshots implements AutoCloseable {
     if (held == null || hasExpired(held)) {
       throw gone();
     }
+    silentChecks.replace(id, 0);
     return held.snapshot;
+  }
+
+  /** Records that a snapshot's client is alive. Does nothing if the snapshot has ended. */
+  public synchronized void renew(SnapshotQuery.Id id) {
+    if (open.containsKey(id)) {
+      silentChecks.put(id, 0);
+    }
+  }
+
+  /**
+   * Returns the query that renews a replica's part of a snapshot. It has the form of a read, which
+   * a replica of an earlier release rejects without ending the snapshot.
+   */
+  public static SnapshotQuery renewal(SnapshotQuery.Id id) {
+    return new SnapshotQuery.Read(id, 0, new SnapshotQuery.Close(id));
+  }
+
+  public static boolean isRenewal(SnapshotQuery query) {
+    return query instanceof SnapshotQuery.Read read && read.read() instanceof SnapshotQuery.Close;
+  }
+
+  /** Returns the number of open snapshots. */
+  public synchronized int size() {
+    return open.size();
+  }
+
+  private synchronized boolean isAbandoned(SnapshotQuery.Id id) {
+    return silentChecks.getOrDefault(id, 0) >= MAX_SILENT_CHECKS;
   }
 
   /** Returns the failure of a read whose snapshot has ended. */
   public static KvException gone() {
     return KvException.notApplied(
         ErrorCode.HISTORY_GONE,
-        "the snapshot has ended, because its lifetime is over, space ran short, or a node restarted or gave up"
-            + " its replica; read again, with a longer lifetime if necessary");
+        "the snapshot has ended, because its lifetime is over, its client was silent for 15 s, space ran short,"
+            + " or a node restarted or gave up its replica; read again, with a longer lifetime if necessary");
   }
 
   private boolean hasExpired(Held held) {
@@ -207,8 +258,11 @@ public final class HeldSnapshots implements AutoCloseable {
   }
 
   private void check() {
-    endIf((id, held) -> hasExpired(held) || mustGiveWay.test(held.snapshot.engine()));
+    endIf(
+        (id, held) ->
+            hasExpired(held) || isAbandoned(id) || mustGiveWay.test(held.snapshot.engine()));
     synchronized (this) {
+      silentChecks.replaceAll((id, checks) -> checks + 1);
       if (!open.isEmpty()) {
         checks.request();
       }
@@ -237,6 +291,8 @@ public final class HeldSnapshots implements AutoCloseable {
       open.entrySet()
           .removeIf(
               it -> which.test(it.getKey(), it.getValue()) && ended.add(it.getValue().snapshot));
+      silentChecks.keySet().retainAll(open.keySet());
+      budget.snapshots.addAndGet(-ended.size());
       charge();
     }
     ended.forEach(HeldSnapshot::close);

@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,6 +28,27 @@ public record SnapshotToken(
   public static final int ABSENT = 0;
 
   private static final int FORMAT = 1;
+
+  /** Precedes the token in a renewal. A node that does not know renewals rejects the format. */
+  private static final Bytes RENEWAL = Bytes.copyOf(new byte[] {2});
+
+  /**
+   * Returns a request that makes a snapshot end unless it is renewed or read again soon. A snapshot
+   * that is never renewed lasts for its whole lifetime.
+   */
+  public static Request.CloseSnapshot renewal(Bytes snapshot) {
+    return new Request.CloseSnapshot(RENEWAL.concat(snapshot));
+  }
+
+  public static boolean isRenewal(Request.CloseSnapshot request) {
+    return request.snapshot().startsWith(RENEWAL);
+  }
+
+  /** Returns the token of the snapshot to close or renew. */
+  public static SnapshotToken of(Request.CloseSnapshot request) {
+    Bytes bytes = request.snapshot();
+    return decode(isRenewal(request) ? bytes.slice(RENEWAL.length(), bytes.length()) : bytes);
+  }
 
   public Bytes encode() {
     BinaryWriter out = new BinaryWriter().octet(FORMAT).text(node).number(high).number(low);

@@ -459,7 +459,8 @@ public sealed interface Request {
   /**
    * Ends a snapshot, unless it has ended already. The response is {@link Response.Done}.
    *
-   * @param snapshot from {@link Response.SnapshotOpened}
+   * @param snapshot from {@link Response.SnapshotOpened}. With the byte 2 prepended, the request is
+   *     a renewal: the snapshot ends 15 seconds after its last renewal or read
    */
   record CloseSnapshot(Bytes snapshot) implements Request {}
 

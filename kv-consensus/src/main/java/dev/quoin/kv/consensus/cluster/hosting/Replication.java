@@ -486,6 +486,11 @@ public final class Replication implements AutoCloseable {
     return groups.all().stream().mapToInt(replica -> replica.machine().sessions()).max().orElse(0);
   }
 
+  /** Returns the number of snapshots that the local replicas hold for clients. */
+  public int snapshots() {
+    return parts.snapshotBudget().snapshots().get();
+  }
+
   /** Returns the latest hybrid time of any local replica, in epoch milliseconds. */
   public long hybridMillis() {
     long latest = eventual.now();

@@ -482,6 +482,11 @@ public final class ClusterNode implements Cluster {
   }
 
   @Override
+  public int snapshots() {
+    return status(joined -> joined.replication().snapshots(), 0);
+  }
+
+  @Override
   public Export export() {
     return new ClusterExport(
         this,

@@ -197,11 +197,13 @@ final class ClusterSnapshots {
   }
 
   Response close(RoutingContext routing, Request.CloseSnapshot request) {
-    SnapshotToken token = SnapshotToken.decode(request.snapshot());
+    SnapshotToken token = SnapshotToken.of(request);
     SnapshotQuery.Id id = SnapshotQuery.Id.of(token, routing.context());
+    SnapshotQuery query =
+        SnapshotToken.isRenewal(request) ? HeldSnapshots.renewal(id) : new SnapshotQuery.Close(id);
     for (ShardMap.Pool pool : mapOf(routing, token).pools().values()) {
       for (ShardMap.Shard shard : pool.shards()) {
-        shard.replicas().forEach(node -> coordinator.close(id, shard.group(), node));
+        shard.replicas().forEach(node -> coordinator.send(query, shard.group(), node));
       }
     }
     return Response.Done.INSTANCE;

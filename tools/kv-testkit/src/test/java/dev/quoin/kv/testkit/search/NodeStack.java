@@ -4,7 +4,9 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.backup.Backup;
 import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.client.PoolOptions;
+import dev.quoin.kv.client.RetryOptions;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
@@ -52,7 +54,15 @@ final class NodeStack extends LocalStack {
     client = connect("main", transport);
   }
 
+  KvClient clientWithoutRetries() {
+    return builder("main", transport).retry(RetryOptions.defaults().attempts(1)).build();
+  }
+
   private KvClient connect(String listener, String protocol) {
+    return builder(listener, protocol).build();
+  }
+
+  private KvClientBuilder builder(String listener, String protocol) {
     Platform platform = time.platform();
     return KvClient.builder()
         .transport(
@@ -63,8 +73,7 @@ final class NodeStack extends LocalStack {
         .platform(platform)
         .pool(PoolOptions.defaults().ping(TIMEOUT, TIMEOUT))
         .timeout(TIMEOUT)
-        .closeTimeout(Duration.ZERO)
-        .build();
+        .closeTimeout(Duration.ZERO);
   }
 
   @Override
