@@ -6,6 +6,7 @@ import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.core.state.HeldSnapshots;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.runtime.Callbacks;
 import dev.quoin.kv.spi.runtime.Clock;
