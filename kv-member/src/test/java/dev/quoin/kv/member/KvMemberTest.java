@@ -5,8 +5,11 @@ import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.KvClient;
@@ -32,8 +35,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -132,6 +137,36 @@ final class KvMemberTest {
             Fullness.Use.ofMemory(0, 32 << 20).limitBytes(),
             Fullness.Use.ofMemory(0, 64 << 20).limitBytes());
     assertThat(both.get(0).node().config().cluster().heartbeat()).isEqualTo(Duration.ofMillis(250));
+  }
+
+  private KvMember startSmallMember() {
+    return members
+        .cluster(home, 1, it -> it.memoryBytes(32 << 20).setting("cluster.shards", "32"))
+        .get(0);
+  }
+
+  @Test
+  void smallBudgetLimitsTheKeysOfARequest() {
+    Keyspace keyspace = startSmallMember().kv().keyspace(Kv.DEFAULT_KEYSPACE);
+    List<Bytes> keys = IntStream.rangeClosed(0, 32_768).mapToObj(i -> utf8("k" + i)).toList();
+
+    assertFails(ErrorCode.TOO_LARGE, () -> keyspace.getAll(keys), "more than 32768 keys");
+    assertThat(keyspace.getAll(keys.subList(1, keys.size()))).isEmpty();
+  }
+
+  @Test
+  void smallBudgetShortensTheLogsOfManyShards() {
+    KvMember member = startSmallMember();
+    Keyspace keyspace = member.kv().keyspace(Kv.DEFAULT_KEYSPACE);
+    Cluster cluster = Objects.requireNonNull(member.node().cluster());
+
+    while (cluster.replicas().stream().filter(it -> it.snapshotIndex() > 256).count() < 16) {
+      assertThat(cluster.replicas()).allMatch(it -> it.lastIndex() < 5_000);
+      IntStream.range(0, 64)
+          .mapToObj(i -> keyspace.async().put(utf8("k" + i), Bytes.EMPTY))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
   }
 
   @Test

@@ -4,6 +4,8 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.RemoteExport;
+import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -26,8 +28,10 @@ final class NodeRequests implements RequestService {
   private final RequestService backend;
   private final Export export;
   private final Compactions compactions;
+  private final long maxKeys;
 
-  NodeRequests(NodeBackend backend, NodeFacts facts, Compactions compactions) {
+  NodeRequests(NodeBackend backend, NodeFacts facts, Compactions compactions, HeapShare heap) {
+    this.maxKeys = RequestKeys.max(heap, backend.cluster() != null);
     this.backend = backend.requests(facts::describe);
     this.export = backend.export();
     this.compactions = compactions;
@@ -42,6 +46,7 @@ final class NodeRequests implements RequestService {
 
   @Override
   public void execute(RequestContext context, Request request, Caller caller) {
+    RequestKeys.check(RequestKeys.count(request), maxKeys);
     Handler handler = handlers.get(RequestType.of(request));
     if (handler == null) {
       backend.execute(context, request, caller);

@@ -63,6 +63,9 @@ final class Overlay implements WriteView, ReplicaSessions.Records {
   private static final long MAX_WITH_RESULTS_BYTES =
       EngineLimits.GUARANTEED_BATCH_BYTES - MAX_JOINED_BYTES - (1 << 20);
 
+  /** The approximate memory of a change here, in the history and in the engine's batch. */
+  private static final int CHANGE_MEMORY_BYTES = 512;
+
   /** Small batches do not count against the working memory, and so never wait for it. */
   private static final int MAX_UNREPORTED_BYTES = 1 << 20;
 
@@ -458,15 +461,14 @@ final class Overlay implements WriteView, ReplicaSessions.Records {
     long size = (long) change.key().length() + change.value().length();
     entryBytes += size + CHANGE_BYTES;
     allBytes += size + (change.header() == null ? 0 : change.header().bytes());
-    if (allBytes > MAX_UNREPORTED_BYTES) {
-      memory.accept(allBytes);
-    }
+    hold(0);
   }
 
   @Override
   public void hold(long bytes) {
-    if (bytes > MAX_UNREPORTED_BYTES) {
-      memory.accept(allBytes + bytes);
+    long held = bytes + allBytes + (long) changes.size() * CHANGE_MEMORY_BYTES;
+    if (held > MAX_UNREPORTED_BYTES) {
+      memory.accept(held);
     }
   }
 

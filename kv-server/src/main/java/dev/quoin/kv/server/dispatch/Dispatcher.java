@@ -3,6 +3,7 @@ package dev.quoin.kv.server.dispatch;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.RequestService;
+import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.Overview.SlowCall;
 import dev.quoin.kv.spi.message.Request;
@@ -43,6 +44,9 @@ public final class Dispatcher implements RequestHandler {
   /** The overhead of a request beyond its keys and values. */
   private static final long OVERHEAD_BYTES = 128;
 
+  /** The overhead of each key of a batch, a transaction or a getAll. */
+  private static final long KEY_BYTES = 256;
+
   /** An upper bound on the size of a scan page, whatever size is requested. */
   private static final int MAX_PAGE_BYTES = 2 << 20;
 
@@ -54,6 +58,9 @@ public final class Dispatcher implements RequestHandler {
 
   /** Watches mostly wait, so they have separate limits and take no capacity from other requests. */
   private final Admission watchAdmission;
+
+  /** An estimate must not keep a request from ever being admitted, even beside small ones. */
+  private final long maxEstimatedBytes;
 
   private final CoDel delay;
   private final String waitedTooLong;
@@ -84,6 +91,7 @@ public final class Dispatcher implements RequestHandler {
     this.slow = new SlowCalls(clock);
     this.admission = new Admission(options.requestLimit(), options.byteLimit());
     this.watchAdmission = new Admission(options.requestLimit(), options.byteLimit());
+    this.maxEstimatedBytes = options.byteLimit() / 4 * 3;
     this.delay = new CoDel(options.queueDelay().toNanos(), options.queueInterval().toNanos());
     this.waitedTooLong =
         "the request waited too long for a thread (the limit during overload is %s ms)"
@@ -216,12 +224,15 @@ public final class Dispatcher implements RequestHandler {
   }
 
   /** Estimates the memory that an in-flight request uses. */
-  private static long sizeOf(Request request) {
+  private long sizeOf(Request request) {
+    long own = OVERHEAD_BYTES + request.bytes();
     long more =
-        RequestType.of(request) == RequestType.SCAN
-            ? Math.min(((Request.Scan) request).scan().pageBytes(), MAX_PAGE_BYTES)
-            : OVERHEAD_BYTES * RequestType.parts(request).size();
-    return OVERHEAD_BYTES + request.bytes() + more;
+        switch (RequestType.of(request)) {
+          case SCAN -> Math.min(((Request.Scan) request).scan().pageBytes(), MAX_PAGE_BYTES);
+          case MANY -> OVERHEAD_BYTES * RequestKeys.count(request);
+          default -> KEY_BYTES * RequestKeys.count(request);
+        };
+    return Math.max(own, Math.min(own + more, maxEstimatedBytes));
   }
 
   private void refuse(RequestKind kind, Responder responder, String why, long waitedNanos) {

@@ -22,6 +22,7 @@ import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.ManualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,24 @@ class DispatcherTest {
     if (dispatcher != null) {
       dispatcher.close(Duration.ofSeconds(20));
     }
+  }
+
+  @Test
+  void requestWhoseKeysOutweighTheWholeLimitIsStillAdmittedButOnlyOneAtATime() {
+    DispatchOptions options =
+        new DispatchOptions(
+            "pool", 2, 8, Duration.ofSeconds(1), Duration.ofSeconds(1), 1, 8, false, 8, 1 << 20);
+    Request getAll =
+        new Request.GetAll("k", Collections.nCopies(20_000, utf8("a")), ReadOptions.DEFAULT);
+    Dispatcher started = start(options);
+    service.pause();
+
+    for (Request request : List.of(GET, getAll, getAll)) {
+      started.handle(context(), request, new FakeResponder());
+    }
+
+    assertThat(started.requestsInFlight()).isEqualTo(2);
+    assertThat(events).containsExactly("get_all refused OVERLOADED");
   }
 
   private Dispatcher start(DispatchOptions options) {

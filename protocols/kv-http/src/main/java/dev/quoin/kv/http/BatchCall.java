@@ -7,6 +7,7 @@ import dev.quoin.kv.Batch;
 import dev.quoin.kv.netty.json.InvalidRequestException;
 import dev.quoin.kv.netty.json.JsonFields;
 import dev.quoin.kv.netty.json.JsonText;
+import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -51,7 +52,8 @@ final class BatchCall {
     expect("writes".equals(json.nextFieldName()));
     expect(json.nextToken() == JsonToken.START_ARRAY);
     Batch.Builder batch = Batch.builder();
-    while (json.nextToken() != JsonToken.END_ARRAY) {
+    for (int keys = 1; json.nextToken() != JsonToken.END_ARRAY; keys++) {
+      RequestKeys.check(keys, RequestKeys.MAX_DECODED);
       expect(json.currentToken() == JsonToken.START_OBJECT);
       String operation = json.nextFieldName();
       json.nextToken();

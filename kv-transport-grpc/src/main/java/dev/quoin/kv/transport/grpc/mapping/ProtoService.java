@@ -3,19 +3,14 @@ package dev.quoin.kv.transport.grpc.mapping;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.quoin.kv.transport.grpc.v1.KvProto;
 import dev.quoin.kv.transport.grpc.v1.PeerProto;
-import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.MethodDescriptor.MethodType;
-import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
 import io.grpc.protobuf.ProtoServiceDescriptorSupplier;
 import io.grpc.protobuf.ProtoUtils;
-import java.io.InputStream;
 import java.util.Collection;
-import org.jspecify.annotations.Nullable;
 
 /** Builds a service's gRPC descriptors from its {@code .proto} file, so the two cannot diverge. */
 public final class ProtoService {
@@ -70,35 +65,6 @@ public final class ProtoService {
     @Override
     public ServiceDescriptor getServiceDescriptor() {
       return service;
-    }
-  }
-
-  /**
-   * A marshaller that returns null for a malformed request. If it threw, gRPC would fail the call
-   * as a server error and log it.
-   */
-  private static final class RequestMarshaller<Q extends Message> implements Marshaller<Q> {
-    private final Marshaller<Q> messages;
-
-    RequestMarshaller(Q kind) {
-      this.messages = ProtoUtils.marshaller(kind);
-    }
-
-    @Override
-    public InputStream stream(Q request) {
-      return messages.stream(request);
-    }
-
-    @Override
-    public @Nullable Q parse(InputStream bytes) {
-      try {
-        return messages.parse(bytes);
-      } catch (StatusRuntimeException e) {
-        if (e.getCause() instanceof InvalidProtocolBufferException) {
-          return null;
-        }
-        throw e;
-      }
     }
   }
 }

@@ -51,6 +51,12 @@ public record RpcMethod<R extends Request, Q extends Message, A extends Message>
     int responses(Q message);
   }
 
+  /** Returns whether a received message stands for a request that was too large to parse. */
+  public boolean hasTooManyKeys(Q received) {
+    return method.getRequestMarshaller() instanceof RequestMarshaller<Q> requests
+        && requests.hasTooManyKeys(received);
+  }
+
   /** Encodes a request, which must be an instance of {@link #type}. */
   public Q encode(Request request, @Nullable Context sent) {
     return encoder.encode(type.cast(request), sent);

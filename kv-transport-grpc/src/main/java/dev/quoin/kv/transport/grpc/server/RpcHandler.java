@@ -3,6 +3,7 @@ package dev.quoin.kv.transport.grpc.server;
 import com.google.protobuf.Message;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -96,6 +97,10 @@ final class RpcHandler<R extends Request, Q extends Message, A extends Message>
       if (received == null) {
         refuse(
             "the message is not a valid " + rpc.type().getSimpleName() + " request (see kv.proto)");
+        return;
+      }
+      if (rpc.hasTooManyKeys(received)) {
+        refuse(RequestKeys.tooMany(RequestKeys.MAX_DECODED));
         return;
       }
       RpcMethod.Credit<Q> credit = rpc.credit();

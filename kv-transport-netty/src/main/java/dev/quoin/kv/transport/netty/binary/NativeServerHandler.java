@@ -158,7 +158,17 @@ final class NativeServerHandler extends FrameHandler {
     RequestContext requestContext = RequestCodec.readContext(frame, arrived);
     boolean isLarge = bytes >= LARGE_REQUEST_BYTES;
     long decodingBegan = isLarge ? context.clock().nanos() : 0;
-    Request request = RequestCodec.read(frame);
+    Request request;
+    try {
+      request = RequestCodec.read(frame);
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.TOO_LARGE) {
+        throw e;
+      }
+      // The frame is well formed, so the other calls on this connection continue.
+      writeFailure(id, e);
+      return;
+    }
     if (isLarge) {
       // If decoding counted as waiting, an idle node would shed every attempt of a large batch.
       arrived += context.clock().nanos() - decodingBegan;

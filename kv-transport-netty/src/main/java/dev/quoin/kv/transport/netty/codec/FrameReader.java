@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.spi.internal.RequestKeys;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -25,6 +26,7 @@ public final class FrameReader {
   private int kind;
   private int flags;
   private int id;
+  private long keys;
   private byte[] lastNameBytes = NOTHING;
   private String lastName = "";
 
@@ -40,6 +42,7 @@ public final class FrameReader {
     kind = buffer.readUnsignedByte();
     flags = buffer.readUnsignedByte();
     id = buffer.readInt();
+    keys = 0;
   }
 
   /** Starts reading fields that have no frame header, as in a handshake. */
@@ -136,12 +139,28 @@ public final class FrameReader {
 
   /** Reads a {@link #count} and then that many elements. */
   <T> List<T> list(int minBytes, String what, Function<FrameReader, T> element) {
-    int count = count(minBytes, what);
+    return elements(count(minBytes, what), element);
+  }
+
+  private <T> List<T> elements(int count, Function<FrameReader, T> element) {
     List<T> elements = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       elements.add(element.apply(this));
     }
     return elements;
+  }
+
+  /** Like {@link #count}, for the keys or parts of a request. Throws TOO_LARGE at the limit. */
+  int keyCount(int minBytes, String what) {
+    int count = count(minBytes, what);
+    keys += count;
+    RequestKeys.check(keys, RequestKeys.MAX_DECODED);
+    return count;
+  }
+
+  /** Like {@link #list}, with a {@link #keyCount}. */
+  <T> List<T> keyList(int minBytes, String what, Function<FrameReader, T> element) {
+    return elements(keyCount(minBytes, what), element);
   }
 
   /** Reads length-prefixed bytes. */

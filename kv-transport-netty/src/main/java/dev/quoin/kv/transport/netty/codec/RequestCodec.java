@@ -275,13 +275,13 @@ public final class RequestCodec {
 
   private static Request readGetAll(FrameReader in) {
     String keyspace = in.name();
-    List<Bytes> keys = in.list(1, "number of keys", FrameReader::bytes);
+    List<Bytes> keys = in.keyList(1, "number of keys", FrameReader::bytes);
     return new Request.GetAll(keyspace, keys, ValueCodec.readOptions(in));
   }
 
   private static Request readBatch(FrameReader in) {
     String keyspace = in.name();
-    int count = in.count(MIN_WRITE_BYTES, "number of writes");
+    int count = in.keyCount(MIN_WRITE_BYTES, "number of writes");
     Batch.Builder batch = Batch.builder();
     for (int i = 0; i < count; i++) {
       int tag = in.unsignedByte();
@@ -318,7 +318,7 @@ public final class RequestCodec {
   }
 
   static List<Request> readParts(FrameReader in) {
-    return in.list(
+    return in.keyList(
         MIN_PART_BYTES, "number of requests", part -> readPart(part, part.unsignedByte()));
   }
 }

@@ -63,7 +63,7 @@ final class TransactionCodec {
   }
 
   static Request transact(FrameReader in) {
-    List<Check> checks = in.list(MIN_CHECK_BYTES, "number of checks", TransactionCodec::check);
+    List<Check> checks = in.keyList(MIN_CHECK_BYTES, "number of checks", TransactionCodec::check);
     List<Request> then = RequestCodec.readParts(in);
     List<Request> otherwise = RequestCodec.readParts(in);
     try {
