@@ -15,6 +15,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.internal.EscapedWrites;
+import dev.quoin.kv.spi.internal.ResponseSize;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A keyspace whose calls run on the store's executor. Time in the queue counts toward a call's
@@ -32,6 +34,9 @@ import java.util.function.Function;
  * started is never abandoned halfway.
  */
 final class EmbeddedAsyncKeyspace implements Edits.Async {
+  /** The approximate size of an exception with its stack trace. */
+  private static final int FAILURE_BYTES = 1 << 10;
+
   private final EmbeddedStore store;
   private final EmbeddedKeyspace blocking;
 
@@ -126,7 +131,10 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
   private <T> CompletableFuture<T> call(Function<EmbeddedKeyspace, T> operation) {
     CompletableFuture<T> future = new CompletableFuture<>();
     Deadline deadline = new Deadline(store.clock, timeout());
-    if (!store.execute(() -> run(operation, deadline, future))) {
+    KvException noRoom = store.callbacks.checkRoom();
+    if (noRoom != null) {
+      future.completeExceptionally(noRoom);
+    } else if (!store.execute(() -> run(operation, deadline, future))) {
       future.completeExceptionally(
           KvException.notApplied(
               ErrorCode.OVERLOADED,
@@ -143,6 +151,10 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
     T result;
     try {
       deadline.check(Outcome.NOT_APPLIED);
+      KvException noRoom = store.callbacks.checkRoom();
+      if (noRoom != null) {
+        throw noRoom;
+      }
       Duration remaining = Duration.ofNanos(Math.max(1, deadline.remainingNanos()));
       result = operation.apply(blocking.withTimeout(remaining));
     } catch (RuntimeException | Error e) {
@@ -150,16 +162,27 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
       return;
     }
     try {
-      store.callbacks.execute(() -> future.complete(result));
+      store.callbacks.execute(() -> future.complete(result), heapBytes(result));
     } catch (RuntimeException | Error noThread) {
       // Occupying the executor is better than never completing.
       future.complete(result);
     }
   }
 
+  private static long heapBytes(@Nullable Object result) {
+    if (result instanceof Entry entry) {
+      return ResponseSize.heapBytes(List.of(entry));
+    } else if (result instanceof Page page) {
+      return ResponseSize.heapBytes(page.entries());
+    } else if (result instanceof Map<?, ?> entries) {
+      return entries.values().stream().mapToLong(EmbeddedAsyncKeyspace::heapBytes).sum();
+    }
+    return result instanceof Optional<?> found ? heapBytes(found.orElse(null)) : 0;
+  }
+
   private void fail(CompletableFuture<?> future, Throwable failure) {
     try {
-      store.callbacks.execute(() -> future.completeExceptionally(failure));
+      store.callbacks.execute(() -> future.completeExceptionally(failure), FAILURE_BYTES);
     } catch (RuntimeException | Error noThread) {
       future.completeExceptionally(failure);
     }

@@ -7,9 +7,9 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
@@ -35,6 +35,12 @@ import org.jspecify.annotations.Nullable;
 final class Listeners<K, V> implements AutoCloseable {
   private static final Duration REWATCH_DELAY = Duration.ofSeconds(1);
 
+  /** Limited, because a writer may hold the lock of a key that the listener waits for. */
+  private static final Duration WRITER_TIMEOUT = Duration.ofSeconds(10);
+
+  /** While the watch waits, further changes stay in the store's history. */
+  private static final Duration WATCH_TIMEOUT = ChronoUnit.FOREVER.getDuration();
+
   private record Registration<K, V>(
       CacheEntryListenerConfiguration<K, V> configuration,
       CacheEntryListener<K, V> listener,
@@ -45,8 +51,7 @@ final class Listeners<K, V> implements AutoCloseable {
   private final Scheduler scheduler = Platform.system().scheduler();
   private final List<Registration<K, V>> registrations = new CopyOnWriteArrayList<>();
 
-  /** Completes when the queued deliveries to asynchronous listeners have ended. */
-  private CompletableFuture<?> queue = CompletableFuture.completedFuture(true);
+  private final Deliveries deliveries = new Deliveries(Platform.system(), this::warn);
 
   private @Nullable Watch watch;
 
@@ -89,25 +94,31 @@ final class Listeners<K, V> implements AutoCloseable {
     registrations.forEach(registration -> remove(registration.configuration()));
   }
 
-  /** Reports a change, given its serialized values. Throws if a synchronous listener fails. */
+  /**
+   * Reports a change, given its serialized values. Throws if a synchronous listener fails, or an
+   * asynchronous one stays too far behind.
+   */
   void changed(Bytes key, @Nullable Bytes before, @Nullable Bytes after) {
-    publish(
-        after == null ? EventType.REMOVED : before == null ? EventType.CREATED : EventType.UPDATED,
-        key,
-        before,
-        after);
+    publish(type(before, after), key, before, after, WRITER_TIMEOUT);
   }
 
-  private void publish(EventType type, Bytes key, @Nullable Bytes before, @Nullable Bytes after) {
+  private static EventType type(@Nullable Bytes before, @Nullable Bytes after) {
+    return after == null
+        ? EventType.REMOVED
+        : before == null ? EventType.CREATED : EventType.UPDATED;
+  }
+
+  private void publish(
+      EventType type, Bytes key, @Nullable Bytes before, @Nullable Bytes after, Duration timeout) {
     CacheEntryListenerException failure = null;
     for (Registration<K, V> registration : registrations) {
       Event<K, V> event = new Event<>(cache, type, entries, key, before, after);
-      if (!registration.configuration().isSynchronous()) {
-        enqueue(() -> deliver(registration, event));
-        continue;
-      }
       try {
-        deliver(registration, event);
+        if (registration.configuration().isSynchronous()) {
+          deliver(registration, event);
+        } else {
+          deliveries.add(() -> deliver(registration, event), bytes(key, before, after), timeout);
+        }
       } catch (RuntimeException e) {
         if (failure == null) {
           failure =
@@ -122,15 +133,10 @@ final class Listeners<K, V> implements AutoCloseable {
     }
   }
 
-  private synchronized void enqueue(Runnable delivery) {
-    queue =
-        queue
-            .thenRunAsync(delivery, scheduler::execute)
-            .exceptionally(
-                failure -> {
-                  warn(failure);
-                  return null;
-                });
+  private static long bytes(Bytes key, @Nullable Bytes before, @Nullable Bytes after) {
+    return (long) key.length()
+        + (before == null ? 0 : before.length())
+        + (after == null ? 0 : after.length());
   }
 
   private void warn(Throwable failure) {
@@ -187,9 +193,10 @@ final class Listeners<K, V> implements AutoCloseable {
     StoredEntries.Stored before = change.previous().map(StoredEntries.Stored::decode).orElse(null);
     StoredEntries.Stored after = change.value().map(StoredEntries.Stored::decode).orElse(null);
     if (change.isExpiry() && before != null && before.value() != null) {
-      publish(EventType.EXPIRED, before.key(), before.value(), null);
+      publish(EventType.EXPIRED, before.key(), before.value(), null, WATCH_TIMEOUT);
     } else if (after != null && !entries.isOwn(after) && !after.equals(before)) {
-      changed(after.key(), before == null ? null : before.value(), after.value());
+      Bytes old = before == null ? null : before.value();
+      publish(type(old, after.value()), after.key(), old, after.value(), WATCH_TIMEOUT);
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import javax.cache.Cache;
@@ -45,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the type of values
  */
 public final class QuoinCache<K, V> implements Cache<K, V> {
+  /** The background loads of the process. Further ones run on the caller's thread, to slow it. */
+  private static final Semaphore LOADS = new Semaphore(256);
+
   /** Sixteen values of the largest default size would not fit into one response. */
   private static final int KEYS_PER_READ = 15;
 
@@ -180,33 +184,46 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   public void loadAll(
       Set<? extends K> keys, boolean replaceExistingValues, @Nullable CompletionListener listener) {
     List<K> all = checkKeys(keys);
-    Platform.system()
-        .scheduler()
-        .execute(
-            () -> {
-              try {
-                if (integration.hasLoader()) {
-                  mutations.load(
-                      all.stream()
-                          .filter(
-                              key ->
-                                  replaceExistingValues
-                                      || entries.read(entries.ids(key)).value() == null)
-                          .toList(),
-                      replaceExistingValues);
-                }
-              } catch (RuntimeException e) {
-                if (listener == null) {
-                  Resources.LOG.log(Level.WARNING, "Cannot load entries of cache " + name, e);
-                } else {
-                  listener.onException(e);
-                }
-                return;
-              }
-              if (listener != null) {
-                listener.onCompletion();
-              }
-            });
+    if (!LOADS.tryAcquire()) {
+      load(all, replaceExistingValues, listener);
+      return;
+    }
+    Runnable task =
+        () -> {
+          try {
+            load(all, replaceExistingValues, listener);
+          } finally {
+            LOADS.release();
+          }
+        };
+    try {
+      Platform.system().scheduler().execute(task);
+    } catch (RuntimeException | Error e) {
+      LOADS.release();
+      throw e;
+    }
+  }
+
+  private void load(List<K> keys, boolean replaces, @Nullable CompletionListener listener) {
+    try {
+      if (integration.hasLoader()) {
+        mutations.load(
+            keys.stream()
+                .filter(key -> replaces || entries.read(entries.ids(key)).value() == null)
+                .toList(),
+            replaces);
+      }
+    } catch (RuntimeException e) {
+      if (listener == null) {
+        Resources.LOG.log(Level.WARNING, "Cannot load entries of cache " + name, e);
+      } else {
+        listener.onException(e);
+      }
+      return;
+    }
+    if (listener != null) {
+      listener.onCompletion();
+    }
   }
 
   @Override

@@ -3,9 +3,11 @@ package dev.quoin.kv.client.call;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.ResponseSize;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Callbacks;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -17,9 +19,13 @@ import org.jspecify.annotations.Nullable;
  * call, but the node may still execute it.
  *
  * <p>The future is completed on the callback executor, so that the application's dependent actions
- * never run on an I/O thread.
+ * never run on an I/O thread. While the queue of that executor is full, new calls and the results
+ * of reads fail with {@code OVERLOADED}.
  */
 public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
+  /** The approximate size of a failure, so replacing a smaller result by one would save nothing. */
+  private static final int SMALL_BYTES = 1 << 10;
+
   private final StagedCall call = new StagedCall();
   private final Function<Response, T> decoder;
   private final Executor callbacks;
@@ -33,7 +39,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   // For the thread that starts the call and waits for it. Null if the call has no deadline.
   private @Nullable Clock clock;
   private long deadlineNanos;
-  private boolean isWrite;
+  private boolean isRead;
 
   /**
    * Creates the future of a call that has not started.
@@ -64,7 +70,10 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
    * being sent if the thread is already interrupted.
    */
   public CallFuture<T> start(Function<Reply, Pending> sender) {
-    if (callbacks == Calls.DIRECT && Thread.currentThread().isInterrupted()) {
+    KvException noRoom = checkRoom();
+    if (noRoom != null) {
+      failed(noRoom);
+    } else if (callbacks == Calls.DIRECT && Thread.currentThread().isInterrupted()) {
       failed(KvException.notApplied(ErrorCode.CANCELLED, "the call was not sent"));
     } else {
       call.attach(call.nextStage(), sender.apply(this));
@@ -73,8 +82,18 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     return this;
   }
 
+  private @Nullable KvException checkRoom() {
+    return callbacks instanceof Callbacks queue ? queue.checkRoom() : null;
+  }
+
   @Override
   public void answered(Response response) {
+    long bytes = callbacks == Calls.DIRECT ? 0 : ResponseSize.heapBytes(response);
+    KvException noRoom = isRead && bytes > SMALL_BYTES ? checkRoom() : null;
+    if (noRoom != null) {
+      failed(noRoom);
+      return;
+    }
     T result;
     try {
       result = decoder.apply(response);
@@ -87,17 +106,19 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
               ErrorCode.INTERNAL, Outcome.IN_DOUBT, "cannot decode the response: " + e, e));
       return;
     }
-    end(() -> complete(result));
+    end(() -> complete(result), bytes);
   }
 
   @Override
   public void failed(KvException failure) {
-    end(() -> completeExceptionally(failure));
+    end(() -> completeExceptionally(failure), SMALL_BYTES);
   }
 
-  private void end(Runnable completion) {
+  private void end(Runnable completion, long bytes) {
     if (Thread.currentThread() == startingThread) {
       completion.run();
+    } else if (callbacks instanceof Callbacks queue) {
+      queue.execute(completion, bytes);
     } else {
       callbacks.execute(completion);
     }
@@ -107,7 +128,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   void setDeadline(Clock source, long nanos, Request request) {
     clock = source;
     deadlineNanos = nanos;
-    isWrite = request.isWrite();
+    isRead = !request.isWrite();
   }
 
   boolean isOverdue() {
@@ -119,7 +140,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     completeExceptionally(
         new KvException(
             ErrorCode.DEADLINE_EXCEEDED,
-            Outcomes.ifUnknown(isWrite),
+            Outcomes.ifUnknown(!isRead),
             "the deadline passed and the client did not end the call;"
                 + " the process is overloaded, or its heap was full"));
     call.cancel();

@@ -1,11 +1,14 @@
 package dev.quoin.kv.spi.runtime;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.Burst;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * <p>While callbacks are fast, a single thread runs them in FIFO order and wakes once for each
  * burst. If the queue makes no progress for {@link #STALL_INTERVAL}, another thread is added.
  * Thread-safe.
+ *
+ * <p>The queue has a limit in bytes, a quarter of {@link ProcessMemory#limitBytes}. It never drops
+ * a task, so its owner must {@linkplain #checkRoom check for room} before it starts a call, and
+ * before it queues the result of a read.
  */
 public final class Callbacks implements Executor {
   private static final Duration STALL_INTERVAL = Duration.ofMillis(10);
@@ -23,17 +30,25 @@ public final class Callbacks implements Executor {
   /** The stall check waits one more interval per this many workers, as they may just be busy. */
   private static final int WORKERS_PER_INTERVAL = 64;
 
+  /** The approximate size of a task with its future and their dependent stages. */
+  private static final int TASK_BYTES = 256;
+
+  private static final int SHARE_OF_BUDGET = 4;
+
   /** Gives each queued task its own identity, because one task may be queued more than once. */
   private static final class QueuedTask {
     final Runnable task;
+    final long bytes;
 
-    QueuedTask(Runnable task) {
+    QueuedTask(Runnable task, long bytes) {
       this.task = task;
+      this.bytes = bytes;
     }
   }
 
   private final Scheduler scheduler;
   private final ConcurrentLinkedQueue<QueuedTask> queue = new ConcurrentLinkedQueue<>();
+  private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicInteger workers = new AtomicInteger();
   private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
   private final Runnable wake = this::wake;
@@ -48,8 +63,26 @@ public final class Callbacks implements Executor {
   /** Runs a task on another thread. The task may block and must handle its own exceptions. */
   @Override
   public void execute(Runnable task) {
-    queue.add(new QueuedTask(task));
+    execute(task, 0);
+  }
+
+  /** Like {@link #execute(Runnable)}, for a task that keeps a result of the given size. */
+  public void execute(Runnable task, long resultBytes) {
+    QueuedTask queued = new QueuedTask(task, TASK_BYTES + resultBytes);
+    queue.add(queued);
+    queuedBytes.addAndGet(queued.bytes);
     Burst.atEnd(wake);
+  }
+
+  /** Returns an {@code OVERLOADED} failure if the queue is full, and otherwise null. */
+  public @Nullable KvException checkRoom() {
+    long limit = ProcessMemory.limitBytes() / SHARE_OF_BUDGET;
+    return queuedBytes.get() < limit
+        ? null
+        : KvException.notApplied(
+            ErrorCode.OVERLOADED,
+            "results of %s bytes are waiting for slow continuations of asynchronous calls; start fewer calls at a time"
+                .formatted(limit));
   }
 
   private void wake() {
@@ -73,6 +106,7 @@ public final class Callbacks implements Executor {
   private void work() {
     do {
       for (QueuedTask queued = queue.poll(); queued != null; queued = queue.poll()) {
+        queuedBytes.addAndGet(-queued.bytes);
         try {
           queued.task.run();
         } catch (RuntimeException | Error e) {

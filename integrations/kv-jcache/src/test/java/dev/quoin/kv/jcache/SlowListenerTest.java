@@ -1,0 +1,153 @@
+package dev.quoin.kv.jcache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import javax.cache.Cache;
+import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
+import javax.cache.configuration.MutableConfiguration;
+import javax.cache.event.CacheEntryCreatedListener;
+import javax.cache.event.CacheEntryListenerException;
+import javax.cache.integration.CacheLoader;
+import javax.cache.integration.CompletionListenerFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class SlowListenerTest {
+  private static final long BUDGET_BYTES = 16 << 20;
+  private static final int EVENT_BYTES = 100_000;
+
+  /** An eighth of the budget, rounded up. */
+  private static final int FITTING = 21;
+
+  private final long budgetBytes = ProcessMemory.limitBytes();
+  private final QuoinCachingProvider provider = new QuoinCachingProvider();
+  private final CompletableFuture<Boolean> release = new CompletableFuture<>();
+
+  @BeforeEach
+  void shrinkBudget() {
+    ProcessMemory.setLimitBytes(BUDGET_BYTES);
+  }
+
+  @AfterEach
+  void close() {
+    release.complete(true);
+    provider.close();
+    ProcessMemory.setLimitBytes(budgetBytes);
+  }
+
+  private Cache<Integer, byte[]> cache(MutableConfiguration<Integer, byte[]> configuration) {
+    Properties properties = new Properties();
+    properties.put("quoin.endpoints", "");
+    return provider.getCacheManager(null, null, properties).createCache("slow", configuration);
+  }
+
+  @Test
+  void writerWaitsForASlowListenerAndNoEventIsLost() throws Exception {
+    List<Integer> seen = new CopyOnWriteArrayList<>();
+    CompletableFuture<Boolean> all = new CompletableFuture<>();
+    CacheEntryCreatedListener<Integer, byte[]> listener =
+        events -> {
+          release.join();
+          events.forEach(event -> seen.add(event.getKey()));
+          if (seen.size() == 100) {
+            all.complete(true);
+          }
+        };
+    Cache<Integer, byte[]> cache =
+        cache(
+            new MutableConfiguration<Integer, byte[]>()
+                .addCacheEntryListenerConfiguration(
+                    new MutableCacheEntryListenerConfiguration<>(
+                        () -> listener, null, false, false)));
+    AtomicInteger written = new AtomicInteger();
+    Thread writer =
+        new Thread(
+            () -> {
+              while (written.get() < 100) {
+                cache.put(written.get(), new byte[EVENT_BYTES]);
+                written.incrementAndGet();
+              }
+            });
+
+    writer.start();
+    while (writer.isAlive()
+        && (written.get() < FITTING || writer.getState() != Thread.State.TIMED_WAITING)) {
+      writer.join(1);
+    }
+
+    assertThat(written).hasValue(FITTING);
+    release.complete(true);
+    all.join();
+    assertThat(seen).isEqualTo(IntStream.range(0, 100).boxed().toList());
+  }
+
+  @Test
+  void stuckListenerFailsOnlyTheWritersOfItsCache() {
+    Deliveries stuck = new Deliveries(Platform.system(), failure -> {});
+    CompletableFuture<Boolean> drained = new CompletableFuture<>();
+    for (int i = 1; i < FITTING; i++) {
+      stuck.add(release::join, EVENT_BYTES, Duration.ZERO);
+    }
+    stuck.add(() -> drained.complete(true), EVENT_BYTES, Duration.ZERO);
+
+    assertThatThrownBy(() -> stuck.add(() -> {}, 1, Duration.ofMillis(1)))
+        .isInstanceOf(CacheEntryListenerException.class);
+    CompletableFuture<Boolean> delivered = new CompletableFuture<>();
+    new Deliveries(Platform.system(), failure -> {})
+        .add(() -> delivered.complete(true), 1, Duration.ZERO);
+    assertThat(delivered.join()).isTrue();
+    release.complete(true);
+    assertThat(drained.join()).isTrue();
+  }
+
+  @Test
+  void callerLoadsItselfWhileManyLoadsAreInProgress() throws Exception {
+    Thread caller = Thread.currentThread();
+    AtomicBoolean hasCallerLoaded = new AtomicBoolean();
+    CacheLoader<Integer, byte[]> loader =
+        new CacheLoader<>() {
+          @Override
+          public byte[] load(Integer key) {
+            throw new UnsupportedOperationException();
+          }
+
+          @Override
+          public Map<Integer, byte[]> loadAll(Iterable<? extends Integer> keys) {
+            if (caller.equals(Thread.currentThread())) {
+              hasCallerLoaded.set(true);
+            } else {
+              release.join();
+            }
+            return Map.of();
+          }
+        };
+    Cache<Integer, byte[]> cache =
+        cache(new MutableConfiguration<Integer, byte[]>().setCacheLoaderFactory(() -> loader));
+    List<CompletionListenerFuture> loads =
+        IntStream.range(0, 257).mapToObj(key -> new CompletionListenerFuture()).toList();
+
+    for (int key = 0; key < loads.size(); key++) {
+      cache.loadAll(Set.of(key), true, loads.get(key));
+    }
+
+    assertThat(hasCallerLoaded).isTrue();
+    release.complete(true);
+    for (CompletionListenerFuture load : loads) {
+      load.get();
+    }
+  }
+}
