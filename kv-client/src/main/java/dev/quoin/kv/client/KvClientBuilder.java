@@ -302,6 +302,6 @@ public final class KvClientBuilder {
         sessions
             ? new Sessions(retrying, retrying::callEach, router::sessionKey, platform, listener)
             : retrying;
-    return new EventualCalls(strict, retrying, router, platform.scheduler());
+    return new EventualCalls(strict, retrying, router, platform);
   }
 }

@@ -18,7 +18,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.Scheduler;
+import dev.quoin.kv.spi.runtime.Platform;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -35,15 +35,15 @@ public final class EventualCalls implements Interceptor {
   private final Router router;
   private final ShardMaps maps;
   private final WriteClock stamps;
-  private final Scheduler scheduler;
+  private final Platform platform;
 
-  public EventualCalls(Interceptor strict, Retry retry, Router router, Scheduler scheduler) {
+  public EventualCalls(Interceptor strict, Retry retry, Router router, Platform platform) {
     this.strict = strict;
     this.retry = retry;
     this.router = router;
     this.maps = router.maps();
     this.stamps = maps.stamps();
-    this.scheduler = scheduler;
+    this.platform = platform;
   }
 
   @Override
@@ -75,7 +75,7 @@ public final class EventualCalls implements Interceptor {
   }
 
   private Pending race(RequestContext context, Request request, Reply reply) {
-    return Race.over(router.replicasFirst(request), scheduler, context, request, reply);
+    return Race.over(router.replicasFirst(request), platform, context, request, reply);
   }
 
   /**

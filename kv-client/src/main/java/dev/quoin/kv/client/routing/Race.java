@@ -12,6 +12,7 @@ import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class Race implements Pending {
   static final Duration DELAY = Duration.ofMillis(400);
+
+  /** Approximately what a node stores for each write of a batch, besides its key and value. */
+  private static final int WRITE_BYTES = 32;
 
   private final int targets;
   private final Duration delay;
@@ -57,10 +61,19 @@ public abstract class Race implements Pending {
     this.reply = reply;
   }
 
+  /** Gives a node one more delay for each MiB, but leaves half of the time for the others. */
+  private static Duration delay(Request request, long remainingNanos) {
+    long writes = request instanceof Request.Batch batch ? batch.batch().writes().size() : 0;
+    long mebibytes = (request.bytes() + writes * WRITE_BYTES) >> 20;
+    return DELAY.plusNanos(
+        Math.min(mebibytes * DELAY.toNanos(), Math.max(0, remainingNanos / 2 - DELAY.toNanos())));
+  }
+
   /** Starts a race over one or more nodes. */
   public static Pending over(
-      List<Node> nodes, Scheduler scheduler, RequestContext context, Request request, Reply reply) {
-    return new Race(nodes.size(), DELAY, scheduler, reply) {
+      List<Node> nodes, Platform platform, RequestContext context, Request request, Reply reply) {
+    Duration delay = delay(request, context.remainingNanos(platform.clock().nanos()));
+    return new Race(nodes.size(), delay, platform.scheduler(), reply) {
       @Override
       protected Pending send(int index, boolean isPreviousSlow, Reply attempt) {
         if (isPreviousSlow) {

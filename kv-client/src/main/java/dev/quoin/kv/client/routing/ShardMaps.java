@@ -181,7 +181,7 @@ public final class ShardMaps {
     long timeoutNanos = TIMEOUT.plus(Race.DELAY.multipliedBy(all.size() - 1)).toNanos();
     Race.over(
         all,
-        platform.scheduler(),
+        platform,
         // Sending any stamp makes the node include the current time of the eventual pools.
         RequestContext.until(platform.clock().nanos() + timeoutNanos).withStamp(WriteClock.EXPIRED),
         new Request.GetShardMap(0),

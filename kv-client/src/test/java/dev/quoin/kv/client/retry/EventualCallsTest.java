@@ -4,6 +4,7 @@ import static dev.quoin.kv.client.ClusterFixture.VALUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Batch;
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
@@ -47,6 +48,24 @@ class EventualCallsTest {
 
     ClientFixture.ignore(cluster.keyspace().put(cluster.key(1), VALUE));
     assertThat(next().context.stamp()).isGreaterThan(LATER);
+  }
+
+  @Test
+  void largeBatchIsNotSentAgainWhileItsNodeStillMeasuresIt() {
+    cluster.members.forEach(name -> cluster.node(name).behaviour = call -> {});
+    Batch.Builder writes = Batch.builder();
+    Bytes key = cluster.key(1);
+    for (int i = 0; i < 200_000; i++) {
+      writes.delete(key);
+    }
+    CompletableFuture<?> batch = cluster.keyspace().batch(writes.build());
+    ScriptedCall first = next();
+
+    cluster.advanceMillis(900);
+    first.fail(ErrorCode.TOO_LARGE, Outcome.NOT_APPLIED);
+    cluster.advanceMillis(5);
+
+    ClientFixture.assertFailed(batch, ErrorCode.TOO_LARGE, Outcome.NOT_APPLIED);
   }
 
   @Test

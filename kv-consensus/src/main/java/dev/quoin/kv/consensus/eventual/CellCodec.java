@@ -18,19 +18,25 @@ public final class CellCodec {
   private static final int FORMAT = 1;
 
   /** An upper bound on the format byte and the count. */
-  private static final int HEADER_BYTES = 6;
+  static final int HEADER_BYTES = 6;
 
   private CellCodec() {}
 
   static int maxBytes(Collection<Cell> cells) {
-    long bytes = HEADER_BYTES + PendingWrites.bytes(cells);
+    long bytes = HEADER_BYTES;
     for (Cell cell : cells) {
-      bytes +=
-          ResultCodec.varintBytes(cell.keyspace())
-              + ResultCodec.varintBytes(cell.key().length())
-              + ResultCodec.varintBytes(cell.stored().length());
+      bytes += bytes(cell.keyspace(), cell.key(), cell.stored().length());
     }
     return Math.toIntExact(bytes);
+  }
+
+  /** Returns the encoded size of one cell. */
+  static long bytes(int keyspace, Bytes key, int storedBytes) {
+    return (long) ResultCodec.varintBytes(keyspace)
+        + ResultCodec.varintBytes(key.length())
+        + key.length()
+        + ResultCodec.varintBytes(storedBytes)
+        + storedBytes;
   }
 
   public static Bytes encode(Collection<Cell> cells) {

@@ -106,7 +106,7 @@ record Change(
         version -> new Result.Deleted(count, more));
   }
 
-  private static Change batch(BatchOperation batch) {
+  static Change batch(BatchOperation batch) {
     int keyspace = batch.keyspace();
     // All writes of a batch have the same version, so keep only the last write of each key.
     Map<Bytes, dev.quoin.kv.Batch.Write> last = new LinkedHashMap<>();

@@ -13,6 +13,7 @@ import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteOperation;
 import dev.quoin.kv.core.operation.DeleteRangeOperation;
@@ -97,6 +98,9 @@ public final class Coordinator {
   private CompletableFuture<Applied> writeNow(
       EventualReplica own, EventualWrite write, long deadlineNanos) {
     try {
+      if (write.command() instanceof BatchOperation batch) {
+        own.checkSize(batch);
+      }
       Change change = Change.of(write.command(), own.store(), stamps.wall());
       if (write.mode() == EventualWrite.Mode.STAMPED) {
         return writeFast(

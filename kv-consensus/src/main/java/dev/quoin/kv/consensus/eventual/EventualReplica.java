@@ -15,6 +15,7 @@ import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.LastWriteWinsStore;
@@ -226,8 +227,20 @@ public final class EventualReplica implements AutoCloseable {
 
   /** Throws TOO_LARGE unless a write fits in an engine batch and in a log entry. */
   void checkSize(List<Cell> cells) {
-    Cell.cost(cells).check(maxBatchBytes);
-    WriteCost.check("the log entry of the write", CellCodec.maxBytes(cells), log.maxEntryBytes());
+    checkSize(new BatchSize(Cell.cost(cells), CellCodec.maxBytes(cells)));
+  }
+
+  /** Throws TOO_LARGE if the cells of a batch would be too large, without building them. */
+  void checkSize(BatchOperation batch) {
+    BatchSize most = BatchSize.atMost(batch);
+    if (most.stored().bytes() > maxBatchBytes || most.loggedBytes() > log.maxEntryBytes()) {
+      checkSize(BatchSize.atLeast(batch));
+    }
+  }
+
+  private void checkSize(BatchSize size) {
+    size.stored().check(maxBatchBytes);
+    WriteCost.check("the log entry of the write", size.loggedBytes(), log.maxEntryBytes());
   }
 
   /** Rejects all further writes, and returns whether the earlier ones are in the engine. */
