@@ -33,6 +33,11 @@ public record HeapShare(long heapBytes) {
     return Math.min(heapBytes, Direct.BYTES) / divisor;
   }
 
+  /** Returns the JVM's limit for direct buffers. */
+  public static long directBytes() {
+    return Direct.BYTES;
+  }
+
   /**
    * Returns the least that a listener may buffer: two requests of the maximum size, if they leave a
    * third of the direct memory to the allocator's overhead and to other buffers.

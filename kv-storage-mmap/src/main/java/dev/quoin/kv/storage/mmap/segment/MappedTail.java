@@ -42,6 +42,8 @@ public final class MappedTail {
   /** Preallocation stops below this much free space, in steps. */
   private static final int MIN_FREE_STEPS = 16;
 
+  private static @Nullable ByteBuffer zeros;
+
   private final FileStore files;
   private final StorageListener listener;
   private final BackgroundTask background;
@@ -159,7 +161,7 @@ public final class MappedTail {
       if (map == null || files.usableBytes(active.path) < (long) MIN_FREE_STEPS * stepBytes) {
         return false;
       }
-      active.write(Zeros.STEP.slice(0, to - from), from);
+      active.write(zeros().slice(0, to - from), from);
     } catch (DiskFullException e) {
       return false;
     } catch (IOException e) {
@@ -173,8 +175,14 @@ public final class MappedTail {
     return true;
   }
 
-  /** Allocated on first use, which never comes in a process with only small stores. */
-  private static final class Zeros {
-    static final ByteBuffer STEP = ByteBuffer.allocateDirect(MAX_STEP_BYTES).asReadOnlyBuffer();
+  /**
+   * Allocates on first use, which never comes in a process with only small stores. A class
+   * initializer would fail for good if direct memory were short at that moment.
+   */
+  private static synchronized ByteBuffer zeros() {
+    if (zeros == null) {
+      zeros = ByteBuffer.allocateDirect(MAX_STEP_BYTES).asReadOnlyBuffer();
+    }
+    return zeros;
   }
 }

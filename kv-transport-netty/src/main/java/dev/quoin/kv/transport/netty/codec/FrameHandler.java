@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.netty.server.InputBuffers;
 import dev.quoin.kv.spi.internal.Burst;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -217,7 +218,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     int size =
         available < HEAD_END ? HEAD_END : Math.min(whole, Math.max(available, TRUSTED_BYTES));
     if (reserve(size)) {
-      partial = ctx.alloc().buffer(size);
+      partial = InputBuffers.allocate(ctx.alloc(), size);
       partial.writeBytes(in);
     } else {
       drop(in);
@@ -243,7 +244,8 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         frame.release();
         return;
       }
-      frame.capacity(size);
+      frame = InputBuffers.resize(ctx.alloc(), frame, size);
+      partial = frame;
     }
     frame.writeBytes(in, part);
     if (have + part == need && need > Frame.LENGTH_BYTES) {

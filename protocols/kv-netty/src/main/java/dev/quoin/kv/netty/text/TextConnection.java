@@ -2,6 +2,7 @@ package dev.quoin.kv.netty.text;
 
 import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.netty.server.ConnectionEvent;
+import dev.quoin.kv.netty.server.InputBuffers;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.transport.Arrival;
 import io.netty.buffer.ByteBuf;
@@ -9,7 +10,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +96,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
       rejectPartial(ctx);
     }
     in.discardSomeReadBytes();
-    in = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), in, read);
+    in = InputBuffers.append(ctx.alloc(), in, read);
     pump(ctx);
   }
 
@@ -236,15 +236,10 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
 
   /** Reserves memory for an incomplete command, and shrinks the buffer if it is mostly empty. */
   private void keepPartial(ChannelHandlerContext ctx) {
-    int bytes = in.readableBytes();
-    if (!context.reservePartial(bytes)) {
+    if (!context.reservePartial(in.readableBytes())) {
       rejectPartial(ctx);
     }
-    if (bytes < in.capacity() / 4) {
-      ByteBuf small = ctx.alloc().buffer(bytes).writeBytes(in);
-      in.release();
-      in = small;
-    }
+    in = InputBuffers.keep(ctx.alloc(), in);
   }
 
   private void rejectPartial(ChannelHandlerContext ctx) {
