@@ -12,11 +12,13 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.spi.tls.Tls;
@@ -152,6 +154,15 @@ final class KvMemberTest {
 
     assertFails(ErrorCode.TOO_LARGE, () -> keyspace.getAll(keys), "more than 32768 keys");
     assertThat(keyspace.getAll(keys.subList(1, keys.size()))).isEmpty();
+  }
+
+  @Test
+  void smallBudgetLimitsTheShardsOfANewPool() {
+    ClusterAdmin admin = startSmallMember().kv().admin();
+
+    assertFails(
+        ErrorCode.TOO_LARGE, () -> admin.createPool("wide", PoolMode.RAFT, 19, ""), "allows 51");
+    admin.createPool("narrow", PoolMode.RAFT, 2, "");
   }
 
   @Test

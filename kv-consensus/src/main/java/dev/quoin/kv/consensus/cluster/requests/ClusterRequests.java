@@ -81,7 +81,10 @@ public final class ClusterRequests implements RequestService {
     this.multiShard = new MultiShardOperations(shards);
     this.catalog =
         new CatalogOperations(
-            cluster, new SafetyChecks(cluster, clock, scheduler), keyspaces.valueLimitBytes());
+            cluster,
+            new SafetyChecks(cluster, clock, scheduler),
+            keyspaces.valueLimitBytes(),
+            heap);
     this.sessions = new SessionRegistration(shards, scheduler);
     this.rangeDeletions = new RangeDeletions(shards);
     this.transactions = new TransactionCoordinator(cluster, clock);
