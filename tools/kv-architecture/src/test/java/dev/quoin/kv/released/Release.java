@@ -40,6 +40,9 @@ public enum Release {
 
   static final Release LATEST = values()[values().length - 1];
 
+  private static final List<String> FLAGS =
+      List.of("-Xmx600m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+
   final int featureLevel;
   private final String commit;
 
@@ -146,6 +149,12 @@ public enum Release {
    * @param output the file that receives its stdout and stderr
    */
   Process run(Class<?> program, Path output, String... arguments) throws IOException {
+    return runWith(FLAGS, program, output, arguments);
+  }
+
+  /** Like {@link #run(Class, Path, String...)}, with other flags for the JVM. */
+  Process runWith(List<String> flags, Class<?> program, Path output, String... arguments)
+      throws IOException {
     List<String> path = new ArrayList<>();
     try (Stream<Path> jars = Files.list(ReleaseJars.of(commit))) {
       jars.forEach(jar -> path.add(jar.toString()));
@@ -153,15 +162,21 @@ public enum Release {
     Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(part -> part.contains("test-classes") || isLibrary(part))
         .forEach(path::add);
-    return run(path, program, output, arguments);
+    return start(flags, path, program, output, arguments);
   }
 
   /** Starts a main class on a class path. */
   static Process run(List<String> path, Class<?> program, Path output, String... arguments)
       throws IOException {
+    return start(FLAGS, path, program, output, arguments);
+  }
+
+  private static Process start(
+      List<String> flags, List<String> path, Class<?> program, Path output, String... arguments)
+      throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx600m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+    command.addAll(flags);
     command.addAll(List.of("-cp", String.join(File.pathSeparator, path), program.getName()));
     command.addAll(List.of(arguments));
     return new ProcessBuilder(command)
