@@ -92,7 +92,7 @@ public final class EventualReplica implements AutoCloseable {
     this.spec = spec;
     this.parts = parts;
     this.home = home;
-    this.pending = new PendingWrites(parts.heap());
+    this.pending = new PendingWrites(parts.heap(), parts.memory().merging());
     this.engine = engine;
     this.store = store;
     this.log = parts.log().group(spec.number());
@@ -211,8 +211,7 @@ public final class EventualReplica implements AutoCloseable {
     }
     PendingWrites.Write write = pending.add(cells, bytes);
     if (write == null) {
-      return refused(
-          ErrorCode.OVERLOADED, "more than " + pending.maxBytes + " bytes of writes are queued");
+      return refused(ErrorCode.OVERLOADED, "too many writes are queued on this node; retry later");
     } else if (closing) {
       pending.fail(closed());
     }

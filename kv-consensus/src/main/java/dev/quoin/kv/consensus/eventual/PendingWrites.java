@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.eventual;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.spi.internal.HeapShare;
 import java.util.ArrayList;
@@ -18,13 +19,22 @@ import org.jspecify.annotations.Nullable;
 /** The writes that a replica has accepted but not yet made visible to reads. Thread-safe. */
 final class PendingWrites {
   /** The maximum total size of the pending writes. A single write may be larger. */
-  final long maxBytes;
+  private final long maxBytes;
 
-  PendingWrites(HeapShare heap) {
+  private final WorkingMemory memory;
+
+  /** {@code memory} is shared with the other replicas of the node. */
+  PendingWrites(HeapShare heap, WorkingMemory memory) {
+    this.memory = memory;
     this.maxBytes = heap.of(64, 64 << 20);
   }
 
-  record Write(long number, List<Cell> cells, long bytes, CompletableFuture<Long> done) {}
+  record Write(
+      long number,
+      List<Cell> cells,
+      long bytes,
+      WorkingMemory.Reservation memory,
+      CompletableFuture<Long> done) {}
 
   private final Queue<Write> unlogged = new ConcurrentLinkedQueue<>();
   private final Map<Long, Write> all = new ConcurrentHashMap<>();
@@ -43,14 +53,18 @@ final class PendingWrites {
     return bytes.get();
   }
 
-  /** Queues a write, or returns null if that would exceed {@link #maxBytes}. */
+  /**
+   * Queues a write, or returns null if that would exceed {@link #maxBytes} or the shared memory.
+   */
   @Nullable Write add(List<Cell> cells, long size) {
     long now = bytes.addAndGet(size);
-    if (now > maxBytes && now > size) {
+    WorkingMemory.Reservation held = memory.reserve();
+    if ((now > maxBytes && now > size) || !held.tryGrowTo(size)) {
       bytes.addAndGet(-size);
       return null;
     }
-    Write write = new Write(numbers.getAndIncrement(), cells, size, new CompletableFuture<>());
+    Write write =
+        new Write(numbers.getAndIncrement(), cells, size, held, new CompletableFuture<>());
     all.put(write.number(), write);
     unlogged.add(write);
     return write;
@@ -77,6 +91,7 @@ final class PendingWrites {
   void markVisible(Write write, long winner) {
     all.remove(write.number());
     bytes.addAndGet(-write.bytes());
+    write.memory().close();
     write.done().complete(winner);
   }
 
@@ -84,6 +99,10 @@ final class PendingWrites {
   void fail(KvException why) {
     all.values().stream()
         .sorted(Comparator.comparingLong(Write::number))
-        .forEach(write -> write.done().completeExceptionally(why));
+        .forEach(
+            write -> {
+              write.memory().close();
+              write.done().completeExceptionally(why);
+            });
   }
 }

@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.eventual;
 
 import dev.quoin.kv.core.state.Cell;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import java.time.Duration;
@@ -19,7 +20,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * {@link Repair}. Thread-safe.
  */
 public final class WriteFeed {
-  private static final long MAX_QUEUED_BYTES = 32L << 20;
+  private static final int MAX_QUEUED_BYTES = 32 << 20;
+
+  /** The approximate memory of a cell's objects. */
+  private static final int CELL_BYTES = 128;
+
   private static final long MESSAGE_BYTES = 512 << 10;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -29,6 +34,7 @@ public final class WriteFeed {
     final String id;
     final Queue<Write> queue = new ConcurrentLinkedQueue<>();
     final AtomicLong bytes = new AtomicLong();
+    final AtomicLong cells = new AtomicLong();
     final SerialTask sending = new SerialTask(this::send);
     volatile boolean isBusy;
 
@@ -43,6 +49,7 @@ public final class WriteFeed {
       } else if (node == null || !others.isLive(id)) {
         queue.clear();
         bytes.set(0);
+        cells.set(0);
         return;
       }
       Map<Long, List<Cell>> next = new TreeMap<>();
@@ -54,6 +61,7 @@ public final class WriteFeed {
         }
         next.computeIfAbsent(write.group(), group -> new ArrayList<>()).addAll(write.cells());
         size += write.bytes();
+        cells.addAndGet(-write.cells().size());
       }
       bytes.addAndGet(-size);
       isBusy = true;
@@ -73,9 +81,11 @@ public final class WriteFeed {
   private final EventualCalls calls;
   private final PeerDirectory others;
   private final Clock clock;
+  private final long maxQueuedBytes;
   private final Map<String, PeerQueue> queues = new ConcurrentHashMap<>();
 
-  public WriteFeed(EventualCalls calls, PeerDirectory others, Clock clock) {
+  public WriteFeed(EventualCalls calls, PeerDirectory others, Clock clock, HeapShare heap) {
+    this.maxQueuedBytes = heap.of(16, MAX_QUEUED_BYTES);
     this.calls = calls;
     this.others = others;
     this.clock = clock;
@@ -84,10 +94,12 @@ public final class WriteFeed {
   void push(String id, long group, List<Cell> cells) {
     PeerQueue peer = queues.computeIfAbsent(id, PeerQueue::new);
     long size = PendingWrites.bytes(cells);
-    if (peer.bytes.addAndGet(size) > MAX_QUEUED_BYTES) {
+    long queued = peer.bytes.getAndAdd(size);
+    if (queued > 0 && queued + size + (long) CELL_BYTES * peer.cells.get() > maxQueuedBytes) {
       peer.bytes.addAndGet(-size);
       return;
     }
+    peer.cells.addAndGet(cells.size());
     peer.queue.add(new Write(group, cells, size));
     if (peer.bytes.get() >= MESSAGE_BYTES) {
       peer.sending.run();

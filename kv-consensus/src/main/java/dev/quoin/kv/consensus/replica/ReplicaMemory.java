@@ -27,6 +27,7 @@ public final class ReplicaMemory {
   private final long maxPreparedBytes;
   private final long maxQueuedBytes;
   private final WorkingMemory applying;
+  private final WorkingMemory merging;
   private final List<Replica> replicas = new CopyOnWriteArrayList<>();
 
   public ReplicaMemory(HeapShare heap) {
@@ -34,6 +35,7 @@ public final class ReplicaMemory {
     this.maxPreparedBytes = heap.heapBytes() / 8;
     this.maxQueuedBytes = heap.heapBytes() / 16;
     this.applying = WorkingMemory.of(heap);
+    this.merging = WorkingMemory.of(heap);
   }
 
   void add(Replica replica) {
@@ -70,6 +72,11 @@ public final class ReplicaMemory {
   /** Returns the reservation for the changes of one batch of log entries. */
   WorkingMemory.Reservation reserveForApplying() {
     return applying.reserve(APPLY_WAIT.toNanos());
+  }
+
+  /** Returns the memory for the writes that eventual replicas have yet to log and merge. */
+  public WorkingMemory merging() {
+    return merging;
   }
 
   /**

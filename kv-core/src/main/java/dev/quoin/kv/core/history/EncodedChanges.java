@@ -156,7 +156,9 @@ public final class EncodedChanges implements ChangeBlock {
         changed.isExpiry());
   }
 
+  /** A value that fills most of its array is shared, or each watch would have its own copy. */
   private static Bytes copy(Bytes view) {
-    return UnsafeBytes.wrap(view.toByteArray());
+    boolean isMost = view.length() > UnsafeBytes.array(view).length / 2;
+    return isMost ? view : UnsafeBytes.wrap(view.toByteArray());
   }
 }

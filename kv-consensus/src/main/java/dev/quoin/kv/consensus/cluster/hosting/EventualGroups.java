@@ -76,7 +76,7 @@ public final class EventualGroups {
     this.stamps = new Stamps(platform.clock(), node);
 
     this.calls = new EventualCalls(peers, replicas::get, reading);
-    this.feed = new WriteFeed(calls, ring, platform.clock());
+    this.feed = new WriteFeed(calls, ring, platform.clock(), parts.heap());
     this.coordinator = new Coordinator(calls, ring, feed, stamps, platform.clock(), reading);
     this.repair =
         new Repair(
