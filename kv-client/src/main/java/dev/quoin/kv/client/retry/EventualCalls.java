@@ -1,7 +1,10 @@
 package dev.quoin.kv.client.retry;
 
+import dev.quoin.kv.Batch;
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
@@ -14,12 +17,15 @@ import dev.quoin.kv.client.routing.Race;
 import dev.quoin.kv.client.routing.Router;
 import dev.quoin.kv.client.routing.ShardMaps;
 import dev.quoin.kv.client.session.WriteClock;
+import dev.quoin.kv.spi.internal.DistinctKeys;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /**
  * Sends writes and local reads in eventual pools to any replica that responds, and passes all other
@@ -30,6 +36,12 @@ import java.util.concurrent.atomic.AtomicInteger;
  * needed.
  */
 public final class EventualCalls implements Interceptor {
+  /** The limit for a write as encoded. A node's own limits may be lower. */
+  private static final long MAX_WRITE_BYTES = 32 << 20;
+
+  /** The least that the encoding adds to each key and value: a header and three lengths. */
+  private static final int ENTRY_BYTES = 26 + 3;
+
   private final Interceptor strict;
   private final Retry retry;
   private final Router router;
@@ -86,6 +98,35 @@ public final class EventualCalls implements Interceptor {
     return Retry.isStrong(request) || RequestType.of(request) == RequestType.DELETE_RANGE;
   }
 
+  /**
+   * Returns whether every node would reject a batch for its size. Merely decoding a million writes
+   * can keep a node from answering pings, which would leave the outcome in doubt.
+   */
+  private static boolean isTooLarge(Request request) {
+    if (!(request instanceof Request.Batch batch)) {
+      return false;
+    }
+    List<Batch.Write> writes = batch.batch().writes();
+    return encodedBytes(writes, key -> true) > MAX_WRITE_BYTES
+        && encodedBytes(writes, new DistinctKeys(writes.size())::add) > MAX_WRITE_BYTES;
+  }
+
+  /** Goes backwards, because a node keeps only the last write of each key. */
+  private static long encodedBytes(List<Batch.Write> writes, Predicate<Bytes> counts) {
+    long bytes = 0;
+    for (int i = writes.size() - 1; i >= 0; i--) {
+      Batch.Write write = writes.get(i);
+      if (counts.test(write.key())) {
+        int valueBytes = write instanceof Batch.Put put ? put.value().length() : 0;
+        // A delete is stored as an expired entry.
+        boolean expires = !(write instanceof Batch.Put put && put.expiry().equals(Expiry.NEVER));
+        bytes +=
+            (long) ENTRY_BYTES + write.key().length() + valueBytes + (expires ? Long.BYTES : 0);
+      }
+    }
+    return bytes;
+  }
+
   /** Returns whether the node rejected the stamp because the map or write clock is stale. */
   private static boolean isStampRejected(KvException failure) {
     return failure.code() == ErrorCode.SESSION_EXPIRED && failure.outcome() == Outcome.NOT_APPLIED;
@@ -126,6 +167,12 @@ public final class EventualCalls implements Interceptor {
         attach(stage, strict.call(expired, request, new Unrouted()));
       } else if (!maps.isEventual(keyspace)) {
         attach(stage, strict.call(context, request, reply));
+      } else if (isTooLarge(request)) {
+        reply.failed(
+            KvException.notApplied(
+                ErrorCode.TOO_LARGE,
+                "keyspace %s: with its headers, the batch exceeds the %s bytes of a write to an eventual pool; send fewer keys at a time"
+                    .formatted(keyspace, MAX_WRITE_BYTES)));
       } else if (isSentOnce(request)) {
         attach(stage, retry.call(this::sendOnce, context, request, this));
       } else {

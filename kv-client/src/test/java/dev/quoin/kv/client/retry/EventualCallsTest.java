@@ -51,11 +51,11 @@ class EventualCallsTest {
   }
 
   @Test
-  void largeBatchIsNotSentAgainWhileItsNodeStillMeasuresIt() {
+  void largeBatchOfOneKeyIsSentOnceWhileItsNodeMeasuresIt() {
     cluster.members.forEach(name -> cluster.node(name).behaviour = call -> {});
     Batch.Builder writes = Batch.builder();
     Bytes key = cluster.key(1);
-    for (int i = 0; i < 200_000; i++) {
+    for (int i = 0; i < 1_000_000; i++) {
       writes.delete(key);
     }
     CompletableFuture<?> batch = cluster.keyspace().batch(writes.build());
@@ -63,6 +63,20 @@ class EventualCallsTest {
 
     cluster.advanceMillis(900);
     first.fail(ErrorCode.TOO_LARGE, Outcome.NOT_APPLIED);
+    cluster.advanceMillis(5);
+
+    ClientFixture.assertFailed(batch, ErrorCode.TOO_LARGE, Outcome.NOT_APPLIED);
+  }
+
+  @Test
+  void oversizedBatchIsRejectedWithoutANode() {
+    cluster.members.forEach(name -> cluster.node(name).behaviour = call -> {});
+    Batch.Builder writes = Batch.builder();
+    for (int i = 0; i < 1_000_000; i++) {
+      writes.put(Bytes.utf8("k" + i), Bytes.EMPTY);
+    }
+
+    CompletableFuture<?> batch = cluster.keyspace().batch(writes.build());
     cluster.advanceMillis(5);
 
     ClientFixture.assertFailed(batch, ErrorCode.TOO_LARGE, Outcome.NOT_APPLIED);

@@ -5,7 +5,7 @@ import dev.quoin.kv.core.entry.Lifespan;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.WriteCost;
-import dev.quoin.kv.spi.routing.KeyHash;
+import dev.quoin.kv.spi.internal.DistinctKeys;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -24,19 +24,8 @@ record BatchSize(WriteCost stored, long loggedBytes) {
 
   /** Counts only the last write of each key. The result is exact, unless 64-bit hashes collide. */
   static BatchSize atLeast(BatchOperation batch) {
-    long[] seen = new long[2 * batch.writes().size() + 1];
-    return of(batch, write -> add(seen, KeyHash.of(write.key()) | 1));
-  }
-
-  /** Adds a non-zero hash to an open-addressed set, and returns whether it was new. */
-  private static boolean add(long[] set, long hash) {
-    int slot = Math.floorMod(hash, set.length);
-    while (set[slot] != 0 && set[slot] != hash) {
-      slot = (slot + 1) % set.length;
-    }
-    boolean isNew = set[slot] == 0;
-    set[slot] = hash;
-    return isNew;
+    DistinctKeys keys = new DistinctKeys(batch.writes().size());
+    return of(batch, write -> keys.add(write.key()));
   }
 
   private static BatchSize of(BatchOperation batch, Predicate<Batch.Write> counts) {

@@ -177,7 +177,7 @@ public final class MappedTail {
 
   /**
    * Allocates on first use, which never comes in a process with only small stores. A class
-   * initializer would fail for good if direct memory were short at that moment.
+   * initializer would fail permanently if direct memory were short at that moment.
    */
   private static synchronized ByteBuffer zeros() {
     if (zeros == null) {
