@@ -1,0 +1,132 @@
+package dev.quoin.kv.testkit.large;
+
+import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.testkit.large.World.Subject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs the {@link Search} on an embedded store, a standalone node and a cluster. */
+class LargeWorldTest {
+  private static final int CAMPAIGN_SECONDS = 180;
+
+  /** How long a world may run beyond its deadline before it counts as hung. */
+  private static final Duration OVERTIME = Duration.ofMinutes(5);
+
+  @TempDir Path directory;
+
+  @Tag("integration")
+  @ParameterizedTest
+  @EnumSource
+  void everyKindOfCallStaysWithinTheHeap(Subject subject) throws Exception {
+    World world = World.of(subject, Seeds.next("the large world"));
+    run(world, directory, Plan.brief());
+  }
+
+  @Tag("campaign")
+  @Test
+  @Timeout(value = 1, unit = TimeUnit.DAYS)
+  void campaignOnAnEmbeddedStore() throws Exception {
+    campaign(Subject.EMBEDDED);
+  }
+
+  @Tag("campaign")
+  @Test
+  @Timeout(value = 1, unit = TimeUnit.DAYS)
+  void campaignOnAStandaloneNode() throws Exception {
+    campaign(Subject.STANDALONE);
+  }
+
+  @Tag("campaign")
+  @Test
+  @Timeout(value = 1, unit = TimeUnit.DAYS)
+  void campaignOnACluster() throws Exception {
+    campaign(Subject.CLUSTER);
+  }
+
+  /** Runs the worlds of consecutive seeds for {@code -Dquoin.large.seconds}. */
+  private void campaign(Subject subject) throws Exception {
+    Instant deadline =
+        Instant.now().plusSeconds(Seeds.rounds("quoin.large.seconds", CAMPAIGN_SECONDS));
+    long seed = Seeds.next("the large world");
+    do {
+      Path home = Files.createDirectory(directory.resolve("world" + seed));
+      World world = World.of(subject, seed++);
+      run(world, home, Plan.thorough(world, deadline));
+      delete(home);
+    } while (Instant.now().isBefore(deadline));
+  }
+
+  static void run(World world, Path home, Plan plan) throws InterruptedException {
+    CompletableFuture<String> result = new CompletableFuture<>();
+    if (world.isEmbedded()) {
+      try (Child child =
+          new Child(
+              world, home, "embedded", EmbeddedMain.class, world.seed(), home, plan.toArgument())) {
+        Supplier<String> search =
+            () -> {
+              String summary = child.ask("search");
+              child.checkLog();
+              return summary;
+            };
+        await(world, home, plan, result.completeAsync(search, Search::start), () -> List.of(child));
+      }
+      return;
+    }
+    try (Journal journal = new Journal(home);
+        Nodes nodes = new Nodes(world, home, result)) {
+      Supplier<String> search =
+          () -> {
+            List<Table> tables = world.newTables();
+            nodes.start(tables);
+            return new Search(world, plan, tables, nodes, journal).run();
+          };
+      await(world, home, plan, result.completeAsync(search, Search::start), nodes::children);
+    }
+  }
+
+  private static void await(
+      World world,
+      Path home,
+      Plan plan,
+      CompletableFuture<String> result,
+      Supplier<List<Child>> children)
+      throws InterruptedException {
+    try {
+      long seconds = Duration.between(Instant.now(), plan.deadline().plus(OVERTIME)).toSeconds();
+      System.out.println(world + ": " + result.get(seconds, TimeUnit.SECONDS));
+    } catch (ExecutionException | TimeoutException e) {
+      Throwable cause = e.getCause() == null ? e : e.getCause();
+      StringBuilder report = new StringBuilder();
+      report.append(
+          "%s%nRepeat with -Dquoin.tck.seed=%s%n%s%n".formatted(cause, world.seed(), world));
+      report.append(Journal.report(home));
+      children.get().forEach(child -> report.append(child.report()));
+      throw new AssertionError(report.toString(), cause);
+    }
+  }
+
+  private static void delete(Path home) throws IOException {
+    try (Stream<Path> files = Files.walk(home)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+}
