@@ -27,8 +27,9 @@ public final class MemoryBudget {
 
   /** Returns a budget sized for a node's heap and for requests of up to {@code maxFrameBytes}. */
   public static MemoryBudget of(int maxFrameBytes, HeapShare heap) {
-    return new MemoryBudget(
-        Math.max(HeapShare.minListenerBytes(maxFrameBytes), heap.ofBuffers(DIVISOR)));
+    // Halved, because the shares may add as much again. The rest is for the overhead of calls.
+    long minBytes = HeapShare.minListenerBytes(maxFrameBytes) / 2 + (1 << 20);
+    return new MemoryBudget(Math.max(minBytes, heap.ofBuffers(DIVISOR)));
   }
 
   /** Returns a share for a new connection. Close it when the connection closes. */
