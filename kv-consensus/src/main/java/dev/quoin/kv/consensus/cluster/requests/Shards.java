@@ -217,10 +217,13 @@ final class Shards {
         .thenCompose(group -> cluster.shard(group).readAt(node, read, routing.deadlineNanos()))
         .exceptionally(
             failure -> {
-              CatalogState.Group group = cluster.catalog().groups().get(location.group());
-              throw group != null && group.replicas().contains(node)
-                  ? Failure.of(failure)
-                  : HeldSnapshots.gone();
+              // No other replica has this part, so a retry elsewhere could not help.
+              KvException why = Failure.of(failure);
+              boolean isLost =
+                  why.code() == ErrorCode.UNAVAILABLE
+                      || why.code() == ErrorCode.CLOSED
+                      || !exists(location.group());
+              throw isLost ? HeldSnapshots.gone() : why;
             });
   }
 

@@ -1,10 +1,15 @@
 package dev.quoin.kv.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.spi.internal.SnapshotToken;
 import dev.quoin.kv.spi.message.Request;
@@ -12,6 +17,7 @@ import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +71,21 @@ class SnapshotRenewalTest {
 
     Request count = new Request.Count(Kv.DEFAULT_KEYSPACE, KeyRange.all());
     assertThat(send(new Request.ReadSnapshot(snapshot, count))).isEqualTo(new Response.Counted(0));
+  }
+
+  @Test
+  void readThatIsTooLargeSaysSoAndLeavesTheSnapshotOpen() {
+    Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
+    List<Bytes> keys = IntStream.range(0, 17).mapToObj(i -> Bytes.utf8("{one}" + i)).toList();
+    keys.forEach(key -> keyspace.put(key, Bytes.copyOf(new byte[1 << 20])));
+    Bytes snapshot = open();
+    Request all = new Request.GetAll(Kv.DEFAULT_KEYSPACE, keys, ReadOptions.DEFAULT);
+
+    assertThatThrownBy(() -> send(new Request.ReadSnapshot(snapshot, all)))
+        .isInstanceOfSatisfying(
+            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TOO_LARGE));
+
+    assertThat(heldParts()).isEqualTo(SHARDS);
   }
 
   @Test
