@@ -12,13 +12,11 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.spi.tls.Tls;
@@ -141,33 +139,12 @@ final class KvMemberTest {
     assertThat(both.get(0).node().config().cluster().heartbeat()).isEqualTo(Duration.ofMillis(250));
   }
 
-  private KvMember startSmallMember() {
-    return members
-        .cluster(home, 1, it -> it.memoryBytes(32 << 20).setting("cluster.shards", "32"))
-        .get(0);
-  }
-
-  @Test
-  void smallBudgetLimitsTheKeysOfARequest() {
-    Keyspace keyspace = startSmallMember().kv().keyspace(Kv.DEFAULT_KEYSPACE);
-    List<Bytes> keys = IntStream.rangeClosed(0, 32_768).mapToObj(i -> utf8("k" + i)).toList();
-
-    assertFails(ErrorCode.TOO_LARGE, () -> keyspace.getAll(keys), "more than 32768 keys");
-    assertThat(keyspace.getAll(keys.subList(1, keys.size()))).isEmpty();
-  }
-
-  @Test
-  void smallBudgetLimitsTheShardsOfANewPool() {
-    ClusterAdmin admin = startSmallMember().kv().admin();
-
-    assertFails(
-        ErrorCode.TOO_LARGE, () -> admin.createPool("wide", PoolMode.RAFT, 19, ""), "allows 51");
-    admin.createPool("narrow", PoolMode.RAFT, 2, "");
-  }
-
   @Test
   void smallBudgetShortensTheLogsOfManyShards() {
-    KvMember member = startSmallMember();
+    KvMember member =
+        members
+            .cluster(home, 1, it -> it.memoryBytes(32 << 20).setting("cluster.shards", "32"))
+            .get(0);
     Keyspace keyspace = member.kv().keyspace(Kv.DEFAULT_KEYSPACE);
     Cluster cluster = Objects.requireNonNull(member.node().cluster());
 

@@ -173,7 +173,7 @@ public final class NodeAssembly {
   private Dispatcher startDispatcher(NodeBackend backend) {
     Compactions compactions = new Compactions(engines, platform.scheduler());
     facts.add(compactions::facts);
-    NodeRequests requests = new NodeRequests(backend, facts, compactions, parts.heap());
+    NodeRequests requests = new NodeRequests(backend, facts, compactions);
     Dispatcher dispatcher = Dispatcher.start(requests, platform, config.dispatch(), events);
     closers.add(() -> dispatcher.close(Duration.ZERO));
     facts.addLoad(dispatcher);

@@ -4,8 +4,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.RemoteExport;
-import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -28,10 +26,8 @@ final class NodeRequests implements RequestService {
   private final RequestService backend;
   private final Export export;
   private final Compactions compactions;
-  private final long maxKeys;
 
-  NodeRequests(NodeBackend backend, NodeFacts facts, Compactions compactions, HeapShare heap) {
-    this.maxKeys = RequestKeys.max(heap, backend.cluster() != null);
+  NodeRequests(NodeBackend backend, NodeFacts facts, Compactions compactions) {
     this.backend = backend.requests(facts::describe);
     this.export = backend.export();
     this.compactions = compactions;
@@ -46,7 +42,6 @@ final class NodeRequests implements RequestService {
 
   @Override
   public void execute(RequestContext context, Request request, Caller caller) {
-    RequestKeys.check(RequestKeys.count(request), maxKeys);
     Handler handler = handlers.get(RequestType.of(request));
     if (handler == null) {
       backend.execute(context, request, caller);

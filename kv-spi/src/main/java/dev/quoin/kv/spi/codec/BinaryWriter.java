@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * writer copies its input and is not thread-safe.
  */
 public final class BinaryWriter {
+  private static final int LARGE_BYTES = 1 << 20;
+
   private byte[] buffer = new byte[64];
   private int length;
 
@@ -109,10 +111,11 @@ public final class BinaryWriter {
   private void ensureCapacity(int bytes) {
     int needed = Math.addExact(length, bytes);
     if (needed > buffer.length) {
+      // Doubling a large buffer would briefly take three times the size of its contents.
+      long grown = buffer.length + (long) buffer.length / (buffer.length < LARGE_BYTES ? 1 : 4);
       buffer =
           Arrays.copyOf(
-              buffer,
-              (int) Math.min(Integer.MAX_VALUE - 8L, Math.max(needed + 64L, buffer.length * 2L)));
+              buffer, (int) Math.min(Integer.MAX_VALUE - 8L, Math.max(needed + 64L, grown)));
     }
   }
 }

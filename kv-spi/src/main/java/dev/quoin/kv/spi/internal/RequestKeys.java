@@ -11,22 +11,12 @@ import dev.quoin.kv.spi.message.RequestType;
  */
 public final class RequestKeys {
   /** The heap that a standalone node needs for each key of a request. */
-  private static final int STANDALONE_BYTES = 512;
+  public static final int HEAP_PER_KEY = 512;
 
-  /**
-   * A cluster also encodes a write for the log, and collects its changes before it applies them.
-   */
-  private static final int CLUSTER_BYTES = 1024;
-
-  /** The number of keys at which a transport stops decoding. No node of this process takes more. */
-  public static final long MAX_DECODED = max(HeapShare.WHOLE, false);
+  /** The number of keys at which a transport stops decoding. */
+  public static final long MAX_DECODED = HeapShare.WHOLE.heapBytes() / HEAP_PER_KEY;
 
   private RequestKeys() {}
-
-  /** Returns the limit of a node. */
-  public static long max(HeapShare heap, boolean isCluster) {
-    return heap.heapBytes() / (isCluster ? CLUSTER_BYTES : STANDALONE_BYTES);
-  }
 
   /** Returns the number of keys, checks and parts that a request lists. */
   public static int count(Request request) {

@@ -13,7 +13,6 @@ import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.spi.consensus.NodeId;
-import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
@@ -30,18 +29,13 @@ import java.util.concurrent.CompletableFuture;
 
 /** Executes the requests that read or change the catalog: pools, keyspaces and nodes. */
 final class CatalogOperations {
-  /** An empty replica needs about 400 KiB, mostly for Raft's log, and must leave room for calls. */
-  private static final int HEAP_PER_REPLICA = 640 << 10;
-
   private static final int MAX_SHARDS = 4096;
 
   private final Cluster cluster;
   private final SafetyChecks safety;
   private final int valueLimitBytes;
-  private final long maxReplicas;
 
-  CatalogOperations(Cluster cluster, SafetyChecks safety, int valueLimitBytes, HeapShare heap) {
-    this.maxReplicas = heap.heapBytes() / HEAP_PER_REPLICA;
+  CatalogOperations(Cluster cluster, SafetyChecks safety, int valueLimitBytes) {
     this.safety = safety;
     this.cluster = cluster;
     this.valueLimitBytes = valueLimitBytes;
@@ -94,7 +88,7 @@ final class CatalogOperations {
     }
     int copies = copies(create, state);
     if (!state.pools().containsKey(create.name())) {
-      checkHeap(state, shards, copies);
+      HeapLimits.PROCESS.checkPool(shards, copies, state);
     }
     return change(
         routing,
@@ -104,21 +98,6 @@ final class CatalogOperations {
             state.place(create.name(), shards, copies),
             create.mode(),
             copies));
-  }
-
-  /** Assumes that the other nodes have this node's heap, and that the replicas spread evenly. */
-  private void checkHeap(CatalogState state, int shards, int copies) {
-    int nodes = Math.max(1, state.usable().size());
-    long all = (long) shards * Math.min(copies, nodes);
-    for (CatalogState.Group group : state.groups().values()) {
-      all += group.replicas().size();
-    }
-    if (all / nodes > maxReplicas) {
-      throw KvException.notApplied(
-          ErrorCode.TOO_LARGE,
-          "each node would have about %s replicas, but its heap allows %s; create fewer shards, or add nodes or heap"
-              .formatted(all / nodes, maxReplicas));
-    }
   }
 
   private static int copies(Request.CreatePool create, CatalogState state) {

@@ -81,10 +81,7 @@ public final class ClusterRequests implements RequestService {
     this.multiShard = new MultiShardOperations(shards);
     this.catalog =
         new CatalogOperations(
-            cluster,
-            new SafetyChecks(cluster, clock, scheduler),
-            keyspaces.valueLimitBytes(),
-            heap);
+            cluster, new SafetyChecks(cluster, clock, scheduler), keyspaces.valueLimitBytes());
     this.sessions = new SessionRegistration(shards, scheduler);
     this.rangeDeletions = new RangeDeletions(shards);
     this.transactions = new TransactionCoordinator(cluster, clock);
@@ -103,6 +100,7 @@ public final class ClusterRequests implements RequestService {
       caller.answer(new Response.Replicas(cluster.replicas()));
     } else {
       RoutingContext routing = RoutingContext.of(context, shards.map());
+      HeapLimits.PROCESS.check(request, cluster.catalog());
       start(routing, request, new Reply(routing, caller));
     }
   }

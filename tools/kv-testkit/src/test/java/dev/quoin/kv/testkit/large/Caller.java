@@ -35,9 +35,6 @@ final class Caller {
 
   private static final int GET_ALL_BYTES = 16 * MIB;
 
-  /** The smallest limit on a write or on its results. */
-  private static final int WRITE_BYTES = 15 * MIB;
-
   static final int WORK_PER_CALL = 100 * KIB;
   static final int WORK_PER_KEY = 200;
   private static final int MAX_REFUSALS = 200;
@@ -162,8 +159,8 @@ final class Caller {
 
   /** Returns whether a write may exceed a limit. */
   boolean isLargeWrite(Table table, int keys, long valueBytes) {
-
-    return 2L * keys * (table.keyBytes + Table.BYTES_PER_KEY) + valueBytes > WRITE_BYTES
+    return 2L * keys * (table.keyBytes + Table.BYTES_PER_KEY) + valueBytes
+            > choose.world().bytesPerWrite()
         || keys > choose.world().keysPerRequest();
   }
 

@@ -25,7 +25,6 @@ import java.util.stream.IntStream;
 
 /** A standalone node or a cluster of three, each node in a {@link Child} with default settings. */
 final class Nodes implements Deployment, AutoCloseable {
-  private static final int MAX_EVENTUAL_SHARDS = 16;
 
   /**
    * The heap that a cluster node needs without any data. Its budget, unlike that of a standalone
@@ -61,8 +60,7 @@ final class Nodes implements Deployment, AutoCloseable {
     }
     String raft = client.admin().map().keyspace(Kv.DEFAULT_KEYSPACE).pool();
     if (world.hasEventualPool()) {
-      int shards = Math.min(world.shards(), MAX_EVENTUAL_SHARDS);
-      client.admin().createPool("eventual", PoolMode.EVENTUAL, shards, "");
+      client.admin().createPool("eventual", PoolMode.EVENTUAL, world.eventualShards(), "");
     }
     for (Table table : tables) {
       String pool = table.isEventual ? "eventual" : raft;

@@ -1,7 +1,5 @@
 package dev.quoin.kv.testkit.large;
 
-import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.internal.RequestKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,14 +58,30 @@ record World(
     return subject == Subject.EMBEDDED;
   }
 
+  int eventualShards() {
+    return Math.min(shards, 16);
+  }
+
   long heapBytes() {
     return (long) heapMib * MIB;
   }
 
   /** Returns a number of keys that is just within a node's limit for one request. */
   long keysPerRequest() {
-    // A JVM can use slightly less than its heap size.
-    return RequestKeys.max(new HeapShare(heapBytes() / 20 * 19), subject == Subject.CLUSTER);
+    return usableHeapBytes() / (subject == Subject.CLUSTER ? 1024 : 512);
+  }
+
+  /** Returns a size that is just within every limit on a write and on its results. */
+  long bytesPerWrite() {
+    long replicas = 1L + shards + (hasEventualPool ? eventualShards() : 0);
+    return subject == Subject.CLUSTER
+        ? Math.max(2 * MIB, (usableHeapBytes() - replicas * 400 * KIB) / 8)
+        : 15 * MIB;
+  }
+
+  /** A JVM can use slightly less than its heap size. */
+  private long usableHeapBytes() {
+    return heapBytes() / 20 * 19;
   }
 
   /**
