@@ -37,6 +37,7 @@ final class Caller {
 
   static final int WORK_PER_CALL = 100 * KIB;
   static final int WORK_PER_KEY = 200;
+  private static final int FILL_BYTES = 3 * MIB;
   private static final int MAX_REFUSALS = 200;
 
   private final Choices choose;
@@ -109,7 +110,7 @@ final class Caller {
             table.routeOf(key, new Span(key, Math.min(own.to(), key + choose.recipe().maxKeys())));
         Batch.Builder batch = Batch.builder();
         int bytes = 0;
-        for (; key < route.to() && bytes < MIB; key++) {
+        for (; key < route.to() && bytes < FILL_BYTES; key++) {
           if (Table.length(table.get(key)) <= table.maxValueBytes / 8) {
             table.set(key, choose.value(table));
             batch.put(table.key(key), choose.bytes(table.get(key)));
@@ -247,7 +248,8 @@ final class Caller {
     } catch (KvException | CompletionException e) {
       Throwable cause = e instanceof CompletionException ? e.getCause() : e;
       if (cause instanceof KvException failure
-          && failure.outcome() == Outcome.NOT_APPLIED
+          // After an attempt without a response, even TOO_LARGE is in doubt. Later reads check it.
+          && (failure.outcome() == Outcome.NOT_APPLIED || failure.code() == TOO_LARGE)
           && (allowed.contains(failure.code())
               || (failure.code() == OVERLOADED && choose.threads() > 1))) {
         journal.call("  refused with " + failure.code());

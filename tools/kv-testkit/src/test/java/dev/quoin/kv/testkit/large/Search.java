@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -90,7 +91,12 @@ final class Search {
 
   /** Writes values until the data is several times the heap, or is so again. */
   private void fill(SplittableRandom random) {
-    List<Table> depleted = tables.stream().filter(Table::isDepleted).toList();
+    // The largest values come last, so that the measurement sees what they leave behind.
+    List<Table> depleted =
+        tables.stream()
+            .filter(Table::isDepleted)
+            .sorted(Comparator.comparingInt(table -> table.maxValueBytes))
+            .toList();
     if (!depleted.isEmpty()) {
       journal.round("fill");
       inParallel(Recipe.FILLING, random, FILLING_THREADS, caller -> caller.fill(depleted));

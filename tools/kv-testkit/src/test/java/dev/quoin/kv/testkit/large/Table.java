@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The model of one keyspace, in eight bytes per key.
  *
- * <p>Keys are numbered in their sort order, and their first byte is their route. The lower half
- * shares one route, and the upper half is spread over all others. A number beyond {@link #size}
- * names a key that is never written, on the route of that number modulo the size.
+ * <p>Keys are numbered in their sort order, and their first byte is their route. The first quarter
+ * shares one route, and the rest is spread over all others. A number beyond {@link #size} names a
+ * key that is never written, on the route of that number modulo the size.
  *
  * <p>A value is a slice of fixed random bytes, and is represented by its offset and length.
  *
@@ -30,7 +30,7 @@ final class Table {
   static final int BYTES_PER_KEY = 64;
 
   private static final int OFFSETS = 1 << 16;
-  private static final int ROUTES = 250;
+  private static final int ROUTES = 120;
   private static final Bytes NOISE = noise();
 
   final String name;
@@ -38,6 +38,7 @@ final class Table {
   final int keyBytes;
   final int maxValueBytes;
   final boolean isEventual;
+  private final int firstRouteKeys;
   private final int keysPerRoute;
   private final long[] values;
 
@@ -58,7 +59,8 @@ final class Table {
     this.keyBytes = keyBytes;
     this.maxValueBytes = maxValueBytes;
     this.isEventual = isEventual;
-    this.keysPerRoute = size / 2 / ROUTES + 1;
+    this.firstRouteKeys = size / 4;
+    this.keysPerRoute = (size - firstRouteKeys) / ROUTES + 1;
     this.values = new long[size];
     Arrays.fill(values, ABSENT);
   }
@@ -108,14 +110,14 @@ final class Table {
 
   int route(int key) {
     int index = key % size;
-    return index < size / 2 ? 0 : 1 + (index - size / 2) / keysPerRoute;
+    return index < firstRouteKeys ? 0 : 1 + (index - firstRouteKeys) / keysPerRoute;
   }
 
   /** Returns the keys of a span that have the route of {@code key}. */
   Span routeOf(int key, Span within) {
     int route = route(key);
-    int from = route == 0 ? 0 : size / 2 + (route - 1) * keysPerRoute;
-    int to = size / 2 + route * keysPerRoute;
+    int from = route == 0 ? 0 : firstRouteKeys + (route - 1) * keysPerRoute;
+    int to = firstRouteKeys + route * keysPerRoute;
     return new Span(Math.max(from, within.from()), Math.min(to, within.to()));
   }
 
