@@ -22,6 +22,9 @@ import dev.quoin.kv.testkit.large.Recipe.Kind;
 import dev.quoin.kv.testkit.large.Table.Span;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,18 +65,34 @@ final class Caller {
    */
   int run(long totalWork) {
     List<Kind> kinds = choose.recipe().kinds();
+    // The tables share the work evenly, or one call with many small keys would use up a round.
+    Map<Table, Long> workByTable = new HashMap<>();
     boolean isShortLived = choose.recipe().hasShortLivedClients();
-    for (int i = 0; accepted == 0 || work < totalWork; i++) {
+    for (int i = 0; accepted == 0 || !isDone(workByTable, totalWork); i++) {
       assertThat(accepted > 0 || i < MAX_REFUSALS).as("a call of %s succeeds", kinds).isTrue();
       Kind kind = kinds.get(accepted == 0 ? 0 : choose.random().nextInt(kinds.size()));
       try (Kv client = isShortLived ? deployment.connect() : null) {
         kv = client == null ? deployment.kv() : client;
         do {
-          make(kind, choose.table(kind));
+          Table table =
+              Collections.min(
+                  choose.tablesFor(kind),
+                  Comparator.comparing(it -> workByTable.getOrDefault(it, 0L)));
+          long before = work;
+          make(kind, table);
+          workByTable.merge(table, work - before, Long::sum);
         } while (isShortLived && choose.oneIn(4));
       }
     }
     return accepted;
+  }
+
+  /** Returns whether three tables have had their share, or the work is twice the plan. */
+  private boolean isDone(Map<Table, Long> workByTable, long totalWork) {
+    long share = totalWork / choose.tables().size();
+    return work >= 2 * totalWork
+        || workByTable.values().stream().mapToLong(done -> Math.min(done, share)).sum()
+            >= 3 * share;
   }
 
   private void make(Kind kind, Table table) {
@@ -207,7 +226,7 @@ final class Caller {
 
   void check(Table table, int key, Optional<Entry> found) {
     table.check(key, table.get(key), valueOf(found));
-    work += Table.length(table.get(key)) / 4;
+    work += Table.length(table.get(key)) / 16;
   }
 
   void check(Table table, int[] keys, Map<Bytes, Entry> found) {

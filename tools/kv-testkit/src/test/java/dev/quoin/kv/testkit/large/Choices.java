@@ -6,6 +6,8 @@ import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.testkit.large.Recipe.Kind;
 import dev.quoin.kv.testkit.large.Table.Span;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,10 +44,12 @@ record Choices(
     return world.callerBytes() / threads;
   }
 
-  Table table(Kind kind) {
-    List<Table> usable =
-        tables.stream().filter(table -> !table.isEventual || kind.worksInEventualPool()).toList();
-    return usable.get(random.nextInt(usable.size()));
+  /** Returns the tables that support a kind of call, starting at a random one. */
+  List<Table> tablesFor(Kind kind) {
+    List<Table> usable = new ArrayList<>(tables);
+    usable.removeIf(table -> table.isEventual && !kind.worksInEventualPool());
+    Collections.rotate(usable, random.nextInt(usable.size()));
+    return usable;
   }
 
   /** Returns the keys that only this thread uses. */

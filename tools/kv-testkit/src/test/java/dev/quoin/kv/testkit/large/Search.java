@@ -24,10 +24,10 @@ import java.util.function.Function;
  * Fills a store, and then runs rounds of random calls that must agree with a model and leave the
  * heap within its budget.
  *
- * <p>A <em>pass</em> has one round for each kind of call, and one restart. Two passes make every
- * kind of call from both long-lived and short-lived clients. Rounds are short, so a leak would not
- * reach the budget in one. The search therefore repeats a round, with more calls each time, for as
- * long as it makes the live heap grow.
+ * <p>A <em>pass</em> has one round for each kind of call, and ends with a restart. Two passes make
+ * every kind of call from both long-lived and short-lived clients. Rounds are short, so a leak
+ * would not reach the budget in one. The search therefore repeats a round, with more calls each
+ * time, for as long as it makes the live heap grow.
  *
  * <p>The seed determines the world and the recipe of each round. Repetitions depend on
  * measurements, so the calls of a replay can differ.
@@ -67,12 +67,12 @@ final class Search {
     Collections.shuffle(kinds, new Random(random.nextLong()));
     fill(random.split());
     for (int pass = 0; pass < plan.passes() && !isOver(); pass++) {
-      int restartAt = random.nextInt(kinds.size());
+
       for (int i = 0; i < kinds.size() && !isOver(); i++) {
         Recipe recipe = Recipe.of(kinds.get(i), (i + pass) % 2 == 0 && !world.isEmbedded(), random);
         SplittableRandom forRound = random.split();
         repeatWhileHeapGrows(recipe, forRound);
-        if (i == restartAt) {
+        if (i == kinds.size() - 1) {
           restart(recipe, forRound);
         }
         fill(forRound);
