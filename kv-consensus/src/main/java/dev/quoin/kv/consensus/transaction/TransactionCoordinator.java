@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.transaction;
 
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
@@ -59,6 +60,9 @@ public final class TransactionCoordinator {
 
   /** The number of decision records to delete in one batch. */
   private static final int FORGET_BATCH_SIZE = 16;
+
+  /** The values read pass through the decider's log and session, and so are copied several times. */
+  private static final int MAX_VALUE_BYTES = HeapShare.WHOLE.of(16, WriteCost.MAX_RESULT_BYTES);
 
   private static final TransactionId EXPIRED = new TransactionId(1, 1);
 
@@ -254,7 +258,7 @@ public final class TransactionCoordinator {
     private Result.@Nullable Refused hold(long bytes) {
       valueBytes += bytes;
       try {
-        WriteCost.check("the result of the transaction", valueBytes, WriteCost.MAX_RESULT_BYTES);
+        WriteCost.check("the result of the transaction", valueBytes, MAX_VALUE_BYTES);
         memory.growTo(valueBytes);
         return null;
       } catch (KvException e) {

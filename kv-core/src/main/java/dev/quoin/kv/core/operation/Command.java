@@ -356,7 +356,7 @@ public interface Command {
     @Override
     public void addCostTo(WriteCost cost) {
       TransactionSteps.addCost(checks, steps, cost);
-      cost.result(ResultCodec.encode(new Result.Transacted(failedCheck, results)).length());
+      cost.result(ResultCodec.length(new Result.Transacted(failedCheck, results)));
     }
 
     @Override

@@ -58,6 +58,17 @@ public final class ResultCodec {
     return out.finish();
   }
 
+  /** Returns the length of the encoded result, without holding all of it at once. */
+  static long length(Result.Transacted transacted) {
+    long length =
+        2L + varintBytes(transacted.failedCheck() + 1) + varintBytes(transacted.results().size());
+    for (Result part : transacted.results()) {
+      int own = encode(part).length();
+      length += varintBytes(own) + own;
+    }
+    return length;
+  }
+
   /** Writes the result of {@link #encode} as a byte string. */
   public static void encodeNested(Result result, BinaryWriter out) {
     if (result instanceof Result.Written written) {

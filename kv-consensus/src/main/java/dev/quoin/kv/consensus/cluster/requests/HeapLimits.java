@@ -30,8 +30,10 @@ record HeapLimits(long heapBytes) {
 
   /** Throws TOO_LARGE if a request has too many keys, or writes too many bytes. */
   void check(Request request, CatalogState state) {
-    RequestKeys.check(RequestKeys.count(request), heapBytes / HEAP_PER_KEY);
     RequestType type = RequestType.of(request);
+    // Each step of a transaction also has a result, which passes through the log.
+    int heapPerKey = type == RequestType.TRANSACT ? 2 * HEAP_PER_KEY : HEAP_PER_KEY;
+    RequestKeys.check(RequestKeys.count(request), heapBytes / heapPerKey);
     long bytes = type == RequestType.BATCH || type == RequestType.TRANSACT ? request.bytes() : 0;
     if (bytes <= MIN_WRITE_BYTES) {
       return;

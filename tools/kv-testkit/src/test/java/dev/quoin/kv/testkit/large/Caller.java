@@ -162,7 +162,9 @@ final class Caller {
   }
 
   int[] keysToGet(Table table) {
-    int[] keys = choose.keys(table, choose.oneIn(4) ? choose.route(table) : choose.own(table));
+    Span span = choose.oneIn(4) ? choose.route(table) : choose.own(table);
+    // A read that is too large costs little work, so every recipe can afford some.
+    int[] keys = choose.oneIn(4) ? choose.allKeys(table, span) : choose.keys(table, span);
     long room = Math.min(choose.readBytes(GET_ALL_BYTES), choose.callerBytes());
     int count = 0;
     while (count < keys.length && (room -= table.entryBytes(keys[count])) >= 0) {
@@ -181,7 +183,7 @@ final class Caller {
   boolean isLargeWrite(Table table, int keys, long valueBytes) {
     return 2L * keys * (table.keyBytes + Table.BYTES_PER_KEY) + valueBytes
             > choose.world().bytesPerWrite()
-        || keys > choose.world().keysPerRequest();
+        || keys > choose.world().keysPerRequest() / 2;
   }
 
   void scan(Table table, Span span, Scan scan, Function<Scan, Page> pages) {

@@ -74,7 +74,7 @@ record Choices(
     long max = Math.min(recipe.maxKeys(), REQUEST_BYTES / (table.keyBytes + 4));
     max = Math.min(max, callerBytes() / (table.keyBytes + CALLER_BYTES_PER_KEY));
     max = Math.min(max, MAX_NAMED_BYTES / table.maxValueBytes);
-    return upTo((int) (oneIn(3) ? max : Math.min(max, world.keysPerRequest())));
+    return upTo((int) Math.min(max, oneIn(3) ? max : world.keysPerRequest() / World.oneOf(random, 1, 2)));
   }
 
   /** Returns keys of a span. Beyond the span's size they either repeat or do not exist. */
@@ -88,6 +88,12 @@ record Choices(
                     + (first + i) % span.size()
                     + i / span.size() % (Integer.MAX_VALUE / table.size) * step)
         .toArray();
+  }
+
+  /** Returns the keys of a span, as far as the caller can hold them. */
+  int[] allKeys(Table table, Span span) {
+    long max = callerBytes() / (table.keyBytes + CALLER_BYTES_PER_KEY);
+    return IntStream.range(span.from(), span.to()).limit(Math.max(1, max)).toArray();
   }
 
   /**
