@@ -53,9 +53,15 @@ final class PoolModel implements ExecutionModel {
   }
 
   private void work() {
-    for (Runnable task = next(); !(task instanceof Stop); task = next()) {
-      task.run();
+    while (run(next())) {
+      // A local variable here would keep the last request and its response while the thread waits.
     }
+  }
+
+  /** Runs a task, and returns whether the thread should continue. */
+  private static boolean run(Runnable task) {
+    task.run();
+    return !(task instanceof Stop);
   }
 
   /** Takes the next task, ignoring any interrupt that a previous task left behind. */

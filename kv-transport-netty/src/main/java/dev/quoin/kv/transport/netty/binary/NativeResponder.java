@@ -183,6 +183,8 @@ final class NativeResponder extends Mailbox.Task implements Responder {
       return;
     }
     delivered = true;
+    // Whatever still refers to this call must not keep its response in memory.
+    end = null;
     if (!cancelled) {
       if (result instanceof Response last) {
         connection.write(this, last, true);
