@@ -26,6 +26,9 @@ record ChunkedRead(String keyspace, List<Bytes> keys, int from, int chunkSize, R
   /** The initial chunk size. */
   static final int CHUNK_KEYS = 32;
 
+  /** The size of a node's largest response, which only repeated keys can exceed. */
+  private static final int MAX_CHUNK_BYTES = 16 << 20;
+
   /** Builds the reply of one command from the chunks. */
   interface Reader {
     /** Receives a chunk: the requested keys, and the entries of those that exist. */
@@ -46,6 +49,17 @@ record ChunkedRead(String keyspace, List<Bytes> keys, int from, int chunkSize, R
     return keys.subList(from, Math.min(keys.size(), from + chunkSize));
   }
 
+  /** Returns how many of the keys to pass on. A repeated key is read once, but counts each time. */
+  private static int fitting(List<Bytes> keys, Map<Bytes, Entry> found) {
+    long bytes = 0;
+    int count = 0;
+    while (count < keys.size() && bytes <= MAX_CHUNK_BYTES) {
+      Entry entry = found.get(keys.get(count++));
+      bytes += entry == null ? 0 : entry.value().length();
+    }
+    return count;
+  }
+
   @Override
   public Request request() {
     return new Request.GetAll(keyspace, next(), ReadOptions.DEFAULT);
@@ -58,8 +72,9 @@ record ChunkedRead(String keyspace, List<Bytes> keys, int from, int chunkSize, R
       // Index by key, because a key that was requested twice may be returned only once.
       Map<Bytes, Entry> found = new HashMap<>();
       entries.entries().forEach(entry -> found.put(entry.key(), entry));
-      reader.read(next, found, out);
-      int to = from + next.size();
+      int count = fitting(next, found);
+      reader.read(next.subList(0, count), found, out);
+      int to = from + count;
       if (to < keys.size()) {
         return new ChunkedRead(keyspace, keys, to, chunkSize, reader);
       }

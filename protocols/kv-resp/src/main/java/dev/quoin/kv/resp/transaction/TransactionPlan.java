@@ -3,6 +3,7 @@ package dev.quoin.kv.resp.transaction;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -14,6 +15,7 @@ import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespVersion;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.rewrite.Rewrite;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -37,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * If one has changed, a new plan starts over. Used only on the connection's event loop.
  */
 public final class TransactionPlan {
+  /** A few bytes of commands can each put another copy of a large hash. */
+  private static final int MAX_REWRITTEN_BYTES = HeapShare.WHOLE.of(8, 32 << 20);
+
   private final String keyspace;
   private final List<Check> watched;
   private final List<QueuedCommand> queued;
@@ -55,6 +60,9 @@ public final class TransactionPlan {
 
   /** The index of each command's first part. */
   private final List<Integer> starts = new ArrayList<>();
+
+  /** The size of the values that the rewrites put. */
+  private long rewrittenBytes;
 
   public TransactionPlan(
       String keyspace,
@@ -108,6 +116,14 @@ public final class TransactionPlan {
       if (command.rewrite() != null) {
         apply(command.rewrite());
       }
+      if (rewrittenBytes > MAX_REWRITTEN_BYTES) {
+        return failure(
+            new Response.Failed(
+                ErrorCode.TOO_LARGE,
+                Outcome.NOT_APPLIED,
+                "the transaction rewrites more than %s bytes of values; send fewer commands at a time"
+                    .formatted(MAX_REWRITTEN_BYTES)));
+      }
     }
     if (parts.isEmpty() && checks.isEmpty()) {
       return (Step.Reply) out -> reply(List.of(), out);
@@ -135,10 +151,12 @@ public final class TransactionPlan {
     if (decision.deletes()) {
       add(new Request.Delete(keyspace, key, DeleteOptions.ALWAYS));
     } else if (decision.value() != null) {
+      rewrittenBytes += decision.value().length();
       Integer last = replaceable.get(key);
       if (last != null
           && decision.expiry() instanceof Expiry.Kept
           && parts.get(last) instanceof Request.Put earlier) {
+        rewrittenBytes -= earlier.value().length();
         parts.set(last, new Request.Put(keyspace, key, decision.value(), earlier.options()));
         values.put(key, decision.value());
       } else {

@@ -33,6 +33,18 @@ final class HashCommandsTest {
     return client.ask((commands + "|").replace("|", "\r\n")).replace("\r\n", "|");
   }
 
+  @Test
+  void transactionThatWouldCopyAHashHundredsOfTimesIsDiscarded() {
+    for (int field = 0; field < 20; field++) {
+      ask("HSET big f" + field + " " + "x".repeat(40_000));
+    }
+
+    assertThat(ask("MULTI|" + "HSET big n 1|EXPIRE big 3600|".repeat(700) + "EXEC|HLEN big"))
+        .contains("-EXECABORT", "the transaction rewrites more than")
+        .endsWith("|:20|");
+    assertThat(ask("MULTI|" + "HINCRBY big n 1|".repeat(100) + "EXEC")).endsWith("|:100|");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = ';',
