@@ -16,6 +16,7 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.internal.ResponseSize;
+import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
@@ -131,7 +132,7 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
   private <T> CompletableFuture<T> call(Function<EmbeddedKeyspace, T> operation) {
     CompletableFuture<T> future = new CompletableFuture<>();
     Deadline deadline = new Deadline(store.clock, timeout());
-    KvException noRoom = store.callbacks.checkRoom();
+    KvException noRoom = checkRoom();
     if (noRoom != null) {
       future.completeExceptionally(noRoom);
     } else if (!store.execute(() -> run(operation, deadline, future))) {
@@ -143,6 +144,11 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
     return future;
   }
 
+  /** Exempts the small reads with which a lease checks its locks, or it would be lost. */
+  private @Nullable KvException checkRoom() {
+    return name().equals(Leases.KEYSPACE) ? null : store.callbacks.checkRoom();
+  }
+
   private <T> void run(
       Function<EmbeddedKeyspace, T> operation, Deadline deadline, CompletableFuture<T> future) {
     if (future.isDone()) {
@@ -151,7 +157,7 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
     T result;
     try {
       deadline.check(Outcome.NOT_APPLIED);
-      KvException noRoom = store.callbacks.checkRoom();
+      KvException noRoom = checkRoom();
       if (noRoom != null) {
         throw noRoom;
       }

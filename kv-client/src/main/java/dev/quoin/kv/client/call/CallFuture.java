@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.internal.ResponseSize;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
+import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Callbacks;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The future is completed on the callback executor, so that the application's dependent actions
  * never run on an I/O thread. While the queue of that executor is full, new calls and the results
- * of reads fail with {@code OVERLOADED}.
+ * of reads fail with {@code OVERLOADED}, except for the small reads with which a lease checks its
+ * locks.
  */
 public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   /** The approximate size of a failure, so replacing a smaller result by one would save nothing. */
@@ -40,6 +42,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   private @Nullable Clock clock;
   private long deadlineNanos;
   private boolean isRead;
+  private boolean isOfLease;
 
   /**
    * Creates the future of a call that has not started.
@@ -83,7 +86,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   }
 
   private @Nullable KvException checkRoom() {
-    return callbacks instanceof Callbacks queue ? queue.checkRoom() : null;
+    return callbacks instanceof Callbacks queue && !isOfLease ? queue.checkRoom() : null;
   }
 
   @Override
@@ -129,6 +132,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     clock = source;
     deadlineNanos = nanos;
     isRead = !request.isWrite();
+    isOfLease = Leases.KEYSPACE.equals(request.keyspace());
   }
 
   boolean isOverdue() {

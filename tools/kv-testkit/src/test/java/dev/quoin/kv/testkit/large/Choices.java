@@ -74,7 +74,8 @@ record Choices(
     long max = Math.min(recipe.maxKeys(), REQUEST_BYTES / (table.keyBytes + 4));
     max = Math.min(max, callerBytes() / (table.keyBytes + CALLER_BYTES_PER_KEY));
     max = Math.min(max, MAX_NAMED_BYTES / table.maxValueBytes);
-    return upTo((int) Math.min(max, oneIn(3) ? max : world.keysPerRequest() / World.oneOf(random, 1, 2)));
+    return upTo(
+        (int) Math.min(max, oneIn(3) ? max : world.keysPerRequest() / World.oneOf(random, 1, 2)));
   }
 
   /** Returns keys of a span. Beyond the span's size they either repeat or do not exist. */

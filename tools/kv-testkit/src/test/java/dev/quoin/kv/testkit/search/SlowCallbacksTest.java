@@ -7,6 +7,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.tck.Awaits;
@@ -70,7 +71,10 @@ class SlowCallbacksTest {
         // Paces the loop, and shows that blocking calls keep working.
         assertThat(keyspace.get(KEY)).isPresent();
       }
+      // A lease makes this call after each renewal.
+      var tickets = stack.kv().keyspace(Leases.KEYSPACE).async().getAll(List.of(KEY));
       release.complete(true);
+      assertThat(tickets.join()).isEmpty();
 
       assertThat(rejected).hasPositiveValue();
       Awaits.until(() -> calls.stream().allMatch(CompletableFuture::isDone));
