@@ -231,7 +231,7 @@ final class EmbeddedTransactions implements TransactionalStore {
 
     @Override
     public void hold(long bytes) {
-      WriteCost.check("rewriting the stored values, with this heap,", bytes, MAX_REWRITTEN_BYTES);
+      WriteCost.check("the stored data that the transaction rewrites", bytes, MAX_REWRITTEN_BYTES);
       memory.growTo(bytes);
     }
 

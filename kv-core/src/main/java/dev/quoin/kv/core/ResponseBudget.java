@@ -20,7 +20,8 @@ public final class ResponseBudget implements AutoCloseable {
   /** The maximum size of the keys and values in one message. */
   public static final long MAX_BYTES = KeyspaceReader.MAX_RESPONSE_BYTES;
 
-  private static final long MAX_CHANGES_BYTES = 4 << 20;
+  /** The size of the changes in one response to a watch, unless one part is larger. */
+  public static final long MAX_CHANGES_BYTES = 4 << 20;
 
   private static final Response OVER_BUDGET =
       new Response.Failed(
@@ -44,7 +45,7 @@ public final class ResponseBudget implements AutoCloseable {
       return response;
     }
     long total = bytes.addAndGet(size);
-    if (total > size && (total > MAX_BYTES || !memory.tryGrowTo(total))) {
+    if (total > size && (total > MAX_BYTES || !memory.tryGrowWithinLimit(total))) {
       bytes.addAndGet(-size);
       return OVER_BUDGET;
     }
@@ -67,7 +68,7 @@ public final class ResponseBudget implements AutoCloseable {
     long total = 0;
     for (int i = 0; i < parts.size(); i++) {
       Part part = fit(parts.get(Math.floorMod(first + i, parts.size())));
-      long size = part.changes().stream().mapToLong(ResponseBudget::bytes).sum();
+      long size = bytes(part);
       if (size == 0 || total == 0 || total + size <= MAX_CHANGES_BYTES) {
         kept.add(part);
         total += size;
@@ -88,6 +89,15 @@ public final class ResponseBudget implements AutoCloseable {
         part.changes().stream()
             .map(change -> bytes(change) <= MAX_BYTES ? change : change.withoutPrevious())
             .toList());
+  }
+
+  /** Returns the size of the keys and values of a part's changes. */
+  public static long bytes(Part part) {
+    long bytes = 0;
+    for (Response.Changed change : part.changes()) {
+      bytes += bytes(change);
+    }
+    return bytes;
   }
 
   private static long bytes(Response.Changed change) {

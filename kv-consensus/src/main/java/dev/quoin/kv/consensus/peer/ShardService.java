@@ -66,7 +66,9 @@ public final class ShardService {
         Kind.SUBMIT_MANY, (from, input) -> ForwardedWrites.serve(input, clock.nanos(), shards));
     calls.serve(
         Kind.READ_MANY,
-        (from, input) -> service.counted(tally -> service.readMany(input, tally, clock.nanos())));
+        (from, input) ->
+            service.counted(
+                ResponseBudget.MAX_BYTES, tally -> service.readMany(input, tally, clock.nanos())));
   }
 
   private void serveCommands(Clock clock) {
@@ -96,7 +98,8 @@ public final class ShardService {
         });
     serve(
         Kind.READ,
-        (shard, request) -> counted(tally -> read(shard, request, tally, clock.nanos())));
+        (shard, request) ->
+            counted(Long.MAX_VALUE, tally -> read(shard, request, tally, clock.nanos())));
     serve(
         Kind.HISTORY,
         (shard, request) ->
@@ -105,8 +108,9 @@ public final class ShardService {
   }
 
   /** Runs reads whose entries count against this node's memory until the response is encoded. */
-  private CompletableFuture<Bytes> counted(Function<ReadTally, CompletableFuture<Bytes>> reads) {
-    ReadTally tally = new ReadTally(calls.workingMemory().reserve(), ResponseBudget.MAX_BYTES);
+  private CompletableFuture<Bytes> counted(
+      long maxBytes, Function<ReadTally, CompletableFuture<Bytes>> reads) {
+    ReadTally tally = new ReadTally(calls.workingMemory().reserve(), maxBytes);
     try {
       return reads.apply(tally).whenComplete((response, failure) -> tally.close());
     } catch (RuntimeException | Error e) {

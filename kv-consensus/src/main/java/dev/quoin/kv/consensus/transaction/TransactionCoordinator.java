@@ -1,6 +1,5 @@
 package dev.quoin.kv.consensus.transaction;
 
-import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
@@ -21,6 +20,7 @@ import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.core.operation.WriteCost;
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
@@ -61,7 +61,9 @@ public final class TransactionCoordinator {
   /** The number of decision records to delete in one batch. */
   private static final int FORGET_BATCH_SIZE = 16;
 
-  /** The values read pass through the decider's log and session, and so are copied several times. */
+  /**
+   * The values read pass through the decider's log and session, and so are copied several times.
+   */
   private static final int MAX_VALUE_BYTES = HeapShare.WHOLE.of(16, WriteCost.MAX_RESULT_BYTES);
 
   private static final TransactionId EXPIRED = new TransactionId(1, 1);

@@ -85,6 +85,18 @@ public final class WorkingMemory {
 
     /** Like {@link #growTo}, but returns false instead of throwing, and also once closed. */
     public synchronized boolean tryGrowTo(long bytes) {
+      if (!tryGrowWithinLimit(bytes) && !closed) {
+        exceeds = acquireExcess();
+        return exceeds;
+      }
+      return !closed;
+    }
+
+    /**
+     * Like {@link #tryGrowTo}, but never exceeds the limit. For a call that may yet wait for a
+     * lock, whose holder may be waiting to exceed it.
+     */
+    public synchronized boolean tryGrowWithinLimit(long bytes) {
       long missing = bytes - UNCOUNTED_BYTES - countedBytes;
       if (closed || exceeds || missing <= 0) {
         return !closed;
@@ -95,8 +107,7 @@ public final class WorkingMemory {
         return true;
       }
       usedBytes.addAndGet(-more);
-      exceeds = acquireExcess();
-      return exceeds;
+      return false;
     }
 
     @GuardedBy("this")

@@ -121,7 +121,8 @@ public interface ConsensusGroup {
 
   /**
    * Asks the member to take a snapshot and to release the entries up to {@code index}, because the
-   * node's log is full. It may keep entries that another member needs, and is then asked again.
+   * node's log is full or its entries take too much memory. It may keep entries that another member
+   * needs, and is then asked again.
    *
    * @param absent the members for which it should keep none
    */

@@ -12,7 +12,7 @@ import java.util.ArrayDeque;
 
 /**
  * A write batch that encodes each record as it is added. From a large value on, it first collects
- * the records, so that the buffer grows once and exactly: doubling it would briefly need three
+ * the records, so that the buffer grows once: doubling it step by step would briefly need three
  * times their size.
  */
 final class MmapBatch implements WriteBatch {

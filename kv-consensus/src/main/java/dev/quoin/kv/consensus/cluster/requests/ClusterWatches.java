@@ -162,14 +162,12 @@ final class ClusterWatches {
               Math.max(MIN_SHARD_BYTES, RESPONSE_BYTES / targets.size()),
               isNonWaiting ? 0 : request.waitMillis()));
     }
+    int turn = polls.get() & 0xFFFF;
     CompletableFuture<Answer> answer =
-        new ShardPoll(query -> changes(query, routing.deadlineNanos()), clock, queries)
+        new ShardPoll(query -> changes(query, routing.deadlineNanos()), clock, queries, turn)
             .start()
             .thenApply(
-                parts ->
-                    Answer.of(
-                        new Response.Changes(
-                            number, ResponseBudget.fit(parts, polls.get() & 0xFFFF))));
+                parts -> Answer.of(new Response.Changes(number, ResponseBudget.fit(parts, turn))));
     return isNonWaiting && !isInitial && !isInherited && request.waitMillis() > 0
         ? answer.thenCompose(immediate -> pollAgainIfEmpty(routing, request, token, immediate))
         : answer;

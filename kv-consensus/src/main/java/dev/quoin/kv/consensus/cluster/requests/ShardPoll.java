@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.cluster.requests;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.history.PendingChanges;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.internal.Futures;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,11 @@ final class ShardPoll {
   private final Clock clock;
   private final List<Query.ReadChanges> queries;
   private final long beganNanos;
+
+  /** Rotates the shard whose changes are kept first, so that none starves. */
+  private final int turn;
+
+  private final AtomicLong bytes = new AtomicLong();
   private final AtomicReferenceArray<@Nullable Part> parts;
   private final AtomicReferenceArray<@Nullable CompletableFuture<Part>> inFlight;
   private final AtomicInteger unanswered;
@@ -36,7 +43,9 @@ final class ShardPoll {
   ShardPoll(
       Function<Query.ReadChanges, CompletableFuture<Part>> shards,
       Clock clock,
-      List<Query.ReadChanges> queries) {
+      List<Query.ReadChanges> queries,
+      int turn) {
+    this.turn = turn;
     this.shards = shards;
     this.clock = clock;
     this.queries = queries;
@@ -94,12 +103,30 @@ final class ShardPoll {
       pollShard(shard, part.position(), left);
       return;
     }
+    if (bytes.addAndGet(ResponseBudget.bytes(part)) > ResponseBudget.MAX_CHANGES_BYTES) {
+      dropSurplus();
+    }
     // A non-waiting poll collects all shards, so that the token advances in each.
     if (waitMillis > 0 && !part.changes().isEmpty()) {
       hasChanges = true;
     }
     unanswered.decrementAndGet();
     endIfDue();
+  }
+
+  /** Every shard returns at least one change, however large. The client polls again for these. */
+  private synchronized void dropSurplus() {
+    long kept = 0;
+    for (int i = 0; i < parts.length(); i++) {
+      int shard = (turn + i) % parts.length();
+      Part part = parts.get(shard);
+      long size = part == null ? 0 : ResponseBudget.bytes(part);
+      if (size > 0 && kept > 0 && kept + size > ResponseBudget.MAX_CHANGES_BYTES) {
+        parts.set(shard, null);
+      } else {
+        kept += size;
+      }
+    }
   }
 
   private void failed(int shard, Throwable cause) {
@@ -119,6 +146,16 @@ final class ShardPoll {
     if (!started || (!hasChanges && unanswered.get() > 0) || !end()) {
       return;
     }
+    List<Part> collected = collect();
+    Throwable failure = retryableFailure;
+    if (collected.isEmpty() && failure != null) {
+      answer.completeExceptionally(failure);
+    } else {
+      answer.complete(collected);
+    }
+  }
+
+  private synchronized List<Part> collect() {
     List<Part> collected = new ArrayList<>();
     for (int shard = 0; shard < parts.length(); shard++) {
       Part part = parts.get(shard);
@@ -126,12 +163,7 @@ final class ShardPoll {
         collected.add(part);
       }
     }
-    Throwable failure = retryableFailure;
-    if (collected.isEmpty() && failure != null) {
-      answer.completeExceptionally(failure);
-    } else {
-      answer.complete(collected);
-    }
+    return collected;
   }
 
   /** Stops all polls, collecting local replicas' positions. Returns false if already stopped. */

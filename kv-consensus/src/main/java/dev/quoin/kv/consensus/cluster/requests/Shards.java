@@ -21,6 +21,7 @@ import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.HeldSnapshot;
 import dev.quoin.kv.core.state.HeldSnapshots;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
@@ -217,13 +218,12 @@ final class Shards {
         .thenCompose(group -> cluster.shard(group).readAt(node, read, routing.deadlineNanos()))
         .exceptionally(
             failure -> {
-              // No other replica has this part, so a retry elsewhere could not help.
-              KvException why = Failure.of(failure);
-              boolean isLost =
-                  why.code() == ErrorCode.UNAVAILABLE
-                      || why.code() == ErrorCode.CLOSED
-                      || !exists(location.group());
-              throw isLost ? HeldSnapshots.gone() : why;
+              CatalogState.Group group = cluster.catalog().groups().get(location.group());
+              boolean isStillThere =
+                  group != null
+                      && group.replicas().stream()
+                          .anyMatch(id -> new NodeId(id).name().equals(node));
+              throw isStillThere ? Failure.of(failure) : HeldSnapshots.gone();
             });
   }
 

@@ -74,13 +74,10 @@ class GatheredReadsTest {
   void combinedGetsKeepOnlyWhatTheMemoryHasRoomFor() {
     List<Request> gets =
         KEYS.stream().<Request>map(key -> ClusterFixture.get("default", key.toUtf8())).toList();
-    try (WorkingMemory.Reservation other = memory.reserve()) {
-      other.growTo(16 << 20);
 
-      List<Response> responses = ((Response.Many) fixture.call(new Request.Many(gets))).responses();
+    List<Response> responses = ((Response.Many) fixture.call(new Request.Many(gets))).responses();
 
-      assertThat(responses.subList(0, 4)).hasOnlyElementsOfType(Response.Found.class);
-      assertThat(responses.subList(4, 40)).hasOnlyElementsOfType(Response.Failed.class);
-    }
+    assertThat(responses.subList(0, 4)).hasOnlyElementsOfType(Response.Found.class);
+    assertThat(responses.subList(4, 40)).hasOnlyElementsOfType(Response.Failed.class);
   }
 }

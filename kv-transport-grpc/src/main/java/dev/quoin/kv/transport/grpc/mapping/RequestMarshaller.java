@@ -10,6 +10,7 @@ import dev.quoin.kv.spi.internal.RequestKeys;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +44,11 @@ final class RequestMarshaller<Q extends Message> implements Marshaller<Q> {
   }
 
   @Override
-  public @Nullable Q parse(InputStream bytes) {
+  public @Nullable Q parse(InputStream message) {
     try {
+      // A stream that decompresses can be read only once, and does not know its length.
+      InputStream bytes =
+          message.markSupported() ? message : new ByteArrayInputStream(message.readAllBytes());
       return countKeys(bytes) > RequestKeys.MAX_DECODED ? tooManyKeys : messages.parse(bytes);
     } catch (IOException e) {
       return null;
@@ -58,8 +62,7 @@ final class RequestMarshaller<Q extends Message> implements Marshaller<Q> {
 
   /** Counts without allocating or consuming anything. Returns 0 if there cannot be too many. */
   private long countKeys(InputStream bytes) throws IOException {
-    if (bytes.available() <= RequestKeys.MAX_DECODED * MIN_ELEMENT_BYTES
-        || !bytes.markSupported()) {
+    if (bytes.available() <= RequestKeys.MAX_DECODED * MIN_ELEMENT_BYTES) {
       return 0;
     }
     bytes.mark(Integer.MAX_VALUE);

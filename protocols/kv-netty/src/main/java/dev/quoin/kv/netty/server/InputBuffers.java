@@ -20,8 +20,9 @@ public final class InputBuffers {
   /** The most by which one allocation of a smaller buffer grows Netty's pool. */
   private static final long CHUNK_BYTES = 8 << 20;
 
-  /** Every event loop may add a chunk at the same moment. */
-  private static final long MARGIN_BYTES = CHUNK_BYTES * Runtime.getRuntime().availableProcessors();
+  /** Every event loop may add a chunk at the same moment, but many seldom do. */
+  private static final long MARGIN_BYTES =
+      CHUNK_BYTES * Math.min(8, Runtime.getRuntime().availableProcessors());
 
   /** The size of a buffer for reading a socket. */
   private static final int READ_BYTES = 64 << 10;
