@@ -11,13 +11,11 @@ import dev.quoin.kv.storage.mmap.segment.RecordFormat;
 import java.util.ArrayDeque;
 
 /**
- * A write batch that encodes each record as it is added. From a large value on, it first collects
- * the records, so that the buffer grows once: doubling it step by step would briefly need three
- * times their size.
+ * A write batch that encodes each record as it is added. Once it is large, it only collects the
+ * records, so that the buffer grows once: doubling it would briefly need three times their size.
  */
 final class MmapBatch implements WriteBatch {
-  private static final int LARGE_VALUE_BYTES = 64 << 10;
-  private static final int MAX_COLLECTED = 4096;
+  private static final int LARGE_BYTES = 1 << 20;
 
   private record Write(MmapTable table, Bytes key, Bytes head, Bytes body, boolean tombstone) {}
 
@@ -55,10 +53,7 @@ final class MmapBatch implements WriteBatch {
   private void add(MmapTable table, Bytes key, Bytes head, Bytes body, boolean tombstone) {
     long more = (long) key.length() + head.length() + body.length();
     Limits.ALL.checkBatch(payload + more);
-    if (collected.size() == MAX_COLLECTED) {
-      encodeCollected();
-    }
-    if (collected.isEmpty() && body.length() < LARGE_VALUE_BYTES) {
+    if (collected.isEmpty() && records.length() + more < LARGE_BYTES) {
       records.add(table, key, head, body, tombstone);
     } else {
       Write write = new Write(table, key, head, body, tombstone);
