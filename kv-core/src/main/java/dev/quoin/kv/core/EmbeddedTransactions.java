@@ -8,7 +8,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.ValueHeader;
-import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.LeaseIndex;
 import dev.quoin.kv.core.operation.LeaseOperation;
 import dev.quoin.kv.core.operation.Operation;
@@ -17,10 +16,8 @@ import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.StoredEntry;
 import dev.quoin.kv.core.operation.TransactOperation;
 import dev.quoin.kv.core.operation.WorkingMemory;
-import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.core.operation.WriteView;
 import dev.quoin.kv.core.session.Receipt;
-import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
@@ -43,13 +40,6 @@ import org.jspecify.annotations.Nullable;
  * if it checks a range, and commits as one engine write.
  */
 final class EmbeddedTransactions implements TransactionalStore {
-  /**
-   * The maximum size of the stored values that a transaction rewrites, such as by an append. The
-   * engine's batch and the history for watches may each need as much again.
-   */
-  private static final long MAX_REWRITTEN_BYTES =
-      Math.max(CommandCodec.MAX_VALUE_BYTES, HeapShare.WHOLE.heapBytes() / 6);
-
   private final EmbeddedStore store;
 
   EmbeddedTransactions(EmbeddedStore store) {
@@ -145,6 +135,7 @@ final class EmbeddedTransactions implements TransactionalStore {
     try {
       Plan plan = new Plan(durability, batch, deadline);
       Operation command = plan.command(request);
+      WriteLimits.PROCESS.check(command);
       IndexView index = new IndexView(store, batch, store.revisions::stamp);
       store.locks.lock(plan.stripes, deadline);
       boolean written = false;
@@ -231,7 +222,7 @@ final class EmbeddedTransactions implements TransactionalStore {
 
     @Override
     public void hold(long bytes) {
-      WriteCost.check("the stored data that the transaction rewrites", bytes, MAX_REWRITTEN_BYTES);
+      WriteLimits.PROCESS.checkRewritten(bytes);
       memory.growTo(bytes);
     }
 

@@ -124,6 +124,9 @@ final class KeyspaceWrites {
     KeyspaceTable keyspace = write.makesKeyspace() ? findOrCreate() : find();
     Operation operation =
         keyspace == null ? null : Operation.of(keyspace.route(), write, REMOVED_PER_STEP);
+    if (operation instanceof BatchOperation) {
+      WriteLimits.PROCESS.check(operation);
+    }
     if (keyspace != null && write.makesKeyspace()) {
       store.evictions.keepUp(keyspace, deadline);
     }

@@ -181,7 +181,7 @@ final class Caller {
 
   /** Returns whether a write may exceed a limit. */
   boolean isLargeWrite(Table table, int keys, long valueBytes) {
-    return 2L * keys * (table.keyBytes + Table.BYTES_PER_KEY) + valueBytes
+    return 3L * keys * (table.keyBytes + Table.BYTES_PER_KEY) + valueBytes
             > choose.world().bytesPerWrite()
         || keys > choose.world().keysPerRequest() / 2;
   }

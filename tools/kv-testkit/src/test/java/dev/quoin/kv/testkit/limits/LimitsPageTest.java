@@ -34,6 +34,15 @@ final class LimitsPageTest {
               "Time for which a cross-shard transaction holds locks",
               "tools/kv-testkit SlowTransactionsTest.abandonedTransactionIsUnlockedSoonerThanOneWithALiveCoordinator"),
           Map.entry(
+              "Keys and checks in one request",
+              "tools/kv-testkit TooManyKeysTest.requestFailsAsTooLargeAndItsConnectionContinues"),
+          Map.entry(
+              "Batch or transaction in a cluster",
+              "kv-consensus HeapLimitsTest.onlyASmallHeapLowersTheLimitOfABatch"),
+          Map.entry(
+              "Embedded or standalone write, by heap",
+              "kv-core WriteLimitsTest.onlyASmallHeapLowersTheLimitOfABatch"),
+          Map.entry(
               "Replicas per shard",
               "tools/kv-testkit RepairTest.deadNodeStaysInItsReplicaGroupsIfNoSpareNodeCanReplaceIt"),
           Map.entry(
