@@ -49,7 +49,7 @@ final class RequestMarshaller<Q extends Message> implements Marshaller<Q> {
       // A stream that decompresses can be read only once, and does not know its length.
       InputStream bytes =
           message.markSupported() ? message : new ByteArrayInputStream(message.readAllBytes());
-      return countKeys(bytes) > RequestKeys.MAX_DECODED ? tooManyKeys : messages.parse(bytes);
+      return countKeys(bytes) > RpcMethod.MAX_KEYS ? tooManyKeys : messages.parse(bytes);
     } catch (IOException e) {
       return null;
     } catch (StatusRuntimeException e) {
@@ -62,7 +62,7 @@ final class RequestMarshaller<Q extends Message> implements Marshaller<Q> {
 
   /** Counts without allocating or consuming anything. Returns 0 if there cannot be too many. */
   private long countKeys(InputStream bytes) throws IOException {
-    if (bytes.available() <= RequestKeys.MAX_DECODED * MIN_ELEMENT_BYTES) {
+    if (bytes.available() <= RpcMethod.MAX_KEYS * MIN_ELEMENT_BYTES) {
       return 0;
     }
     bytes.mark(Integer.MAX_VALUE);

@@ -1,6 +1,7 @@
 package dev.quoin.kv.transport.grpc.mapping;
 
 import com.google.protobuf.Message;
+import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.transport.grpc.v1.Context;
@@ -34,6 +35,9 @@ public record RpcMethod<R extends Request, Q extends Message, A extends Message>
     Function<A, Response> responseDecoder,
     Predicate<A> last,
     @Nullable Credit<Q> credit) {
+  /** Half of the usual limit, because each key and entry also exists as a protobuf message. */
+  public static final long MAX_KEYS = RequestKeys.MAX_DECODED / 2;
+
   @FunctionalInterface
   interface Encoder<R, Q> {
     Q encode(R request, @Nullable Context context);

@@ -30,6 +30,9 @@ public final class CallMemory extends ServerStreamTracer {
   /** The approximate overhead of a call, mostly inside gRPC. */
   private static final long FIXED_BYTES = 2_048;
 
+  /** How much of a request may arrive between two checks of the buffers that are in use. */
+  private static final long STEP_BYTES = 64 << 10;
+
   private static final Context.Key<CallMemory> KEY = Context.key("dev.quoin.memory");
 
   private final boolean withoutDeadline;
@@ -120,14 +123,22 @@ public final class CallMemory extends ServerStreamTracer {
 
   @Override
   public void inboundWireSize(long bytes) {
+    boolean isNewStep = (incomingBytes + bytes) / STEP_BYTES > incomingBytes / STEP_BYTES;
     incomingBytes += bytes;
-    reserveIncoming();
+    if (isNewStep && connection != null && !connection.hasBuffersFor(incomingBytes)) {
+      refuse();
+    } else {
+      reserveIncoming();
+    }
   }
 
   private void reserveIncoming() {
-    if (reserve(incomingBytes)) {
-      return;
+    if (!reserve(incomingBytes)) {
+      refuse();
     }
+  }
+
+  private void refuse() {
     if (onOverBudget != null) {
       onOverBudget.run();
     } else if (connection != null) {

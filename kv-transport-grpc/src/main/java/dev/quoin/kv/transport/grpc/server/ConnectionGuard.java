@@ -1,8 +1,10 @@
 package dev.quoin.kv.transport.grpc.server;
 
+import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelDuplexHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
@@ -55,6 +57,20 @@ final class ConnectionGuard extends ChannelDuplexHandler {
 
   MemoryBudget.Share share() {
     return share;
+  }
+
+  /**
+   * Returns whether a request of which this much has arrived may continue. gRPC keeps each part of
+   * a request as a slice of a larger read buffer, so interleaved requests hold several times the
+   * memory that they reserve. A request that dominates the budget continues, so that one of the
+   * maximum size can always arrive.
+   */
+  boolean hasBuffersFor(long requestBytes) {
+    ChannelHandlerContext known = context;
+    return known == null
+        || share.isMostOfTheBudget(requestBytes)
+        || !(known.alloc() instanceof PooledByteBufAllocator pool)
+        || pool.pinnedDirectMemory() <= HeapShare.directBytes() / 3;
   }
 
   /** Closes the connection immediately, discarding unsent data. May be called on any thread. */

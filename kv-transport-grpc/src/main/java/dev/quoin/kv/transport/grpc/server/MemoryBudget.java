@@ -57,6 +57,11 @@ public final class MemoryBudget {
       return false;
     }
 
+    /** Returns whether this is at least half of what all connections have reserved. */
+    boolean isMostOfTheBudget(long bytes) {
+      return 2 * bytes >= taken.get();
+    }
+
     void release(long bytes) {
       own.addAndGet(-bytes);
       taken.addAndGet(-bytes);

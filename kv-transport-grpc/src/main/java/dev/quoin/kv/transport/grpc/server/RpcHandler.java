@@ -100,7 +100,7 @@ final class RpcHandler<R extends Request, Q extends Message, A extends Message>
         return;
       }
       if (rpc.hasTooManyKeys(received)) {
-        refuse(RequestKeys.tooMany(RequestKeys.MAX_DECODED));
+        refuse(RequestKeys.tooMany(RpcMethod.MAX_KEYS));
         return;
       }
       RpcMethod.Credit<Q> credit = rpc.credit();

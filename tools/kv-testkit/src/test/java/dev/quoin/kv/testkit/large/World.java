@@ -68,7 +68,8 @@ record World(
 
   /** Returns a number of keys that is just within a node's limit for one request. */
   long keysPerRequest() {
-    return usableHeapBytes() / (subject == Subject.CLUSTER ? 1024 : 512);
+    boolean isLower = subject == Subject.CLUSTER || transport.equals("grpc");
+    return usableHeapBytes() / (isLower ? 1024 : 512);
   }
 
   /** Returns a size that is just within every limit on a write and on its results. */

@@ -44,7 +44,8 @@ class TooManyKeysTest {
                 (context, request, responder) -> responder.answer(NOTHING, true));
         ClientTransport client = isGrpc ? GrpcTransport.client() : NettyTransport.client();
         Connection connection = client.connect(listener.endpoint(), TIMEOUT).join()) {
-      assertThat(getAll(connection, Bytes.utf8("k"), (int) RequestKeys.MAX_DECODED + 1))
+      int maxKeys = (int) RequestKeys.MAX_DECODED / (isGrpc ? 2 : 1);
+      assertThat(getAll(connection, Bytes.utf8("k"), maxKeys + 1))
           .isInstanceOfSatisfying(
               KvException.class,
               e -> {
