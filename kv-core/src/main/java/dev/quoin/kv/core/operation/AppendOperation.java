@@ -63,6 +63,6 @@ public record AppendOperation(int keyspace, Bytes key, Bytes suffix, int limitBy
     }
     Bytes value = before == null ? suffix : before.value().concat(suffix);
     return Result.updated(
-        view.write(keyspace, key, value, Lifespan.KEPT, StoredEntry.header(before)), length);
+        view.write(keyspace, key, value, Lifespan.KEPT, StoredEntry.headerOf(before)), length);
   }
 }

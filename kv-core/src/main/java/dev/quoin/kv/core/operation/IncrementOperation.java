@@ -57,6 +57,6 @@ public record IncrementOperation(int keyspace, Bytes key, long delta) implements
     }
     Bytes value = Bytes.utf8(Long.toString(sum));
     return Result.updated(
-        view.write(keyspace, key, value, Lifespan.KEPT, StoredEntry.header(before)), sum);
+        view.write(keyspace, key, value, Lifespan.KEPT, StoredEntry.headerOf(before)), sum);
   }
 }

@@ -21,7 +21,7 @@ public record StoredEntry(ValueHeader header, Bytes value) {
     return entry == null ? null : entry.header.version();
   }
 
-  static @Nullable ValueHeader header(@Nullable StoredEntry entry) {
+  static @Nullable ValueHeader headerOf(@Nullable StoredEntry entry) {
     return entry == null ? null : entry.header;
   }
 }

@@ -28,7 +28,7 @@ public interface WriteView {
 
   /** Like {@link #find}, for a caller that does not need the value. */
   default @Nullable ValueHeader header(int keyspace, Bytes key) {
-    return StoredEntry.header(find(keyspace, key));
+    return StoredEntry.headerOf(find(keyspace, key));
   }
 
   /**

@@ -112,7 +112,7 @@ public final class Replication implements AutoCloseable {
       opened.add(consensus::close);
       IndexBudget indexes = new IndexBudget(options.heap(), given.memoryBytes());
       ReplicaMemory memory = new ReplicaMemory(options.heap());
-      opened.add(indexes.count(memory::retainedBytes)::run);
+      opened.add(indexes.count(memory::retainedBytes));
       this.parts =
           new GroupParts(
               given.platform(),

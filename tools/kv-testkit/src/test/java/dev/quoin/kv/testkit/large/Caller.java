@@ -222,12 +222,12 @@ final class Caller {
     return kv.keyspace(table.name);
   }
 
-  static @Nullable Bytes valueOf(Optional<Entry> entry) {
+  static @Nullable Bytes entryValue(Optional<Entry> entry) {
     return entry.map(Entry::value).orElse(null);
   }
 
   void check(Table table, int key, Optional<Entry> found) {
-    table.check(key, table.get(key), valueOf(found));
+    table.check(key, table.get(key), entryValue(found));
     work += Table.length(table.get(key)) / 16;
   }
 

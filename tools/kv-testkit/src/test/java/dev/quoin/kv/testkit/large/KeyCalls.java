@@ -3,8 +3,8 @@ package dev.quoin.kv.testkit.large;
 import static dev.quoin.kv.ErrorCode.OVERLOADED;
 import static dev.quoin.kv.testkit.large.Caller.WORK_PER_CALL;
 import static dev.quoin.kv.testkit.large.Caller.WORK_PER_KEY;
+import static dev.quoin.kv.testkit.large.Caller.entryValue;
 import static dev.quoin.kv.testkit.large.Caller.tooLargeIf;
-import static dev.quoin.kv.testkit.large.Caller.valueOf;
 import static dev.quoin.kv.testkit.large.Table.ABSENT;
 import static dev.quoin.kv.testkit.large.World.KIB;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -163,7 +163,7 @@ record KeyCalls(Caller caller, Choices choose) {
                   .thenRun(() -> table.set(key, value))
               : keyspace
                   .get(table.key(key))
-                  .thenAccept(found -> table.check(key, value, valueOf(found))));
+                  .thenAccept(found -> table.check(key, value, entryValue(found))));
     }
     caller.addWork(WORK_PER_CALL);
     futures.forEach(future -> caller.attempt("an async call", Set.of(OVERLOADED), future::join));

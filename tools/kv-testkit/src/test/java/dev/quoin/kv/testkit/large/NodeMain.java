@@ -18,6 +18,7 @@ final class NodeMain {
   private NodeMain() {}
 
   /** Takes the path of the node's configuration. */
+  @SuppressWarnings("CatchAndPrintStackTrace") // The search shows this process's output.
   public static void main(String[] arguments) {
     try {
       serve(NodeConfig.parse(Files.readString(Path.of(arguments[0])), arguments[0], Map.of()));

@@ -1,8 +1,8 @@
 package dev.quoin.kv.testkit.large;
 
 import static dev.quoin.kv.testkit.large.Caller.WORK_PER_KEY;
+import static dev.quoin.kv.testkit.large.Caller.entryValue;
 import static dev.quoin.kv.testkit.large.Caller.tooLargeIf;
-import static dev.quoin.kv.testkit.large.Caller.valueOf;
 import static dev.quoin.kv.testkit.large.Table.ABSENT;
 import static dev.quoin.kv.testkit.large.World.KIB;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -111,7 +111,7 @@ record TransactionCalls(Caller caller, Choices choose, Map<Bytes, Long> counters
           for (int i = 0, gets = 0; i < branch.length; i++) {
             if (branch[i] instanceof TransactionRequest.Get get) {
               long value = expected.get(gets++);
-              table.check(Table.number(get.key()), value, valueOf(result.entries().get(i)));
+              table.check(Table.number(get.key()), value, entryValue(result.entries().get(i)));
               caller.addWork(Table.length(value));
             }
           }

@@ -33,6 +33,7 @@ record World(
   }
 
   /** Consecutive seeds take the engines and the shard counts in turn, so a few cover them all. */
+  @SuppressWarnings("EnumOrdinal") // It only gives the subjects of one seed different engines.
   static World of(Subject subject, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     boolean isCluster = subject == Subject.CLUSTER;
