@@ -21,6 +21,7 @@ import dev.quoin.kv.spi.storage.Table;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param number the number of the keyspace
  * @param source the engine, or a snapshot of it
  * @param sourceTime the hybrid time of a snapshot, which shows no later renewal of a lease
+ * @param expired receives the end, in milliseconds since 1970, of each entry that a read omits
  */
 public record KeyspaceReader(
     String name,
@@ -41,7 +43,8 @@ public record KeyspaceReader(
     StorageEngine engine,
     StorageReader source,
     long sourceTime,
-    Table table) {
+    Table table,
+    LongConsumer expired) {
   /** The value of {@code now} for a store that has no expiring entries. */
   public static final long NOTHING_EXPIRES = 0;
 
@@ -65,12 +68,17 @@ public record KeyspaceReader(
 
   /** Creates a reader of the engine's current state. */
   public KeyspaceReader(String name, int number, StorageEngine engine, Table table) {
-    this(name, number, engine, engine, Long.MAX_VALUE, table);
+    this(name, number, engine, engine, Long.MAX_VALUE, table, endMillis -> {});
   }
 
   /** Returns a reader of the same keyspace in a snapshot of the engine. */
   public KeyspaceReader in(Snapshot snapshot, long time) {
-    return new KeyspaceReader(name, number, engine, snapshot, time, table);
+    return new KeyspaceReader(name, number, engine, snapshot, time, table, expired);
+  }
+
+  /** Returns a reader of the same entries that reports the expired ones to {@code listener}. */
+  public KeyspaceReader reporting(LongConsumer listener) {
+    return new KeyspaceReader(name, number, engine, source, sourceTime, table, listener);
   }
 
   /** Returns an entry, or null if it is absent or has expired at the hybrid time {@code now}. */
@@ -257,8 +265,12 @@ public record KeyspaceReader(
       return false;
     }
     boolean isLease = expiry < 0;
-    return HybridLogicalClock.millis(isLease ? Math.min(now, sourceTime) : now)
-        >= endMillis(expiry);
+    long end = endMillis(expiry);
+    if (HybridLogicalClock.millis(isLease ? Math.min(now, sourceTime) : now) < end) {
+      return false;
+    }
+    expired.accept(end);
+    return true;
   }
 
   /** Resolves the expiry field of a header, which may name a lease. */
