@@ -23,6 +23,12 @@ public final class ReplicaMemory {
   /** How long applying waits for memory. It then continues, because the other engine may hang. */
   private static final Duration APPLY_WAIT = Duration.ofSeconds(5);
 
+  /** What a replica needs besides its index, even if it is empty. Most is for Raft's log. */
+  private static final long BYTES_PER_REPLICA = 288 << 10;
+
+  /** The replicas that fit in the memory which {@link HeapShare#nodeIndexBytes} sets aside. */
+  private static final int BASE_REPLICAS = 16;
+
   private final long maxSessionBytes;
   private final long maxPreparedBytes;
   private final long maxQueuedBytes;
@@ -46,9 +52,13 @@ public final class ReplicaMemory {
     replicas.remove(replica);
   }
 
-  /** Returns the approximate size of the sessions and prepared transactions. Never blocks. */
+  /**
+   * Returns the approximate size of the replicas, with their sessions and prepared transactions but
+   * without their indexes. Never blocks.
+   */
   public long retainedBytes() {
-    return sum(machine -> machine.sessionBytes() + machine.preparedBytes());
+    return Math.max(0, replicas.size() - BASE_REPLICAS) * BYTES_PER_REPLICA
+        + sum(machine -> machine.sessionBytes() + machine.preparedBytes());
   }
 
   private long sum(ToLongFunction<KeyspaceStateMachine> bytes) {

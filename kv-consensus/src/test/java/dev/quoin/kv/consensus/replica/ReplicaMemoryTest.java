@@ -64,6 +64,19 @@ class ReplicaMemoryTest {
   }
 
   @Test
+  void emptyReplicasBeyondThoseOfADefaultNodeCountAgainstTheBudget() {
+    while (groups.size() < 13) {
+      open();
+    }
+    assertThat(memory.retainedBytes()).isZero();
+
+    while (groups.size() < 96) {
+      open();
+    }
+    assertThat(memory.retainedBytes()).isBetween(20L << 20, 30L << 20);
+  }
+
+  @Test
   void idleLeaderKeepsNothingOfItsLastEntry() {
     TestGroup group = open();
     group.write(TestGroup.put("k", 1_000_000));

@@ -49,6 +49,9 @@ final class Overwrites {
   /** With this many records, the background task is too slow and writers settle the list. */
   private static final int MAX_BACKLOG = 8 * BATCH;
 
+  /** The entries that an empty list keeps. No budget counts them, and each shard has a list. */
+  private static final int MAX_IDLE = 2 * BATCH;
+
   /** The list grows by this many entries at once, so that most puts allocate none. */
   private static final int GROWTH_STEP = 64;
 
@@ -249,8 +252,8 @@ final class Overwrites {
       throw e;
     }
     settled = added.getPlain();
-    if (list.size() > 2 * MAX_BACKLOG) {
-      list.clear();
+    if (list.size() > MAX_IDLE) {
+      list.subList(MAX_IDLE, list.size()).clear();
       list.trimToSize();
     }
   }
