@@ -6,12 +6,13 @@ import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.Replica;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.core.state.Reading;
 import dev.quoin.kv.spi.internal.Futures;
-import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongFunction;
 
 /**
  * One query on a local replica, which must not read keys that a transaction has locked.
@@ -20,25 +21,45 @@ import java.util.concurrent.Executor;
  * next. A linearizable read therefore accepts a lock that the newest visible entry took after the
  * read began. When that entry committed, its transaction was still undecided, so the read takes
  * effect at that instant.
+ *
+ * <p>This node's clock only suggests that an entry has expired, and the log decides. A read that
+ * finds an expiry beyond the log's time has the leader log its own time, and is repeated as of the
+ * log. Otherwise it could overtake a write that extends the entry.
  */
-record LocalRead(Replica replica, Query query, Executor executor, Clock clock, long deadlineNanos) {
+record LocalRead(
+    Replica replica,
+    LoggedTime time,
+    Query query,
+    Executor executor,
+    Clock clock,
+    long deadlineNanos) {
   /** How long a read follows the log before it fails, so that its caller can check the leader. */
   private static final long LOCK_TIMEOUT_NANOS = Duration.ofMillis(300).toNanos();
 
   private static final long ANY_INDEX = KeyspaceStateMachine.NOT_LOCKED - 1;
 
-  CompletableFuture<ReadResult> ignoringLocks(CompletableFuture<Long> ready) {
-    return replica.readWhen(ready, executor, this::execute);
+  /** Stands for the time of the last applied log entry. */
+  private static final long LOG_TIME = 0;
+
+  /** A result, which is final unless it has a {@link Reading#unloggedMillis}. */
+  private record Tentative(ReadResult result, long unloggedMillis) {}
+
+  /** Ignores locks, and trusts this node's clock. */
+  CompletableFuture<ReadResult> eventual(CompletableFuture<Long> ready) {
+    return replica.readWhen(
+        ready, executor, machine -> result(execute(machine, replica.now()), machine));
   }
 
-  /** Fails with CONFLICT if a key is locked. */
-  CompletableFuture<ReadResult> unlessLocked(CompletableFuture<Long> ready) {
-    return replica.readWhen(ready, executor, machine -> unlessLockedBy(ANY_INDEX, machine));
+  /**
+   * Fails with CONFLICT if a key is locked. Without a leader, it misses expiries like other writes.
+   */
+  CompletableFuture<ReadResult> sequential(CompletableFuture<Long> ready) {
+    return read(ready, ANY_INDEX, millis -> time.reach(millis).exceptionally(noLeader -> 0L));
   }
 
   /** Waits briefly for locked keys. {@code ready} must come from {@link Replica#linearizable}. */
   CompletableFuture<ReadResult> linearizable(CompletableFuture<Long> ready) {
-    return unlessLocked(ready)
+    return read(ready, ANY_INDEX, time::reach)
         .exceptionallyCompose(
             failure -> {
               if (!isLockConflict(failure)) {
@@ -56,8 +77,7 @@ record LocalRead(Replica replica, Query query, Executor executor, Clock clock, l
    */
   private CompletableFuture<ReadResult> retry(long began, long tried, long endNanos) {
     CompletableFuture<Long> next = replica.sequential(tried + 1, endNanos);
-    return replica
-        .readWhen(next, executor, machine -> unlessLockedBy(began, machine))
+    return read(next, began, time::reach)
         .exceptionallyCompose(
             failure -> {
               if (next.isCompletedExceptionally()) {
@@ -69,23 +89,40 @@ record LocalRead(Replica replica, Query query, Executor executor, Clock clock, l
             });
   }
 
+  private CompletableFuture<ReadResult> read(
+      CompletableFuture<Long> ready, long index, LongFunction<CompletableFuture<Long>> logTime) {
+    return replica
+        .readWhen(ready, executor, machine -> unlessLockedBy(index, machine, replica.now()))
+        .thenCompose(
+            first ->
+                first.unloggedMillis() == 0
+                    ? CompletableFuture.completedFuture(first.result())
+                    : replica.readWhen(
+                        logTime.apply(first.unloggedMillis()),
+                        executor,
+                        machine -> unlessLockedBy(index, machine, LOG_TIME).result()));
+  }
+
   /** Reads unless a key was locked by an entry up to {@code index}, or before the newest one. */
-  private ReadResult unlessLockedBy(long index, KeyspaceStateMachine machine) {
+  private Tentative unlessLockedBy(long index, KeyspaceStateMachine machine, long now) {
     long lockedAt = machine.lockedAt(query);
     if (lockedAt > index) {
-      ReadResult result = execute(machine);
-      if (lockedAt >= result.index()) {
-        return result;
+      Reading reading = execute(machine, now);
+      ReadResult result = result(reading, machine);
+      if (lockedAt >= result.index() && !reading.isLocked()) {
+        return new Tentative(result, reading.unloggedMillis());
       }
     }
     throw replica.lockConflict();
   }
 
-  private ReadResult execute(KeyspaceStateMachine machine) {
-    Response response =
-        machine.read(query, replica.now(), () -> deadlineNanos - clock.nanos() <= 0);
-    // Take the index after the read, so that it covers everything the read saw.
-    return new ReadResult(machine.visibleIndex(), response);
+  private Reading execute(KeyspaceStateMachine machine, long now) {
+    return machine.read(query, now, () -> deadlineNanos - clock.nanos() <= 0);
+  }
+
+  /** Takes the index after the read, so that it covers everything the read saw. */
+  private static ReadResult result(Reading reading, KeyspaceStateMachine machine) {
+    return new ReadResult(machine.visibleIndex(), reading.response());
   }
 
   private static boolean isLockConflict(Throwable failure) {

@@ -36,6 +36,7 @@ final class ReplicaReads {
   private final GroupMember member;
   private final Replica replica;
   private final ReplicaSnapshots snapshots;
+  private final LoggedTime time;
   private final ReadQueue gets;
   private final Executor pages;
   private final Executor ranges;
@@ -47,6 +48,7 @@ final class ReplicaReads {
     this.parts = parts;
     this.member = member;
     this.replica = replica;
+    this.time = new LoggedTime(parts, member, replica);
     this.gets = new ReadQueue(parts.platform());
     this.pages = parts.readThreads().newShare();
     this.ranges = new BoundedExecutor(parts.platform().scheduler()::execute, 1);
@@ -128,11 +130,11 @@ final class ReplicaReads {
       return snapshots.serve(ofSnapshot, executor, deadlineNanos);
     }
     LocalRead read =
-        new LocalRead(replica, query, executor, parts.platform().clock(), deadlineNanos);
+        new LocalRead(replica, time, query, executor, parts.platform().clock(), deadlineNanos);
     return switch (consistency) {
       case LINEARIZABLE -> read.linearizable(replica.linearizable(deadlineNanos));
-      case SEQUENTIAL -> read.unlessLocked(sequential(seen, deadlineNanos));
-      case EVENTUAL -> read.ignoringLocks(replica.eventual(deadlineNanos));
+      case SEQUENTIAL -> read.sequential(sequential(seen, deadlineNanos));
+      case EVENTUAL -> read.eventual(replica.eventual(deadlineNanos));
       default ->
           CompletableFuture.failedFuture(
               KvException.notApplied(

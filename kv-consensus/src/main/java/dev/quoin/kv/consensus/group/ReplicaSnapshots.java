@@ -73,7 +73,7 @@ final class ReplicaSnapshots implements AutoCloseable {
     if (open.isTrial()) {
       held.prepare(engine.get());
     } else {
-      HeldSnapshot snapshot = machine.hold(open, replica::now);
+      HeldSnapshot snapshot = machine.hold(open);
       time = snapshot.time();
       held.add(open.id(), snapshot, open.lifetimeMillis());
     }

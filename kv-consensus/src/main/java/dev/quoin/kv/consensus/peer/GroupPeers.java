@@ -1,9 +1,11 @@
 package dev.quoin.kv.consensus.peer;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.TracedEntry;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.core.history.HistoryPage;
+import dev.quoin.kv.core.operation.Submission;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -11,6 +13,10 @@ import java.util.concurrent.CompletableFuture;
 public interface GroupPeers {
   /** Calls {@link LocalShard#readIndex} on a group's presumed leader. Fails as NOT_APPLIED. */
   CompletableFuture<Long> readIndex(String node, long group, long deadlineNanos);
+
+  /** Calls {@link LocalShard#submit} on a group's presumed leader. */
+  CompletableFuture<Applied> submit(
+      String node, long group, Submission submission, long deadlineNanos);
 
   /** Calls {@link LocalShard#standing} for several groups of a node. Fails as NOT_APPLIED. */
   CompletableFuture<List<Standing>> standings(String node, List<Long> groups, long deadlineNanos);

@@ -58,7 +58,7 @@ public final class ShardCalls implements GroupPeers {
     this.clock = clock;
   }
 
-  /** Calls {@link LocalShard#submit} on a node. */
+  @Override
   public CompletableFuture<Applied> submit(
       String node, long group, Submission submission, long deadlineNanos) {
     Bytes body = CommandCodec.encode(submission);

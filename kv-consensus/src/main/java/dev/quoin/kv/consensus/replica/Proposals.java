@@ -172,8 +172,12 @@ final class Proposals {
    * Returns whether a command cleans up after a transaction. No client waits for it, so it joins
    * the next entry instead of costing a sync that would delay the next write.
    */
-  private static boolean isDeferred(Command command) {
-    return command instanceof Command.Resolve || command instanceof Command.Forget;
+  private boolean isDeferred(Command command) {
+    if (command instanceof Command.Resolve resolve) {
+      KeyspaceStateMachine machine = state.get();
+      return resolve.time() == 0 || (machine != null && machine.onlyChecks(resolve.id()));
+    }
+    return command instanceof Command.Forget;
   }
 
   private void admitDeferred() {

@@ -299,8 +299,8 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Waits for the transactions that locked a range up to a log index. A transaction returns before
-   * its participants have applied it.
+   * Waits for the transactions that locked a range up to a log index. A coordinator of an earlier
+   * release responds before the participants have applied them.
    */
   private CompletableFuture<Long> resolved(Query range, long preparedBy, long deadlineNanos) {
     long applied = applier.applied();

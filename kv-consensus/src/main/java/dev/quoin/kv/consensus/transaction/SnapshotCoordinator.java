@@ -36,8 +36,9 @@ import java.util.function.Supplier;
  *
  * <p>It locks the ranges of each group like a transaction that only reads, in the same order. Once
  * all are locked, a replica of each group takes a snapshot and confirms that its lock still holds.
- * No range has changed since the last lock, so the snapshots show that instant. The transaction is
- * then aborted, as its groups would do by themselves if this node failed.
+ * No range has changed since the last lock, so the snapshots show that instant. Entries expire as
+ * of the latest lock, whose time each group logs first, so that none of them can return. The
+ * transaction is then aborted, as its groups would do by themselves if this node failed.
  */
 public final class SnapshotCoordinator {
   /** Groups release older locks anyway. */
@@ -118,6 +119,9 @@ public final class SnapshotCoordinator {
     private final SnapshotQuery.Id id;
     private final List<Long> locked = new ArrayList<>();
 
+    /** The hybrid time at which each group has taken its lock. */
+    private final Map<Long, Long> lockTimes = new TreeMap<>();
+
     Attempt(
         RequestContext context,
         SortedMap<Long, List<SnapshotQuery.Part>> parts,
@@ -140,7 +144,8 @@ public final class SnapshotCoordinator {
         locks = locks.thenCompose(previous -> lock(group, deadline));
       }
       return locks
-          .thenCompose(all -> whileLocked.get())
+          .thenCompose(all -> agreeOnTime(deadline))
+          .thenCompose(agreed -> whileLocked.get())
           .thenCompose(checked -> openAll(false, deadline))
           .whenComplete(
               (taken, failure) -> {
@@ -164,12 +169,27 @@ public final class SnapshotCoordinator {
               applied -> {
                 if (applied.result() instanceof Result.Refused refused) {
                   throw refused.toException();
-                } else if (!(applied.result() instanceof Result.Prepared)) {
+                } else if (applied.result() instanceof Result.Prepared prepared) {
+                  lockTimes.put(group, prepared.time());
+                } else {
                   throw KvException.notApplied(
                       ErrorCode.UNAVAILABLE,
                       "group " + group + " accepts no locks at the moment, as during a split");
                 }
               });
+    }
+
+    private CompletableFuture<?> agreeOnTime(long deadlineNanos) {
+      long latest = lockTimes.values().stream().max(Long::compare).orElse(0L);
+      Submission advance = Submission.of(new Command.Advance(latest));
+      return CompletableFuture.allOf(
+          lockTimes.entrySet().stream()
+              .filter(
+                  lock ->
+                      HybridLogicalClock.millis(lock.getValue())
+                          < HybridLogicalClock.millis(latest))
+              .map(lock -> cluster.shard(lock.getKey()).submit(advance, deadlineNanos))
+              .toArray(CompletableFuture[]::new));
     }
 
     private List<SnapshotQuery.Part> partsOf(long group) {

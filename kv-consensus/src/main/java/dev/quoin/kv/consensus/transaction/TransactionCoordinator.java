@@ -14,6 +14,7 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Precondition;
+import dev.quoin.kv.core.operation.PrepareMode;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
@@ -22,7 +23,6 @@ import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Check;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.routing.KeyHash;
@@ -32,12 +32,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +48,14 @@ import org.jspecify.annotations.Nullable;
  * <p>All participants except the last are prepared one at a time, in the {@linkplain Lineage#order
  * order} of their groups, which prevents deadlocks. The last participant, the <i>decider</i>,
  * evaluates its checks, executes its steps and records the decision in a single log entry. The
- * coordinator then sends the outcome to the prepared participants.
+ * coordinator then sends the outcome to the prepared participants, and responds once they have
+ * applied their steps, so that the caller's next write follows them in every log.
+ *
+ * <p>The participants read at different times. That amounts to reading at the commit time unless an
+ * entry has expired in between, which the decider checks. If one has, or if a step has failed
+ * before all checks were made, the next attempt takes two rounds: it locks the keys in all groups,
+ * and then evaluates each part as of the latest lock. No expiry or write can make that attempt
+ * start over.
  *
  * <p>If the coordinator fails, the prepared participants resolve the transaction by asking the
  * decider.
@@ -56,11 +64,6 @@ public final class TransactionCoordinator {
   /** The time after its start within which an attempt can commit. */
   private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(5);
-
-  /** The number of decision records to delete in one batch. */
-  private static final int FORGET_BATCH_SIZE = 16;
-
   /**
    * The values read pass through the decider's log and session, and so are copied several times.
    */
@@ -68,20 +71,15 @@ public final class TransactionCoordinator {
 
   private static final TransactionId EXPIRED = new TransactionId(1, 1);
 
-  private record Resolved(long decider, TransactionId id) {}
-
   private final ClusterData cluster;
-  private final Clock clock;
+  private final Participants participants;
 
   /** Transaction numbers. Combined with the deadline, they are unique across nodes and restarts. */
   private final AtomicLong numbers;
 
-  /** Committed transactions that all participants have resolved. */
-  private final Queue<Resolved> resolved = new ConcurrentLinkedQueue<>();
-
   public TransactionCoordinator(ClusterData cluster, Clock clock) {
     this.cluster = cluster;
-    this.clock = clock;
+    this.participants = new Participants(cluster, clock);
     this.numbers = new AtomicLong(KeyHash.of(Bytes.utf8(cluster.node())));
   }
 
@@ -92,32 +90,7 @@ public final class TransactionCoordinator {
     for (Request step : request.otherwise()) {
       var unused = Operation.step(routing.keyspace(String.valueOf(step.keyspace())), step);
     }
-    return new Attempt(routing, request, decider, Result.Transacted.ALL_HOLD).begin();
-  }
-
-  private CompletableFuture<Applied> send(long group, Submission submission, long deadlineNanos) {
-    try {
-      return cluster.shard(group).submit(submission, deadlineNanos);
-    } catch (KvException e) {
-      // A recovery or the end of a split has removed the group since the transaction began.
-      return CompletableFuture.failedFuture(e);
-    }
-  }
-
-  /**
-   * Queues the deletion of a decision record that no participant needs any more. Deletions are sent
-   * in batches, so that they can share a log entry. The decider itself deletes any that are never
-   * sent.
-   */
-  private void forget(long decider, TransactionId id) {
-    resolved.add(new Resolved(decider, id));
-    if (resolved.size() < FORGET_BATCH_SIZE) {
-      return;
-    }
-    long deadline = clock.nanos() + RESOLVE_TIMEOUT.toNanos();
-    for (Resolved next = resolved.poll(); next != null; next = resolved.poll()) {
-      var unused = send(next.decider(), Submission.of(new Command.Forget(next.id())), deadline);
-    }
+    return new Attempt(routing, request, decider, Result.Transacted.ALL_HOLD, false, null).begin();
   }
 
   /** One attempt to commit one branch of a transaction. */
@@ -127,19 +100,23 @@ public final class TransactionCoordinator {
     private final long decider;
     private final int failedCheck;
 
+    /** Whether all groups, including the decider, lock their keys before any of them reads. */
+    private final boolean locksFirst;
+
     /**
-     * Why a step of this branch has failed, if this attempt only evaluates the checks. The failure
-     * is the transaction's result only if they select this branch.
+     * Why a step of this branch has failed. The attempt then only evaluates the checks, and the
+     * failure is the transaction's result if they select this branch.
      */
-    private final Result.@Nullable Refused failedStep;
+    private Result.@Nullable Refused failedStep;
 
     private final TransactionPlan plan;
     private final TransactionId id;
-    private final List<Long> prepared = new ArrayList<>();
+    private final Set<Long> prepared = new LinkedHashSet<>();
     private final Map<Integer, Result.Measured> measured = new HashMap<>();
     private final List<Result> results;
     private ReadToken seen = ReadToken.NOTHING;
     private long preparedAt;
+    private long untilMillis = Result.Prepared.FOREVER;
 
     /** Holds the values in {@link #results}, of which each participant may add 256 KiB. */
     private final WorkingMemory.Reservation memory = cluster.workingMemory().reserve();
@@ -152,52 +129,56 @@ public final class TransactionCoordinator {
      * Result.Transacted#ALL_HOLD}, or else at the "otherwise" branch, for which that check must
      * still fail.
      */
-    Attempt(RoutingContext routing, Request.Transact request, long decider, int failedCheck) {
-      this(routing, request, decider, failedCheck, null);
-    }
-
-    private Attempt(
+    Attempt(
         RoutingContext routing,
         Request.Transact request,
         long decider,
         int failedCheck,
+        boolean locksFirst,
         Result.@Nullable Refused failedStep) {
+      this.locksFirst = locksFirst;
       this.failedStep = failedStep;
       this.routing = routing;
       this.request = request;
       this.decider = decider;
       this.failedCheck = failedCheck;
-      this.plan = plan(failedCheck);
+      List<Request> steps = failedStep == null ? steps(failedCheck) : List.of();
+      this.plan = plan(failedCheck, steps);
       this.id =
           new TransactionId(
               HybridLogicalClock.at(cluster.time().latestMillis() + DECISION_TIMEOUT.toMillis()),
               numbers.getAndIncrement());
-      this.results =
-          new ArrayList<>(Collections.nCopies(steps(failedCheck).size(), new Result.Done()));
+      this.results = new ArrayList<>(Collections.nCopies(steps.size(), new Result.Done()));
       this.stopCoordinating = cluster.coordinate(id);
     }
 
-    private TransactionPlan plan(int failed) {
+    private TransactionPlan plan(int failed, List<Request> steps) {
       return TransactionPlan.of(
-          routing,
-          request.checks(),
-          steps(failed),
-          failed,
-          decider,
-          cluster.catalog().lineage().order());
+          routing, request.checks(), steps, failed, decider, cluster.catalog().lineage().order());
     }
 
     private List<Request> steps(int failed) {
-      if (failedStep != null) {
-        return List.of();
-      }
+
       return failed == Result.Transacted.ALL_HOLD ? request.then() : request.otherwise();
     }
 
+    private CompletableFuture<Applied> send(long group, Submission submission) {
+      return participants.send(group, submission, routing.deadlineNanos());
+    }
+
+    /** Aborts this attempt, and starts one at the branch that {@code check} selects. */
+    private CompletableFuture<Answer> retry(int check, boolean lockingFirst) {
+      abort();
+      return new Attempt(routing, request, decider, check, lockingFirst, null).begin();
+    }
+
     CompletableFuture<Answer> begin() {
-      return CompletableFuture.completedFuture(
-              new ArrayList<>(plan.parts().headMap(decider).keySet()))
-          .thenCompose(this::prepareNext)
+      return CompletableFuture.completedFuture(plan.parts())
+          .thenCompose(
+              parts ->
+                  locksFirst
+                      ? lockNext(new ArrayList<>(parts.keySet()))
+                      : prepareNext(new ArrayList<>(parts.headMap(decider).keySet())))
           .exceptionallyCompose(
               failure -> {
                 recoverOutcome();
@@ -206,11 +187,53 @@ public final class TransactionCoordinator {
           .whenComplete((answer, failure) -> memory.close());
     }
 
+    private CompletableFuture<Answer> lockNext(List<Long> groups) {
+      if (groups.isEmpty()) {
+        return prepareNext(new ArrayList<>(prepared));
+      }
+      return prepare(groups.remove(0), PrepareMode.LOCK)
+          .thenCompose(
+              result -> {
+                if (result instanceof Result.Refused refused) {
+                  return replayOrFail(refused);
+                }
+                return result instanceof Result.Transacted
+                    ? lockNext(groups)
+                    : finishOrRetry(result);
+              });
+    }
+
     private CompletableFuture<Answer> prepareNext(List<Long> groups) {
       if (groups.isEmpty()) {
         return decide();
       }
-      long group = groups.remove(0);
+      TransactionPlan.Part part = plan.of(groups.get(0));
+      return prepare(groups.get(0), locksFirst ? PrepareMode.AS_OF : oneRoundMode())
+          .thenCompose(
+              result -> {
+                if (!(result instanceof Result.Transacted done)) {
+                  return result instanceof Result.Refused refused
+                      ? onRefusal(refused, groups)
+                      : finishOrRetry(result);
+                } else if (done.failedCheck() != Result.Transacted.ALL_HOLD) {
+                  return onFailedCheck(part.checkIndexes().get(done.failedCheck()));
+                }
+                Result.Refused noRoom = failedStep == null ? hold(done.valueBytes()) : null;
+                if (noRoom != null) {
+                  return onRefusal(noRoom, groups);
+                }
+                collectResults(part, done);
+                groups.remove(0);
+                return prepareNext(groups);
+              });
+    }
+
+    private PrepareMode oneRoundMode() {
+      return PrepareMode.at(cluster.catalog().featureLevel());
+    }
+
+    /** Prepares a group's part, and returns its result without the times. */
+    private CompletableFuture<Result> prepare(long group, PrepareMode mode) {
       TransactionPlan.Part part = plan.of(group);
       // Added before sending, because the prepare may succeed even if its response is lost.
       prepared.add(group);
@@ -219,41 +242,38 @@ public final class TransactionCoordinator {
               id,
               decider,
               part.checks(),
-              part.steps(),
-              cluster.catalog().featureLevel() >= Feature.POINT_IN_TIME.level(),
-              cluster.catalog().featureLevel() >= Feature.EXACT_PREPARES.level());
-      return send(group, Submission.of(prepare), routing.deadlineNanos())
-          .thenCompose(
+              failedStep == null ? part.steps() : List.of(),
+              mode,
+              mode == PrepareMode.AS_OF ? preparedAt : 0);
+      return send(group, Submission.of(prepare))
+          .thenApply(
               applied -> {
                 advanceReadToken(group, applied);
-                Result result = applied.result();
-                if (result instanceof Result.Prepared timed) {
+                if (applied.result() instanceof Result.Prepared timed) {
                   preparedAt = Math.max(preparedAt, timed.time());
-                  result = timed.done();
-                } else if (result instanceof Result.Decided replayed) {
-                  // Earlier releases wrap the stored result of a resent prepare. Nothing is
-                  // decided.
-                  result = replayed.done();
+                  untilMillis = Math.min(untilMillis, timed.untilMillis());
+                  return timed.done();
                 }
-                if (result instanceof Result.Transacted done) {
-                  if (done.failedCheck() != Result.Transacted.ALL_HOLD) {
-                    return onFailedCheck(part.checkIndexes().get(done.failedCheck()));
-                  }
-                  Result.Refused noRoom = hold(done.valueBytes());
-                  if (noRoom == null) {
-                    collectResults(part, done);
-                    return prepareNext(groups);
-                  }
-                  result = noRoom;
-                }
-                if (result instanceof Result.Refused refused) {
-                  resolve(0);
-                  return mayDependOnChecks(refused)
-                      ? new Attempt(routing, request, decider, failedCheck, refused).begin()
-                      : replayOrFail(refused);
-                }
-                return finishOrRetry(applied.result());
+                // Earlier releases wrap the stored result of a resent prepare. Nothing is decided.
+                return applied.result() instanceof Result.Decided replayed
+                    ? replayed.done()
+                    : applied.result();
               });
+    }
+
+    /** Continues after the first of the remaining groups has refused its part. */
+    private CompletableFuture<Answer> onRefusal(Result.Refused refused, List<Long> groups) {
+      if (!mayDependOnChecks(refused)) {
+        return replayOrFail(refused);
+      } else if (locksFirst) {
+        failedStep = refused;
+        return prepareNext(groups);
+      } else if (oneRoundMode() == PrepareMode.BOUNDED) {
+        return retry(failedCheck, true);
+      }
+      // Earlier feature levels cannot lock first, so their checks may see a later state.
+      abort();
+      return new Attempt(routing, request, decider, failedCheck, false, refused).begin();
     }
 
     /** Counts the values that a participant has read. Returns why they do not fit, or null. */
@@ -277,22 +297,24 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Fails with a participant's refusal, unless an earlier copy of the request has a result. Only
-     * the decider's session knows that, and a decision that is too late asks it without any effect.
+     * Aborts, and fails with a participant's refusal, unless an earlier copy of the request has a
+     * result. Only the decider's session knows that, and a decision that is too late asks it
+     * without any effect.
      */
     private CompletableFuture<Answer> replayOrFail(Result.Refused refused) {
+      abort();
       if (routing.context().session() == RequestContext.NO_SESSION) {
         throw refused.toException();
       }
       Command late =
           new Command.Decide(
               EXPIRED, List.of(), failedCheck, List.of(), List.of(), List.of(), List.of(), 0);
-      return send(decider, routing.submission(late), routing.deadlineNanos())
+      return send(decider, routing.submission(late))
           .thenCompose(
               applied -> {
                 advanceReadToken(decider, applied);
                 if (applied.result() instanceof Result.Decided earlier) {
-                  return replay(earlier.done());
+                  return replay(earlier);
                 } else if (applied.result() instanceof Result.Transacted earlier) {
                   return replay(declined(earlier));
                 }
@@ -318,8 +340,10 @@ public final class TransactionCoordinator {
               (a, b) -> new Result.Measured(a.count() + b.count(), a.digest() + b.digest()));
         }
       }
-      for (int place : part.stepIndexes()) {
-        results.set(place, done.results().get(next++));
+      if (failedStep == null) {
+        for (int place : part.stepIndexes()) {
+          results.set(place, done.results().get(next++));
+        }
       }
     }
 
@@ -329,11 +353,14 @@ public final class TransactionCoordinator {
     }
 
     private CompletableFuture<Answer> decide() {
-      TransactionPlan.Part part = plan.of(decider);
+      TransactionPlan.Part part = locksFirst ? new TransactionPlan.Part() : plan.of(decider);
       for (int check : measured.keySet()) {
         if (!part.checkIndexes().contains(check) && !isAsMeasured(check)) {
           return onFailedCheck(check);
         }
+      }
+      if (locksFirst && failedStep != null) {
+        return replayOrFail(failedStep);
       }
       List<Precondition> checks = new ArrayList<>();
       for (int i = 0; i < part.checks().size(); i++) {
@@ -343,10 +370,13 @@ public final class TransactionCoordinator {
                 ? deciderShare((Precondition.OfRange) check, part.checkIndexes().get(i))
                 : check);
       }
+      if (untilMillis != Result.Prepared.FOREVER) {
+        checks.add(new Precondition.Before(untilMillis));
+      }
       Command decide =
           new Command.Decide(
               id,
-              prepared,
+              List.copyOf(prepared),
               failedCheck,
               checks,
               part.steps(),
@@ -356,15 +386,18 @@ public final class TransactionCoordinator {
       // The session must not record an attempt without steps as the transaction's success.
       Submission submission =
           failedStep == null ? routing.submission(decide) : Submission.of(decide);
-      return send(decider, submission, routing.deadlineNanos())
+      return send(decider, submission)
           .thenCompose(
               applied -> {
                 advanceReadToken(decider, applied);
                 if (applied.result() instanceof Result.Transacted done) {
-                  if (done.failedCheck() < Command.Decline.OFFSET) {
+                  if (done.failedCheck() == part.checks().size()) {
+                    // The added check has failed: an entry has expired since it was read.
+                    return retry(failedCheck, true);
+                  } else if (done.failedCheck() < Command.Decline.OFFSET) {
                     return onFailedCheck(part.checkIndexes().get(done.failedCheck()));
                   }
-                  resolve(0);
+                  abort();
                   return replay(declined(done));
                 }
                 return finishOrRetry(applied.result());
@@ -378,6 +411,19 @@ public final class TransactionCoordinator {
           check < Command.Decline.OFFSET ? check : check - Command.Decline.OFFSET, List.of());
     }
 
+    /** Responds with the decision of an earlier attempt, once all groups have applied its steps. */
+    private CompletableFuture<Answer> replay(Result.Decided earlier) {
+      int failed = earlier.done().failedCheck();
+      TransactionPlan committed = plan(failed, steps(failed));
+      Submission resolve = Submission.of(new Command.Resolve(earlier.id(), earlier.time()));
+      return awaitApplied(
+              committed.parts().keySet().stream()
+                  .filter(committed::hasSteps)
+                  .map(group -> send(group, resolve))
+                  .toList())
+          .thenCompose(applied -> replay(earlier.done()));
+    }
+
     /**
      * Responds with the result of an earlier attempt. The session does not record the log positions
      * of that attempt's prepares, so the read token gets the current position of each participant.
@@ -387,7 +433,8 @@ public final class TransactionCoordinator {
         return CompletableFuture.completedFuture(answer(done));
       }
       CompletableFuture<ReadToken> token = CompletableFuture.completedFuture(seen);
-      for (long group : plan(done.failedCheck()).parts().headMap(decider).keySet()) {
+      int failed = done.failedCheck();
+      for (long group : plan(failed, steps(failed)).parts().headMap(decider).keySet()) {
         token =
             token.thenCombine(
                 CompletableFuture.completedFuture(group).thenCompose(this::position),
@@ -421,17 +468,15 @@ public final class TransactionCoordinator {
       if (result instanceof Result.Decided decided) {
         if (!decided.id().equals(id)) {
           // The decision belongs to an earlier attempt of the same request, so abort this one.
-          resolve(0);
-          return replay(decided.done());
+          abort();
+          return replay(decided);
         }
-        resolve(decided.time());
-        if (failedStep != null) {
-          return replayOrFail(failedStep);
-        }
-        return CompletableFuture.completedFuture(answer(decided.done()));
+        CompletableFuture<?> applied = commit(decided.time());
+        return failedStep != null
+            ? replayOrFail(failedStep)
+            : applied.thenApply(all -> answer(decided.done()));
       } else if (result instanceof Result.Aborted) {
-        resolve(0);
-        return new Attempt(routing, request, decider, failedCheck).begin();
+        return retry(failedCheck, locksFirst);
       } else if (result instanceof Result.Refused refused) {
         throw refused.toException();
       }
@@ -464,20 +509,17 @@ public final class TransactionCoordinator {
 
     /** Aborts this attempt after a failed check, and tries the other branch if there is one. */
     private CompletableFuture<Answer> onFailedCheck(int check) {
-      resolve(0);
       if (failedCheck != Result.Transacted.ALL_HOLD) {
         // The check that failed earlier holds now, so start over.
-        return new Attempt(routing, request, decider, Result.Transacted.ALL_HOLD).begin();
+        return retry(Result.Transacted.ALL_HOLD, locksFirst);
       } else if (!request.otherwise().isEmpty()) {
-        return new Attempt(routing, request, decider, check).begin();
+        return retry(check, locksFirst);
       }
+      abort();
       Result.Transacted done = new Result.Transacted(check, List.of());
       return routing.context().session() == RequestContext.NO_SESSION
           ? CompletableFuture.completedFuture(answer(done))
-          : send(
-                  decider,
-                  routing.submission(new Command.Decline(Command.Decline.OFFSET + check)),
-                  routing.deadlineNanos())
+          : send(decider, routing.submission(new Command.Decline(Command.Decline.OFFSET + check)))
               .thenCompose(
                   applied -> {
                     advanceReadToken(decider, applied);
@@ -485,7 +527,7 @@ public final class TransactionCoordinator {
                       throw refused.toException();
                     }
                     if (applied.result() instanceof Result.Decided decided) {
-                      return replay(decided.done());
+                      return replay(decided);
                     }
                     Result.Transacted stored = declined((Result.Transacted) applied.result());
                     return stored.equals(done)
@@ -498,37 +540,69 @@ public final class TransactionCoordinator {
     private void recoverOutcome() {
       stopCoordinating.run();
       if (!prepared.isEmpty()) {
-        long deadline = clock.nanos() + RESOLVE_TIMEOUT.toNanos();
         var unused =
-            submit(decider, new Command.Abort(id), deadline)
+            participants
+                .cleanUp(decider, new Command.Abort(id))
                 .thenAccept(
                     applied ->
                         resolve(
-                            applied.result() instanceof Result.Decided decided
-                                ? decided.time()
-                                : 0));
+                            applied.result() instanceof Result.Decided decided ? decided.time() : 0,
+                            group -> false));
       }
     }
 
-    /** Sends the commit time, or 0 to abort. A participant that misses it asks the decider. */
-    private void resolve(long time) {
+    private void abort() {
+      resolve(0, group -> false);
+    }
+
+    /** Sends the commit time, and completes once the participants have applied their steps. */
+    private CompletableFuture<?> commit(long time) {
+      return awaitApplied(resolve(time, plan::hasSteps));
+    }
+
+    /**
+     * Sends the commit time, or 0 to abort. A participant that misses it asks the decider.
+     *
+     * @return the responses of the groups for which the caller waits
+     */
+    private List<CompletableFuture<Applied>> resolve(long time, LongPredicate isAwaited) {
       stopCoordinating.run();
       // Another attempt may follow, and should not have to share the memory with this one.
       results.clear();
-      memory.close();
-      long deadline = clock.nanos() + RESOLVE_TIMEOUT.toNanos();
-      CompletableFuture<?>[] resolutions =
-          prepared.stream()
-              .map(group -> submit(group, new Command.Resolve(id, time), deadline))
-              .toArray(CompletableFuture[]::new);
-      prepared.clear();
-      if (time != 0) {
-        var unused = CompletableFuture.allOf(resolutions).thenRun(() -> forget(decider, id));
+      if (time == 0) {
+        memory.close();
       }
+      Command resolve = new Command.Resolve(id, time);
+      List<CompletableFuture<Applied>> awaited = new ArrayList<>();
+      List<CompletableFuture<Applied>> all = new ArrayList<>();
+      for (long group : prepared) {
+        if (isAwaited.test(group)) {
+          awaited.add(send(group, Submission.of(resolve)));
+        } else {
+          all.add(participants.cleanUp(group, resolve));
+        }
+      }
+      prepared.clear();
+      all.addAll(awaited);
+      if (time != 0) {
+        var unused =
+            CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
+                .thenRun(() -> participants.forget(decider, id));
+      }
+      return awaited;
     }
 
-    private CompletableFuture<Applied> submit(long group, Command command, long deadline) {
-      return send(group, Submission.of(command), deadline);
+    /** A failure is IN_DOUBT, so that the client resends the transaction and waits again. */
+    private static CompletableFuture<?> awaitApplied(List<CompletableFuture<Applied>> resolutions) {
+      return CompletableFuture.allOf(resolutions.toArray(CompletableFuture[]::new))
+          .exceptionally(
+              failure -> {
+                throw KvException.inDoubt(
+                    ErrorCode.UNAVAILABLE,
+                    "the transaction has committed, but a shard has yet to apply it: "
+                        + Failure.of(failure).getMessage(),
+                    failure);
+              });
     }
   }
 }

@@ -75,6 +75,10 @@ public record TransactionPlan(SortedMap<Long, Part> parts) {
     return Objects.requireNonNull(parts.get(group));
   }
 
+  boolean hasSteps(long group) {
+    return !of(group).steps().isEmpty();
+  }
+
   private void add(RoutingContext routing, Check check, int index, boolean isNegated) {
     KeyspaceRoute keyspace = routing.keyspace(check.keyspace());
     List<Long> groups = groups(routing, check);

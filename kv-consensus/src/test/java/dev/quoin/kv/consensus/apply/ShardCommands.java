@@ -25,6 +25,7 @@ import dev.quoin.kv.core.operation.IncrementOperation;
 import dev.quoin.kv.core.operation.LeaseOperation;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Precondition;
+import dev.quoin.kv.core.operation.PrepareMode;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.ReadOperation;
 import dev.quoin.kv.core.operation.Result;
@@ -76,8 +77,7 @@ final class ShardCommands {
             steps::get,
             this::batch,
             () -> new TransactOperation(checks(), steps(), steps()),
-            () ->
-                new Command.Prepare(id(), 2, checks(), steps(), choices.oneIn(2), choices.oneIn(2)),
+            this::prepare,
             this::decide,
             () -> new Command.Resolve(preparedId(), choices.oneIn(3) ? 0 : time()));
     List<Supplier<Command>> others =
@@ -152,6 +152,13 @@ final class ShardCommands {
     return new BatchOperation(choices.keyspace(), writes);
   }
 
+  private Command prepare() {
+    PrepareMode mode = choices.oneOf(PrepareMode.values());
+    return mode == PrepareMode.AS_OF
+        ? new Command.Prepare(preparedId(), 2, checks(), steps(), mode, time())
+        : new Command.Prepare(id(), 2, checks(), steps(), mode, 0);
+  }
+
   private Command decide() {
     List<Operation> own = steps();
     List<Result> results = new ArrayList<>(Collections.nCopies(own.size(), new Result.Done()));
@@ -179,6 +186,9 @@ final class ShardCommands {
   }
 
   private Precondition check() {
+    if (choices.oneIn(8)) {
+      return new Precondition.Before(HybridLogicalClock.millis(time()));
+    }
     return choices.oneIn(2)
         ? new Precondition.OfEntry(choices.keyspace(), choices.key(), condition(), choices.oneIn(4))
         : new Precondition.OfRange(

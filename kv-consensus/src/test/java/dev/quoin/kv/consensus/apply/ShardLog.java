@@ -65,7 +65,8 @@ final class ShardLog implements Supplier<Bytes> {
           parent.apply(List.of(log.get()));
         }
         Query next = new Query.ReadCopy(page.next(), choices.oneOf(1, 200, 4_000));
-        Response.Exported rows = (Response.Exported) parent.state.read(next, 0, () -> false);
+        Response.Exported rows =
+            (Response.Exported) parent.state.read(next, 0, () -> false).response();
         page = CopyPage.read(new BinaryReader(rows.answer(), "page"));
         waiting.addAll(
             Collections.nCopies(

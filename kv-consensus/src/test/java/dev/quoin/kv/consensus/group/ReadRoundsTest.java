@@ -6,7 +6,9 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.peer.GroupPeers;
 import dev.quoin.kv.consensus.peer.Standing;
+import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
+import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
@@ -172,6 +174,12 @@ class ReadRoundsTest implements GroupPeers {
     Call call = new Call(node, groups.size(), new CompletableFuture<>());
     calls.add(call);
     return call.response;
+  }
+
+  @Override
+  public CompletableFuture<Applied> submit(
+      String node, long group, Submission submission, long deadlineNanos) {
+    throw new AssertionError("not part of a shared round");
   }
 
   @Override

@@ -2,7 +2,9 @@ package dev.quoin.kv.consensus.group;
 
 import dev.quoin.kv.consensus.peer.GroupPeers;
 import dev.quoin.kv.consensus.peer.Standing;
+import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
+import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.Collections;
 import java.util.List;
@@ -45,6 +47,12 @@ public final class SharedReads implements GroupPeers {
   public CompletableFuture<List<Standing>> standings(
       String node, List<Long> groups, long deadlineNanos) {
     return peers.apply(node).thenApply(standing -> Collections.nCopies(groups.size(), standing));
+  }
+
+  @Override
+  public CompletableFuture<Applied> submit(
+      String node, long group, Submission submission, long deadlineNanos) {
+    throw new UnsupportedOperationException();
   }
 
   @Override

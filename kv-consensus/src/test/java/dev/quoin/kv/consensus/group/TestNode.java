@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.peer.GroupPeers;
 import dev.quoin.kv.consensus.peer.Standing;
 import dev.quoin.kv.consensus.raft.MicroRaftFactory;
+import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReplicaMemory;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
 import dev.quoin.kv.consensus.replica.TestEngine;
@@ -21,6 +22,7 @@ import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.consensus.space.Admission;
 import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.core.history.HistoryBudget;
+import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.spi.consensus.Consensus;
 import dev.quoin.kv.spi.consensus.NodeId;
@@ -198,6 +200,12 @@ final class TestNode implements GroupPeers, AutoCloseable {
     return cause instanceof KvException known
         ? known
         : KvException.notApplied(ErrorCode.INTERNAL, String.valueOf(cause), cause);
+  }
+
+  @Override
+  public CompletableFuture<Applied> submit(
+      String node, long group, Submission submission, long deadlineNanos) {
+    return call(node, other -> other.submit(submission, deadlineNanos));
   }
 
   @Override

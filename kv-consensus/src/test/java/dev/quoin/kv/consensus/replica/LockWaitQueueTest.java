@@ -38,22 +38,29 @@ class LockWaitQueueTest {
   }
 
   @Test
-  void transactionCommitRecordSharesALogEntryWithTheNextWrite() {
+  void commitIsAppliedAtOnceBecauseItsCallerWaits() {
     group.write(new Command.Resolve(FIRST, 1));
+    group.run();
+    assertThat(group.value("k")).isEqualTo("v");
+  }
+
+  @Test
+  void abortSharesALogEntryWithTheNextWrite() {
+    CompletableFuture<Result> abort = group.submit(new Command.Resolve(FIRST, 0));
     group.run();
     assertThat(group.log).hasSize(1);
     group.write(TestGroup.put("other", "v"));
     group.run();
     assertThat(group.log).hasSize(2);
-    assertThat(group.value("k")).isEqualTo("v");
+    assertThat(abort).isCompleted();
   }
 
   @Test
-  void transactionCommitIsAppliedAfterAShortDelayEvenIfNoWriteFollows() {
-    group.write(new Command.Resolve(FIRST, 1));
+  void abortIsAppliedAfterAShortDelayEvenIfNoWriteFollows() {
+    CompletableFuture<Result> abort = group.submit(new Command.Resolve(FIRST, 0));
     group.clock.advance(Duration.ofMillis(25));
     group.run();
-    assertThat(group.value("k")).isEqualTo("v");
+    assertThat(abort).isCompleted();
   }
 
   @Test

@@ -256,42 +256,39 @@ public interface Command {
    *
    * @param decider the group that records the decision
    * @param steps the steps to execute if the transaction commits
-   * @param isTimed whether success returns {@link Result.Prepared}, which includes the time
-   * @param isExact whether entries that the steps rewrite also expire as of the prepare, and a
-   *     split waits if it would leave the steps no room. Implies {@code isTimed}, and needs {@link
-   *     Feature#EXACT_PREPARES}
+   * @param asOf the time for {@link PrepareMode#AS_OF}, and otherwise 0
    */
   record Prepare(
       TransactionId id,
       long decider,
       List<Precondition> checks,
       List<Operation> steps,
-      boolean isTimed,
-      boolean isExact)
+      PrepareMode mode,
+      long asOf)
       implements TwoPhase {
     public Prepare {
       checks = List.copyOf(checks);
       steps = List.copyOf(steps);
-      isTimed |= isExact;
     }
 
-    /** Creates a prepare that is not exact. */
+    /** Creates a prepare in the mode {@link PrepareMode#TIMED} or {@link PrepareMode#PLAIN}. */
     public Prepare(
         TransactionId id,
         long decider,
         List<Precondition> checks,
         List<Operation> steps,
         boolean isTimed) {
-      this(id, decider, checks, steps, isTimed, false);
+      this(id, decider, checks, steps, isTimed ? PrepareMode.TIMED : PrepareMode.PLAIN, 0);
     }
 
     @Override
     public void encode(BinaryWriter out) {
-      int inexact = isTimed ? CommandCodec.PREPARE_TIMED : CommandCodec.PREPARE;
-      TransactionCodec.id(id, out.octet(isExact ? CommandCodec.PREPARE_EXACT : inexact))
-          .number(decider);
-      TransactionCodec.checks(checks, out);
-      TransactionCodec.steps(steps, out);
+      TransactionCodec.prepare(this, out);
+    }
+
+    @Override
+    public long notBefore() {
+      return asOf;
     }
 
     @Override
@@ -302,6 +299,9 @@ public interface Command {
     @Override
     public void addKeysTo(ReadWriteSet keys) {
       keys.add(checks, steps);
+      if (mode.isExclusive()) {
+        keys.excludeReaders();
+      }
     }
 
     @Override

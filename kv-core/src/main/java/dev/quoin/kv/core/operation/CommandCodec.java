@@ -49,6 +49,7 @@ public final class CommandCodec {
   static final int EVICT = 30;
   static final int PREPARE_EXACT = 31;
   static final int PURGE_BOUNDED = 33;
+  static final int PREPARE_INSTANT = 34;
 
   private static final int ALWAYS = 0;
   private static final int ABSENT = 1;
@@ -113,8 +114,10 @@ public final class CommandCodec {
           new Command.Purge(
               keyspace(in), in.number("limit", 1, Integer.MAX_VALUE), type == PURGE_BOUNDED);
       case ADVANCE -> new Command.Advance(in.number());
-      case PREPARE, PREPARE_TIMED, PREPARE_EXACT ->
-          TransactionCodec.prepare(in, type != PREPARE, type == PREPARE_EXACT);
+      case PREPARE -> TransactionCodec.prepare(in, PrepareMode.PLAIN);
+      case PREPARE_TIMED -> TransactionCodec.prepare(in, PrepareMode.TIMED);
+      case PREPARE_EXACT -> TransactionCodec.prepare(in, PrepareMode.EXACT);
+      case PREPARE_INSTANT -> TransactionCodec.prepare(in, TransactionCodec.instantMode(in));
       case DECIDE, DECIDE_TIMED -> TransactionCodec.decide(in, type == DECIDE_TIMED);
       case DECLINE -> new Command.Decline(in.number("check", 0, Integer.MAX_VALUE - 1));
       case ABORT -> new Command.Abort(TransactionCodec.id(in));

@@ -107,9 +107,9 @@ public record KeyspaceReader(
     Bytes stored = VerifiedLookup.get(engine, source, table, key);
     Entry entry = stored == null ? null : ValueHeader.read(name, key, stored);
     long expiry = stored == null ? ValueHeader.NEVER : ValueHeader.expiresAtMillis(stored);
-    if (expiry == ValueHeader.NEVER) {
+    if (stored == null || expiry == ValueHeader.NEVER) {
       return new Response.Loaded(entry, Response.Loaded.FOREVER);
-    } else if (hasEnded(expiry, now)) {
+    } else if (hasEnded(stored, now)) {
       return Response.Loaded.NOTHING;
     }
     // A lease can end at any time, and the store reports that only when it deletes the entry.
@@ -252,12 +252,18 @@ public record KeyspaceReader(
 
   /** Returns whether an entry of this keyspace, or the lease that owns it, has expired. */
   public boolean isExpired(ValueHeader header, long now) {
-    return hasEnded(header.expiresAtMillis(), now);
+    // The entry may have been written, already expired, after the caller read the clock.
+    return hasEnded(header.expiresAtMillis(), Math.max(now, header.timestamp()));
   }
 
   private @Nullable Entry unexpired(Bytes key, Bytes stored, long now) {
     Entry entry = ValueHeader.read(name, key, stored);
-    return hasEnded(ValueHeader.expiresAtMillis(stored), now) ? null : entry;
+    return hasEnded(stored, now) ? null : entry;
+  }
+
+  private boolean hasEnded(Bytes stored, long now) {
+    return ValueHeader.expiresAtMillis(stored) != ValueHeader.NEVER
+        && isExpired(ValueHeader.trusted(stored), now);
   }
 
   private boolean hasEnded(long expiry, long now) {

@@ -27,6 +27,12 @@ public sealed interface Precondition {
     return new OfRange(keyspace.number(), range.range(), range.count(), range.digest(), isNegated);
   }
 
+  /**
+   * Holds until a time, in milliseconds since 1970. Needs {@link
+   * dev.quoin.kv.spi.message.Feature#LOGGED_EXPIRY}.
+   */
+  record Before(long millis) implements Precondition {}
+
   /** A condition on one entry. If negated, the check passes when the condition does not hold. */
   record OfEntry(int keyspace, Bytes key, Condition condition, boolean isNegated)
       implements Precondition {}

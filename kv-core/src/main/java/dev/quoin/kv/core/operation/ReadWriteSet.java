@@ -18,12 +18,19 @@ public final class ReadWriteSet {
     boolean has(Key target) {
       return keyspace == target.keyspace() && range.contains(target.key());
     }
+
+    boolean overlaps(Range other) {
+      return keyspace == other.keyspace
+          && !new KeyRange(range.from(), other.range.to()).isEmpty()
+          && !new KeyRange(other.range.from(), range.to()).isEmpty();
+    }
   }
 
   private final Set<Key> reads = new HashSet<>();
   private final Set<Key> writes = new HashSet<>();
   private final List<Range> readRanges = new ArrayList<>();
   private final List<Range> writtenRanges = new ArrayList<>();
+  private boolean excludesReaders;
 
   private ReadWriteSet() {}
 
@@ -57,17 +64,37 @@ public final class ReadWriteSet {
     writtenRanges.add(new Range(keyspace, range));
   }
 
-  /** Returns whether a query reads a key that this set writes or, optionally, reads. */
-  public boolean blocks(Query query, boolean includesReads) {
+  /** Makes this set conflict with those that only read the same keys. */
+  void excludeReaders() {
+    excludesReaders = true;
+  }
+
+  /** Returns whether a query reads a key that this set writes. */
+  public boolean blocks(Query query) {
     List<Bytes> keys = query.keys();
-    if (keys != null) {
-      return keys.stream()
-          .map(key -> new Key(query.keyspace(), key))
-          .anyMatch(target -> writes.contains(target) || (includesReads && reads.contains(target)));
-    }
-    Range span = new Range(query.keyspace(), query.range());
-    return writes.stream().anyMatch(span::has)
-        || (includesReads && reads.stream().anyMatch(span::has));
+    return keys != null
+        ? keys.stream().anyMatch(key -> writes.contains(new Key(query.keyspace(), key)))
+        : writes.stream().anyMatch(new Range(query.keyspace(), query.range())::has);
+  }
+
+  /** Returns whether a query reads a key that this set reads or writes. */
+  public boolean overlaps(Query query) {
+    List<Bytes> keys = query.keys();
+    return keys != null
+        ? keys.stream().anyMatch(key -> contains(query.keyspace(), key))
+        : blocks(query) || readsIn(new Range(query.keyspace(), query.range()));
+  }
+
+  /** Returns whether the sets share a key, even if both only read it. */
+  public boolean overlaps(ReadWriteSet other) {
+    return writes(other)
+        || other.writes(this)
+        || other.reads.stream().anyMatch(target -> contains(target.keyspace(), target.key()))
+        || other.readRanges.stream().anyMatch(this::readsIn);
+  }
+
+  private boolean readsIn(Range span) {
+    return reads.stream().anyMatch(span::has) || readRanges.stream().anyMatch(span::overlaps);
   }
 
   public Set<Integer> writtenKeyspaces() {
@@ -85,9 +112,14 @@ public final class ReadWriteSet {
         || readRanges.stream().anyMatch(span -> span.has(target));
   }
 
-  /** Returns whether either set writes a key that the other reads or writes. */
+  /**
+   * Returns whether either set writes, or excludes readers from, a key that the other reads or
+   * writes.
+   */
   public boolean conflictsWith(ReadWriteSet other) {
-    return writes(other) || other.writes(this);
+    return excludesReaders || other.excludesReaders
+        ? overlaps(other)
+        : writes(other) || other.writes(this);
   }
 
   private boolean writes(ReadWriteSet other) {

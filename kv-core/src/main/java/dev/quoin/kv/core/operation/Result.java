@@ -173,8 +173,19 @@ public sealed interface Result {
     }
   }
 
-  /** A group's part was prepared at a hybrid time, and has the result {@code done} on commit. */
-  record Prepared(long time, Transacted done) implements Result {
+  /**
+   * A group's part was prepared at a hybrid time, and has the result {@code done} on commit.
+   *
+   * @param untilMillis when the first entry that it has read expires, in milliseconds since 1970.
+   *     It is {@link #FOREVER} if none does, or if the mode is not {@link PrepareMode#BOUNDED}
+   */
+  record Prepared(long time, Transacted done, long untilMillis) implements Result {
+    public static final long FOREVER = Long.MAX_VALUE;
+
+    public Prepared(long time, Transacted done) {
+      this(time, done, FOREVER);
+    }
+
     @Override
     public long valueBytes() {
       return done.valueBytes();

@@ -26,6 +26,7 @@ public final class ResultCodec {
   private static final int ABORTED = 12;
   private static final int PREPARED = 13;
   private static final int FILLED = 14;
+  private static final int PREPARED_UNTIL = 15;
   private static final int MAX_ENTRY_BYTES = 32 << 20;
   private static final int MAX_MESSAGE_BYTES = 4096;
 
@@ -105,7 +106,12 @@ public final class ResultCodec {
     } else if (result instanceof Result.Filled filled) {
       filled.position().write(out.octet(FILLED));
     } else if (result instanceof Result.Prepared prepared) {
-      transacted(prepared.done(), out.octet(PREPARED).number(prepared.time()));
+      boolean ends = prepared.untilMillis() != Result.Prepared.FOREVER;
+      transacted(
+          prepared.done(), out.octet(ends ? PREPARED_UNTIL : PREPARED).number(prepared.time()));
+      if (ends) {
+        out.number(prepared.untilMillis());
+      }
     } else {
       out.octet(
           result instanceof Result.Locked
@@ -142,12 +148,21 @@ public final class ResultCodec {
           case LOCKED -> new Result.Locked();
           case DECIDED -> new Result.Decided(TransactionCodec.id(in), in.number(), transacted(in));
           case PREPARED -> new Result.Prepared(in.number(), transacted(in));
+          case PREPARED_UNTIL -> prepared(in);
           case FILLED -> new Result.Filled(CopyPage.Position.read(in));
           case ABORTED -> new Result.Aborted();
-          default -> throw in.malformed("result type: " + kind + " (expected: 1 to 14)");
+          default -> throw in.malformed("result type: " + kind + " (expected: 1 to 15)");
         };
     in.end();
     return result;
+  }
+
+  private static Result prepared(BinaryReader in) {
+    Result.Prepared prepared = new Result.Prepared(in.number(), transacted(in), in.number());
+    if (prepared.untilMillis() == Result.Prepared.FOREVER) {
+      throw in.malformed("a prepare without an end has type " + PREPARED_UNTIL);
+    }
+    return prepared;
   }
 
   private static Entry entry(BinaryReader in) {

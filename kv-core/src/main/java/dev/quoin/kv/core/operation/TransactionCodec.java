@@ -10,11 +10,42 @@ final class TransactionCodec {
 
   private static final int OF_ENTRY = 0;
   private static final int OF_RANGE = 1;
+  private static final int BEFORE = 2;
+
+  /** The modes that share a type number, in the order of their own numbers. */
+  private static final List<PrepareMode> INSTANT_MODES =
+      List.of(PrepareMode.BOUNDED, PrepareMode.LOCK, PrepareMode.AS_OF);
 
   private TransactionCodec() {}
 
-  static Command prepare(BinaryReader in, boolean isTimed, boolean isExact) {
-    return new Command.Prepare(id(in), in.number(), checks(in), steps(in), isTimed, isExact);
+  static void prepare(Command.Prepare prepare, BinaryWriter out) {
+    switch (prepare.mode()) {
+      case PLAIN -> out.octet(CommandCodec.PREPARE);
+      case TIMED -> out.octet(CommandCodec.PREPARE_TIMED);
+      case EXACT -> out.octet(CommandCodec.PREPARE_EXACT);
+      case BOUNDED, LOCK, AS_OF ->
+          out.octet(CommandCodec.PREPARE_INSTANT).number(INSTANT_MODES.indexOf(prepare.mode()));
+    }
+    id(prepare.id(), out).number(prepare.decider());
+    checks(prepare.checks(), out);
+    steps(prepare.steps(), out);
+    if (prepare.mode() == PrepareMode.AS_OF) {
+      out.number(prepare.asOf());
+    }
+  }
+
+  static Command prepare(BinaryReader in, PrepareMode mode) {
+    return new Command.Prepare(
+        id(in),
+        in.number(),
+        checks(in),
+        steps(in),
+        mode,
+        mode == PrepareMode.AS_OF ? notBefore(in) : 0);
+  }
+
+  static PrepareMode instantMode(BinaryReader in) {
+    return INSTANT_MODES.get(in.number("mode", 0, INSTANT_MODES.size() - 1));
   }
 
   static Command decide(BinaryReader in, boolean isTimed) {
@@ -91,6 +122,8 @@ final class TransactionCodec {
         out.octet(OF_RANGE).number(range.keyspace());
         CommandCodec.range(out, range.range()).number(range.count()).number(range.digest());
         out.flag(range.isNegated());
+      } else if (check instanceof Precondition.Before before) {
+        out.octet(BEFORE).number(before.millis());
       }
     }
   }
@@ -101,6 +134,9 @@ final class TransactionCodec {
 
   private static Precondition check(BinaryReader in) {
     int kind = in.octet();
+    if (kind == BEFORE) {
+      return new Precondition.Before(in.number());
+    }
     int keyspace = CommandCodec.keyspace(in);
     return switch (kind) {
       case OF_ENTRY ->
@@ -109,7 +145,7 @@ final class TransactionCodec {
       case OF_RANGE ->
           new Precondition.OfRange(
               keyspace, CommandCodec.range(in), in.number(), in.number(), in.flag("negated"));
-      default -> throw in.malformed("check type: " + kind + " (expected: 0 or 1)");
+      default -> throw in.malformed("check type: " + kind + " (expected: 0 to 2)");
     };
   }
 }

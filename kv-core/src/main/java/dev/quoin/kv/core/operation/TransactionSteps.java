@@ -2,6 +2,7 @@ package dev.quoin.kv.core.operation;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -58,7 +59,7 @@ public final class TransactionSteps {
   /** Executes the steps of a transaction that was prepared at a hybrid time. */
   public static Result runPrepared(
       Command.Prepare prepare, long time, WriteView view, boolean apply) {
-    OptionalLong asOf = prepare.isExact() ? OptionalLong.of(time) : OptionalLong.empty();
+    OptionalLong asOf = prepare.mode().isExact() ? OptionalLong.of(time) : OptionalLong.empty();
     return run(Result.Transacted.ALL_HOLD, prepare.steps(), view, asOf, apply);
   }
 
@@ -113,6 +114,8 @@ public final class TransactionSteps {
     if (check instanceof Precondition.OfEntry one) {
       return one.condition().holds(StoredEntry.version(view.find(one.keyspace(), one.key())))
           != one.isNegated();
+    } else if (check instanceof Precondition.Before before) {
+      return HybridLogicalClock.millis(view.stamp().timestamp()) < before.millis();
     }
     Precondition.OfRange range = (Precondition.OfRange) check;
     if (range.onlyLocks()) {

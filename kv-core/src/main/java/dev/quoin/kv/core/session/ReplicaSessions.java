@@ -124,7 +124,8 @@ public final class ReplicaSessions {
     long ended = 0;
     int records = 0;
     Iterator<ReplicaSession> all = sessions.values().iterator();
-    while (all.hasNext()) {
+    // Leaders use the time 0 as a no-op, which must be cheap.
+    while (idleSince != 0 && all.hasNext()) {
       ReplicaSession session = all.next();
       if (session.lastUsed() >= idleSince) {
         continue;

@@ -14,6 +14,7 @@ import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.history.ChangeBlock;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.CopyPage;
 import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.LogEntry;
@@ -36,7 +37,6 @@ import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -47,7 +47,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,8 +71,6 @@ public final class KeyspaceStateMachine {
   /** The number of tables at which a leader admits no new one. The rest is for writes in flight. */
   private static final int MAX_TABLES = EngineLimits.GUARANTEED_TABLES / 2;
 
-  private static final Bytes APPLIED = Bytes.utf8("applied");
-
   /** The result of a command that reached a group on the wrong side of a split's cutover. */
   public static final Result.Refused NOT_SERVING =
       new Result.Refused(
@@ -96,6 +93,7 @@ public final class KeyspaceStateMachine {
   private final Tables tables;
   private final ReplicaSessions sessions = new ReplicaSessions();
   private final PreparedTransactions transactions;
+  private final StateReader reads;
   private final AtomicLong addedRecords = new AtomicLong();
   private volatile long appliedIndex;
   private volatile long appliedTimestamp;
@@ -136,15 +134,12 @@ public final class KeyspaceStateMachine {
     this.maxBatchBytes = engine.limits().batchBytes();
     this.tables = new Tables(engine);
     StoreLayout.claim(engine, tables.meta(), StoreLayout.REPLICA, durability);
-    Bytes applied = engine.get(tables.meta(), APPLIED);
-    if (applied != null) {
-      ByteBuffer fields = MetaRecord.open(APPLIED, applied);
-      appliedIndex = fields.getLong();
-      appliedTimestamp = fields.getLong();
-      visibleIndex = appliedIndex;
-      executedIndex = appliedIndex;
-      executedTimestamp = appliedTimestamp;
-    }
+    AppliedRecord applied = AppliedRecord.read(engine, tables.meta());
+    appliedIndex = applied.index();
+    appliedTimestamp = applied.timestamp();
+    visibleIndex = appliedIndex;
+    executedIndex = appliedIndex;
+    executedTimestamp = appliedTimestamp;
     this.split = SplitState.decode(engine.get(tables.meta(), SplitState.KEY));
     this.visibleRole = split.role();
     // Until a child has all pages, it may have only some records of a session.
@@ -153,6 +148,7 @@ public final class KeyspaceStateMachine {
     }
     this.transactions =
         new PreparedTransactions(engine, tables.hasTransactions() ? tables.transaction() : null);
+    this.reads = new StateReader(engine, tables, transactions);
   }
 
   /**
@@ -185,13 +181,12 @@ public final class KeyspaceStateMachine {
           meta, SplitState.KEY, SplitState.of(role, 0).encode(), StoreLayout.unlogged(engine));
       new Tables(engine).dropChanged();
     }
-    engine.put(meta, APPLIED, applied(index, timestamp), StoreLayout.unlogged(engine));
+    engine.put(
+        meta,
+        AppliedRecord.KEY,
+        new AppliedRecord(index, timestamp).encode(),
+        StoreLayout.unlogged(engine));
     engine.sync();
-  }
-
-  private static Bytes applied(long index, long timestamp) {
-    ByteBuffer fields = ByteBuffer.allocate(2 * Long.BYTES).putLong(index).putLong(timestamp);
-    return MetaRecord.seal(APPLIED, fields);
   }
 
   /**
@@ -443,7 +438,10 @@ public final class KeyspaceStateMachine {
     visibleIndex = executedIndex;
     try (WriteBatch batch = engine.newBatch()) {
       overlay.writeTo(batch);
-      batch.put(tables.meta(), APPLIED, applied(executedIndex, executedTimestamp));
+      batch.put(
+          tables.meta(),
+          AppliedRecord.KEY,
+          new AppliedRecord(executedIndex, executedTimestamp).encode());
       engine.write(batch, durability);
     } catch (RuntimeException | Error e) {
       failure = e;
@@ -516,24 +514,27 @@ public final class KeyspaceStateMachine {
   }
 
   /**
-   * Takes a snapshot of ranges that a prepared transaction has locked. Call it once the prepare is
-   * applied.
+   * Takes a snapshot of ranges that a prepared transaction has locked, as of the time of its
+   * prepare. Call it once the prepare is applied.
    *
-   * @throws KvException HISTORY_GONE if the locks have been released
+   * @throws KvException HISTORY_GONE if the locks have been released; CONFLICT if another
+   *     transaction delays an expiry in the ranges
    */
-  public HeldSnapshot hold(SnapshotQuery.Open open, LongSupplier hybridTime) {
-    HeldSnapshot snapshot =
-        new HeldSnapshot(
-            engine,
-            open.parts(),
-            tables::reader,
-            tables.hasExpiring(),
-            () -> Math.max(hybridTime.getAsLong(), appliedTimestamp));
-    if (!isPrepared(open.id().lock())) {
+  public HeldSnapshot hold(SnapshotQuery.Open open) {
+    Held lock = transactions.find(open.id().lock());
+    if (lock != null) {
+      if (isLocked(lock.keys())) {
+        throw KvException.notApplied(
+            ErrorCode.CONFLICT, "an entry has expired under the lock of a transaction");
+      }
+      HeldSnapshot snapshot =
+          new HeldSnapshot(engine, open.parts(), tables::reader, tables.hasExpiring(), lock::since);
+      if (isPrepared(open.id().lock())) {
+        return snapshot;
+      }
       snapshot.close();
-      throw KvException.notApplied(ErrorCode.HISTORY_GONE, "a shard has released its locks");
     }
-    return snapshot;
+    throw KvException.notApplied(ErrorCode.HISTORY_GONE, "a shard has released its locks");
   }
 
   /** Reads a page for a backup, as {@link Export#scan} does. */
@@ -553,27 +554,21 @@ public final class KeyspaceStateMachine {
    * Memory use is bounded by the response, but a count reads its whole range. A keyspace that was
    * never written reads as empty.
    *
-   * @param hybridTime the caller's current time, so that entries expire even while the log is idle
+   * @param hybridTime the caller's current time, so that entries expire even while the log is idle;
+   *     or 0 for the time of the log
    * @param isTimedOut returns whether the call has timed out; polled periodically
    * @throws KvException TOO_LARGE, DEADLINE_EXCEEDED, or a read failure of the engine
    */
-  public Response read(Query query, long hybridTime, BooleanSupplier isTimedOut) {
+  public Reading read(Query query, long hybridTime, BooleanSupplier isTimedOut) {
     if (query instanceof Query.ReadCopy copy) {
       if (!visibleRole.tracks()) {
         throw OBSOLETE_STEP.toException();
       }
-      return new Response.Exported(
-          ParentRows.read(engine, tables, copy, appliedIndex, appliedTimestamp)
-              .write(new BinaryWriter())
-              .finish());
+      CopyPage page = ParentRows.read(engine, tables, copy, appliedIndex, appliedTimestamp);
+      return new Reading(new Response.Exported(page.write(new BinaryWriter()).finish()), 0, false);
     }
     checkServing();
-    return query.execute(
-        tables.reader(query.keyspace()),
-        tables.hasExpiring()
-            ? Math.max(hybridTime, appliedTimestamp)
-            : KeyspaceReader.NOTHING_EXPIRES,
-        Tables.deadlineCheck(isTimedOut));
+    return reads.read(query, appliedTimestamp, hybridTime, Tables.deadlineCheck(isTimedOut));
   }
 
   private void checkServing() {
@@ -588,17 +583,23 @@ public final class KeyspaceStateMachine {
    * before the read.
    */
   public long lockedAt(Query query) {
-    return transactions.lockedAt(query, tables.hasExpiring());
+    return transactions.lockedAt(query);
   }
 
   /** Returns whether a command's keys conflict with the locks of a prepared transaction. */
   public boolean isLocked(ReadWriteSet keys) {
-    return transactions.isLocked(keys);
+    return transactions.isLocked(keys, appliedTimestamp);
   }
 
   /** Returns whether a transaction is prepared here and not yet resolved. */
   public boolean isPrepared(TransactionId id) {
-    return transactions.prepareOf(id) != null;
+    return transactions.find(id) != null;
+  }
+
+  /** Returns whether a transaction is prepared here with checks but no steps. */
+  public boolean onlyChecks(TransactionId id) {
+    Held held = transactions.find(id);
+    return held != null && held.prepared().steps().isEmpty();
   }
 
   public long maxBatchBytes() {
@@ -607,11 +608,11 @@ public final class KeyspaceStateMachine {
 
   /** Returns the cost of a command, which for a commit is that of the steps prepared here. */
   public WriteCost cost(Command command) {
-    Command prepare =
+    Held held =
         command instanceof Command.Resolve resolve && resolve.time() != 0
-            ? transactions.prepareOf(resolve.id())
+            ? transactions.find(resolve.id())
             : null;
-    return WriteCost.of(prepare == null ? command : prepare);
+    return WriteCost.of(held == null ? command : held.prepared());
   }
 
   /** Returns unresolved transactions prepared before a hybrid time, with their deciding groups. */
@@ -690,7 +691,7 @@ public final class KeyspaceStateMachine {
       return new Result.Aborted();
     } else if (command instanceof Command.TwoPhase part) {
       return transactions.execute(part, now, overlay);
-    } else if (transactions.isLocked(command)) {
+    } else if (transactions.isLocked(command, now)) {
       return new Result.Locked();
     }
     return ((Operation) command).execute(overlay);

@@ -96,6 +96,7 @@ final class Overlay implements WriteView, ReplicaSessions.Records {
   private int addedRecords;
   private ValueHeader stamp = new ValueHeader(0, 0, 0, ValueHeader.NEVER);
   private long expiryTime;
+  private long firstEndMillis;
   private boolean isMuted;
 
   /** What the current log entry has used of {@link #MAX_LOG_ENTRY_BYTES}. */
@@ -178,7 +179,13 @@ final class Overlay implements WriteView, ReplicaSessions.Records {
   void beginCommand(ValueHeader header, long asOf) {
     stamp = header;
     expiryTime = asOf;
+    firstEndMillis = Result.Prepared.FOREVER;
     isMuted = false;
+  }
+
+  /** Returns when the first of the entries that this command has found will expire. */
+  long firstEndMillis() {
+    return firstEndMillis;
   }
 
   /** Keeps the changes of this command out of the history. */
@@ -241,6 +248,9 @@ final class Overlay implements WriteView, ReplicaSessions.Records {
         boolean isEndedLease =
             place.keyspace() == ExpiryIndex.KEYSPACE
                 && LeaseIndex.endMillis(stored(ExpiryIndex.KEYSPACE, place.key())) <= now;
+        if (isEndedLease && prepared.holdsExpired(stamp.timestamp())) {
+          continue; // Without its record, a lease counts as ended at any time.
+        }
         bytes +=
             record.length() + place.key().length() + (isEndedLease ? LeaseIndex.maxReapBytes() : 0);
         more =
@@ -530,11 +540,19 @@ final class Overlay implements WriteView, ReplicaSessions.Records {
   }
 
   private boolean isExpired(int keyspace, ValueHeader header) {
-    if (header.lease() == 0) {
-      return header.isExpiredAt(expiryTime);
+    if (header.expiresAtMillis() == ValueHeader.NEVER) {
+      return false;
     }
-    StoredEntry lease = stored(ExpiryIndex.KEYSPACE, LeaseIndex.key(keyspace, header.lease()));
-    return HybridLogicalClock.millis(expiryTime) >= LeaseIndex.endMillis(lease);
+    long end =
+        header.lease() == 0
+            ? header.expiresAtMillis()
+            : LeaseIndex.endMillis(
+                stored(ExpiryIndex.KEYSPACE, LeaseIndex.key(keyspace, header.lease())));
+    if (HybridLogicalClock.millis(expiryTime) >= end) {
+      return true;
+    }
+    firstEndMillis = Math.min(firstEndMillis, end);
+    return false;
   }
 
   /** A cursor over the engine's keys merged with the pending changes. */

@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.CommandCodec;
+import dev.quoin.kv.core.operation.PrepareMode;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.ReadWriteSet;
 import dev.quoin.kv.core.operation.Result;
@@ -35,25 +36,6 @@ import org.jspecify.annotations.Nullable;
 final class PreparedTransactions {
   /** The maximum number of obsolete abort records that one command deletes. */
   private static final int MAX_PURGED = 16;
-
-  /**
-   * A prepared transaction, the hybrid time of its prepare, and the keys that it locks.
-   *
-   * @param index the log index of the prepare, or 0 if it was applied before the last start
-   * @param bytes the approximate memory usage
-   */
-  record Held(Command.Prepare prepared, long since, long index, ReadWriteSet keys, long bytes) {
-    /** The approximate memory of the objects of a check or step. */
-    private static final int PART_BYTES = 192;
-
-    /** Decodes a prepare. The result is a view of {@code command} only, not of a log entry. */
-    static Held of(Bytes command, long since, long index) {
-      Command.Prepare prepared = (Command.Prepare) CommandCodec.decode(command).command();
-      long parts = 1L + prepared.checks().size() + prepared.steps().size();
-      return new Held(
-          prepared, since, index, ReadWriteSet.of(prepared), command.length() + parts * PART_BYTES);
-    }
-  }
 
   private final ConcurrentSkipListMap<TransactionId, Decision> decisions =
       new ConcurrentSkipListMap<>();
@@ -102,15 +84,18 @@ final class PreparedTransactions {
   // Methods for any thread.
 
   /** Implements {@link KeyspaceStateMachine#lockedAt}. */
-  long lockedAt(Query query, boolean expires) {
+  long lockedAt(Query query) {
     long first = KeyspaceStateMachine.NOT_LOCKED;
     for (Held each : visible) {
-      // An entry that a transaction has read must not be seen to expire before the decision.
-      if (each.keys().blocks(query, expires)) {
+      if (each.keys().blocks(query)) {
         first = Math.min(first, each.index());
       }
     }
     return first;
+  }
+
+  List<Held> visible() {
+    return visible;
   }
 
   long bytes() {
@@ -121,18 +106,17 @@ final class PreparedTransactions {
     return bytes;
   }
 
-  boolean isLocked(ReadWriteSet keys) {
+  boolean isLocked(ReadWriteSet keys, long now) {
     for (Held each : visible) {
-      if (each.keys().conflictsWith(keys)) {
+      if (each.blocks(keys, now)) {
         return true;
       }
     }
     return false;
   }
 
-  Command.@Nullable Prepare prepareOf(TransactionId id) {
-    Held found = find(visible, id);
-    return found == null ? null : found.prepared();
+  @Nullable Held find(TransactionId id) {
+    return find(visible, id);
   }
 
   private static @Nullable Held find(List<Held> all, TransactionId id) {
@@ -181,8 +165,8 @@ final class PreparedTransactions {
   }
 
   /** Returns whether a command has to wait for a transaction. */
-  boolean isLocked(Command command) {
-    return !held.isEmpty() && conflicts(ReadWriteSet.of(command), null);
+  boolean isLocked(Command command, long now) {
+    return !held.isEmpty() && conflicts(ReadWriteSet.of(command), null, now);
   }
 
   /** Returns whether a key is locked, so that its entry must be kept even if it has expired. */
@@ -190,10 +174,17 @@ final class PreparedTransactions {
     return held.stream().anyMatch(each -> each.keys().contains(keyspace, key));
   }
 
-  private boolean conflicts(ReadWriteSet keys, @Nullable TransactionId except) {
+  /**
+   * Returns whether a transaction may rely on an entry or lease that has expired by {@code now}.
+   */
+  boolean holdsExpired(long now) {
+    return held.stream().anyMatch(each -> each.holdsExpired(now));
+  }
+
+  private boolean conflicts(ReadWriteSet keys, @Nullable TransactionId except, long now) {
     for (Held each : held) {
       TransactionId id = each.prepared().id();
-      if (!id.equals(except) && !resolved.contains(id) && each.keys().conflictsWith(keys)) {
+      if (!id.equals(except) && !resolved.contains(id) && each.blocks(keys, now)) {
         return true;
       }
     }
@@ -205,7 +196,7 @@ final class PreparedTransactions {
     boolean allFit = true;
     overlay.trackChanges(true);
     for (Held each : held) {
-      if (each.prepared().isExact() && !resolved.contains(each.prepared().id())) {
+      if (each.prepared().mode().isExact() && !resolved.contains(each.prepared().id())) {
         overlay.beginCommand(overlay.stamp(), each.since());
         allFit &=
             !(TransactionSteps.runPrepared(each.prepared(), each.since(), overlay, false)
@@ -254,27 +245,41 @@ final class PreparedTransactions {
 
   private Result prepare(Command.Prepare prepare, long now, Overlay overlay) {
     TransactionId id = prepare.id();
-    if (now > id.notAfter()) {
+    PrepareMode mode = prepare.mode();
+    Held earlier = find(held, id);
+    boolean replaces = mode == PrepareMode.AS_OF;
+    if (now > id.notAfter() || (replaces && (earlier == null || resolved.contains(id)))) {
       return new Result.Aborted();
     }
-    if (!held.isEmpty() && conflicts(ReadWriteSet.of(prepare), id)) {
+    if (!held.isEmpty() && conflicts(ReadWriteSet.of(prepare), id, now)) {
       return new Result.Locked();
     }
-    Result result = TransactionSteps.runIf(prepare.checks(), prepare.steps(), overlay, false);
+    long time = replaces ? prepare.asOf() : now;
+    ValueHeader stamp = overlay.stamp();
+    overlay.beginCommand(new ValueHeader(stamp.index(), stamp.ordinal(), time, ValueHeader.NEVER));
+    Result result =
+        mode == PrepareMode.LOCK
+            ? new Result.Transacted(Result.Transacted.ALL_HOLD, List.of())
+            : TransactionSteps.runIf(prepare.checks(), prepare.steps(), overlay, false);
     if (!(result instanceof Result.Transacted done)
         || done.failedCheck() != Result.Transacted.ALL_HOLD) {
       return result;
     }
-    if (find(held, id) == null) {
+    long until = mode == PrepareMode.BOUNDED ? overlay.firstEndMillis() : Result.Prepared.FOREVER;
+    if (earlier == null || replaces) {
       Bytes command = CommandCodec.encode(Submission.of(prepare));
-      Held fresh = Held.of(command, now, overlay.stamp().index());
-      held.add(fresh);
+      Held fresh = Held.of(command, time, until, earlier == null ? stamp.index() : earlier.index());
       List<Held> more = new ArrayList<>(visible);
+      if (earlier != null) {
+        held.remove(earlier);
+        more.remove(earlier);
+      }
+      held.add(fresh);
       more.add(fresh);
       visible = more;
-      save(id, TransactionRecords.encode(id, now, command), overlay);
+      save(id, TransactionRecords.encode(fresh, command), overlay);
     }
-    return prepare.isTimed() ? new Result.Prepared(now, done) : result;
+    return mode == PrepareMode.PLAIN ? result : new Result.Prepared(time, done, until);
   }
 
   private void save(TransactionId id, Bytes record, Overlay overlay) {
@@ -284,6 +289,8 @@ final class PreparedTransactions {
       continued.add(id);
       overlay.transaction(
           TransactionRecords.continuationKey(id), record.slice(end, record.length()));
+    } else if (continued.remove(id)) {
+      overlay.transaction(TransactionRecords.continuationKey(id), null);
     }
   }
 
@@ -292,7 +299,7 @@ final class PreparedTransactions {
     if (now > id.notAfter() || decisions.containsKey(id)) {
       return new Result.Aborted();
     }
-    if (!held.isEmpty() && conflicts(ReadWriteSet.of(decide), null)) {
+    if (!held.isEmpty() && conflicts(ReadWriteSet.of(decide), null, now)) {
       return new Result.Locked();
     }
     Result result = TransactionSteps.runIf(decide.checks(), decide.steps(), overlay, true);

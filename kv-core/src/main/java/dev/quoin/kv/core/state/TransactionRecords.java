@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.MetaRecord;
+import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -11,9 +12,9 @@ import java.nio.ByteBuffer;
 
 /**
  * The format of a replica's table {@code transaction}. The key "1, transaction id" holds the time
- * of the prepare and its command. The key "2, transaction id" holds the commit time (0 if aborted)
- * and the groups that must learn the outcome. If the first is too large for the engine, it
- * continues under "3, transaction id".
+ * of the prepare, its command and, if there is one, the first expiry that it relies on. The key "2,
+ * transaction id" holds the commit time (0 if aborted) and the groups that must learn the outcome.
+ * If the first is too large for the engine, it continues under "3, transaction id".
  */
 final class TransactionRecords {
   private static final byte PREPARED = 1;
@@ -60,16 +61,20 @@ final class TransactionRecords {
     return new TransactionId(fields.getLong(1), fields.getLong(1 + Long.BYTES));
   }
 
-  /** Returns the record of an encoded prepare that was applied at the hybrid time {@code since}. */
-  static Bytes encode(TransactionId id, long since, Bytes command) {
-    BinaryWriter out = new BinaryWriter().number(since).bytes(command);
-    return MetaRecord.seal(preparedKey(id), out.finish());
+  /** Returns the record of a prepared transaction, given its encoded prepare. */
+  static Bytes encode(Held held, Bytes command) {
+    BinaryWriter out = new BinaryWriter().number(held.since()).bytes(command);
+    if (held.untilMillis() != Result.Prepared.FOREVER) {
+      out.number(held.untilMillis());
+    }
+    return MetaRecord.seal(preparedKey(held.prepared().id()), out.finish());
   }
 
-  static PreparedTransactions.Held held(Bytes key, Bytes record) {
+  static Held held(Bytes key, Bytes record) {
     BinaryReader in = open(key, record);
     long since = in.number();
-    return PreparedTransactions.Held.of(in.bytes("command", in.remaining()), since, 0);
+    Bytes command = in.bytes("command", in.remaining());
+    return Held.of(command, since, in.remaining() > 0 ? in.number() : Result.Prepared.FOREVER, 0);
   }
 
   static Bytes encode(TransactionId id, Decision decision) {

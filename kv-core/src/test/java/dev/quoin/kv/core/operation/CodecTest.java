@@ -102,6 +102,17 @@ class CodecTest {
     golden.put(
         "01001409ffffffffffffffffff0100000000000007",
         of(new Command.Decide(ID, List.of(), -1, List.of(), List.of(), List.of(), List.of(), 7)));
+    golden.put(
+        "0100220009ffffffffffffffffff010c01020500",
+        of(
+            new Command.Prepare(
+                ID, 12, List.of(new Precondition.Before(5)), List.of(), PrepareMode.BOUNDED, 0)));
+    golden.put(
+        "0100220109ffffffffffffffffff010c0000",
+        of(new Command.Prepare(ID, 12, List.of(), List.of(), PrepareMode.LOCK, 0)));
+    golden.put(
+        "0100220209ffffffffffffffffff010c000007",
+        of(new Command.Prepare(ID, 12, List.of(), List.of(), PrepareMode.AS_OF, 7)));
     golden.put("01001d010161", of(new Command.RemoveStale(List.of(Bytes.utf8("a")))));
     golden.put(
         "01001e070101610902",
@@ -147,6 +158,7 @@ class CodecTest {
         "010b09ffffffffffffffffff01080002030107000a010701016b02767605" + "04",
         new Result.Decided(ID, 8, TRANSACTED));
     golden.put("010c", new Result.Aborted());
+    golden.put("010f07000009", new Result.Prepared(7, new Result.Transacted(-1, List.of()), 9));
     golden.put("010d070000", new Result.Prepared(7, new Result.Transacted(-1, List.of())));
     golden.put("010a", new Result.Locked());
     return golden;
@@ -299,8 +311,8 @@ class CodecTest {
         Map.of(
             "00",
             "format: 0",
-            "010f",
-            "malformed result at byte 2: result type: 15 (expected: 1 to 14)",
+            "0110",
+            "malformed result at byte 2: result type: 16 (expected: 1 to 15)",
             "010203" + "02",
             "more: 2 (expected: 0 to 1)",
             "0102ffffffffffffffffff0100",

@@ -10,6 +10,7 @@ import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.ExpireOperation;
 import dev.quoin.kv.core.operation.IncrementOperation;
 import dev.quoin.kv.core.operation.Operation;
+import dev.quoin.kv.core.operation.PrepareMode;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.ShardRole;
@@ -45,7 +46,8 @@ class ExactPrepareTest {
   private void commitAfterExpiry(boolean isExact, Operation... steps) {
     replica.apply(
         new PutOperation(1, KEY, utf8("10"), Condition.ALWAYS, -500),
-        new Command.Prepare(ID, 2, List.of(), List.of(steps), true, isExact));
+        new Command.Prepare(
+            ID, 2, List.of(), List.of(steps), isExact ? PrepareMode.EXACT : PrepareMode.TIMED, 0));
     replica.reopen();
     replica.apply(COMMIT);
   }
@@ -74,12 +76,13 @@ class ExactPrepareTest {
                 i -> new PutOperation(1, utf8("k" + i), value, Condition.ALWAYS, 0))
             .toList();
     Command track = new Command.SetRole(1, ShardRole.TRACKING);
-    replica.apply(new Command.Prepare(ID, 2, List.of(), puts, true, true));
+    replica.apply(new Command.Prepare(ID, 2, List.of(), puts, PrepareMode.EXACT, 0));
 
     assertThat(replica.apply(track)).containsExactly(new Result.Locked());
     assertThat(replica.apply(COMMIT)).containsExactly(new Result.Done());
 
-    replica.apply(new Command.Prepare(ID, 2, List.of(), List.of(INCREMENT), true, true), track);
+    replica.apply(
+        new Command.Prepare(ID, 2, List.of(), List.of(INCREMENT), PrepareMode.EXACT, 0), track);
     assertThat(replica.machine.isBeingCopied()).isTrue();
   }
 }

@@ -69,7 +69,7 @@ class QueriesTest {
   }
 
   private Response read(Query query) {
-    return machine.read(query, 0, () -> false);
+    return machine.read(query, 0, () -> false).response();
   }
 
   @Test

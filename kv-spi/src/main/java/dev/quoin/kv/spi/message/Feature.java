@@ -50,7 +50,10 @@ public enum Feature {
   STREAMED_COPIES(15, 0, "streamed copies"),
   /** Reads of one state of several keyspaces, and the locks under which shards take it. */
   SNAPSHOTS(16, 1024, "snapshot reads"),
-  NEAR_CACHES(16, 2048, "near caches");
+  NEAR_CACHES(16, 2048, "near caches"),
+
+  /** A transaction over several shards reads at one instant, and its locks also delay expiries. */
+  LOGGED_EXPIRY(17, 0, "locks on expiries");
 
   /** The feature level of preview 1. */
   public static final int FIRST_LEVEL = 1;

@@ -124,7 +124,7 @@ final class FakeShard implements Shard {
       return CompletableFuture.failedFuture(failure);
     }
     try {
-      Response response = machine.read(query, 0, () -> false);
+      Response response = machine.read(query, 0, () -> false).response();
       entriesReturned += ReadMeter.entries(response).size();
       return CompletableFuture.completedFuture(new ReadResult(machine.visibleIndex(), response));
     } catch (KvException e) {
