@@ -19,6 +19,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * <ul>
  *   <li>The writes and LINEARIZABLE reads of a key are linearizable. An in-doubt write may take
  *       effect at any time after it was called, or never.
+ *   <li>An expiry is a delete of one version, at one point that all calls agree on. That point may
+ *       be any time after the put, because the history does not know the store's clock.
  *   <li>A SEQUENTIAL read returns nothing older than what its session has written or read.
  *   <li>Every read, at any level, returns a value that was written, and no write is applied twice.
  * </ul>

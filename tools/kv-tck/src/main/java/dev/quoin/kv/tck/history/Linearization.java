@@ -128,6 +128,12 @@ final class Linearization {
   }
 
   private void begin(Step step) {
+    // An expiry is like a delete in doubt that is conditional on the put's version.
+    if (step.operation().mayExpire() && step.rank() > 0) {
+      removalsInDoubt.set(step.rank());
+    } else if (step.operation().mayExpire()) {
+      inDoubt = new Counts(inDoubt.removals + 1, inDoubt.puts, inDoubt.inserts);
+    }
     if (step.rank() > 0) {
       begun.set(step.rank());
     } else if (step.isCertain()) {

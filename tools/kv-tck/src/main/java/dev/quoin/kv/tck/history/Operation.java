@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.Expiry;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Version;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,7 @@ public record Operation(String session, Bytes key, long beganNanos, long endedNa
       return "put "
           + value
           + condition
+          + (options.expiry() instanceof Expiry.Never ? "" : ", expiring")
           + " → "
           + (version == null ? fate : "version " + version).toString();
     }
@@ -91,6 +93,13 @@ public record Operation(String session, Bytes key, long beganNanos, long endedNa
           + " → "
           + (existed == null ? fate : existed ? "removed" : "not found").toString();
     }
+  }
+
+  /** Returns whether this call may have written an entry that expires. */
+  boolean mayExpire() {
+    return call instanceof Put put
+        && (put.fate() == Fate.DONE || put.fate() == Fate.IN_DOUBT)
+        && !(put.options().expiry() instanceof Expiry.Never);
   }
 
   /** Returns whether this call ended before {@code other} began. */

@@ -108,7 +108,7 @@ public final class RecordedKeyspace {
         () -> keyspace.batch(batch),
         (key, fate, version) ->
             writes.get(key) instanceof Batch.Put put
-                ? new Put(put.value(), PutOptions.ALWAYS, fate, version)
+                ? new Put(put.value(), PutOptions.ALWAYS.expires(put.expiry()), fate, version)
                 : new Delete(DeleteOptions.ALWAYS, fate, null));
   }
 

@@ -105,11 +105,15 @@ final class SessionRules {
         : null;
   }
 
-  /** Returns whether a delete may have happened between this version and the end of the read. */
+  /**
+   * Returns whether a delete or an expiry may have happened between this version and the end of the
+   * read.
+   */
   private boolean mayBeGone(Version version, Operation read) {
     Operation writer = versions.get(version);
     return operations.stream()
-        .filter(each -> each.call() instanceof Delete delete && removes(delete))
+        .filter(
+            each -> each.mayExpire() || (each.call() instanceof Delete delete && removes(delete)))
         .anyMatch(each -> !read.isBefore(each) && (writer == null || !each.isBefore(writer)));
   }
 

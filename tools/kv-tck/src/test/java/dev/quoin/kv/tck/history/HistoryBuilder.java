@@ -6,6 +6,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.Expiry;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.tck.history.Operation.Call;
@@ -13,6 +14,7 @@ import dev.quoin.kv.tck.history.Operation.Delete;
 import dev.quoin.kv.tck.history.Operation.Fate;
 import dev.quoin.kv.tck.history.Operation.Put;
 import dev.quoin.kv.tck.history.Operation.Read;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,6 +42,11 @@ final class HistoryBuilder {
 
   HistoryBuilder put(int began, int ended, String value, int version) {
     return add(began, ended, new Put(utf8(value), PutOptions.ALWAYS, Fate.DONE, version(version)));
+  }
+
+  HistoryBuilder expiringPut(int began, int ended, String value, int version) {
+    PutOptions options = PutOptions.ALWAYS.expires(Expiry.after(Duration.ofMillis(1)));
+    return add(began, ended, new Put(utf8(value), options, Fate.DONE, version(version)));
   }
 
   HistoryBuilder putIfAbsent(int began, int ended, String value, int version) {

@@ -6,6 +6,7 @@ import static dev.quoin.kv.tck.history.HistoryBuilder.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Consistency;
 import dev.quoin.kv.PutOptions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,27 @@ class HistoryTest {
 
   private static HistoryBuilder history() {
     return new HistoryBuilder();
+  }
+
+  @Test
+  void expiryDeletesOneVersionAtOnePoint() {
+    assertThat(expired().putIfAbsent(7, 8, "b", 2).violations()).isEmpty();
+    assertThat(
+            history()
+                .expiringPut(1, 2, "a", 1)
+                .getAbsent(Consistency.SEQUENTIAL, 3, 4)
+                .violations())
+        .isEmpty();
+
+    assertThat(expired().get(7, 8, "a", 1).violations()).hasSize(1);
+    assertThat(expired().get(Consistency.SEQUENTIAL, 7, 8, "a", 1).violations()).hasSize(1);
+    assertThat(expired().cas(3, 8, 1, "b", 2).violations()).hasSize(1);
+    assertThat(history().expiringPut(1, 2, "a", 1).put(3, 4, "b", 2).getAbsent(5, 6).violations())
+        .hasSize(1);
+  }
+
+  private static HistoryBuilder expired() {
+    return history().expiringPut(1, 2, "a", 1).get(3, 4, "a", 1).getAbsent(5, 6);
   }
 
   static List<Case> consistent() {

@@ -47,6 +47,9 @@ record Scenario(
     EVENTUAL_POOL,
     SPLITS,
     BACKUPS,
+    RENEWALS,
+    RESERVATIONS,
+    GUARDS,
     SNAPSHOTS
   }
 

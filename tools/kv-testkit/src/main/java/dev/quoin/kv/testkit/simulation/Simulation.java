@@ -344,7 +344,16 @@ public final class Simulation {
     if (scenario.transactionClients() > 0 && scenario.has(Workload.SNAPSHOTS)) {
       loops.addAll(SnapshotClient.team(cluster, scenario));
     }
+    if (scenario.transactionClients() > 0 && scenario.has(Workload.RESERVATIONS)) {
+      loops.addAll(ReservationClient.team(cluster, scenario));
+    }
+    if (scenario.transactionClients() > 0 && scenario.has(Workload.GUARDS)) {
+      loops.addAll(GuardedClient.team(cluster, scenario));
+    }
     if (scenario.plainClients() > 0) {
+      if (scenario.has(Workload.RENEWALS)) {
+        loops.addAll(RenewingClient.team(cluster, scenario));
+      }
       if (scenario.has(Workload.OWN_WRITES)) {
         loops.add(new OwnWritesClient(cluster, scenario));
       }
