@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -24,20 +25,26 @@ public final class ReplicaMemory {
   private static final Duration APPLY_WAIT = Duration.ofSeconds(5);
 
   /** What a replica needs besides its index, even if it is empty. Most is for Raft's log. */
-  private static final long BYTES_PER_REPLICA = 288 << 10;
+  private static final long BYTES_PER_REPLICA = 352 << 10;
 
   /** The replicas that fit in the memory which {@link HeapShare#nodeIndexBytes} sets aside. */
   private static final int BASE_REPLICAS = 16;
 
-  private final long maxSessionBytes;
+  /** A share shrinks at most by this factor when the budget runs out. */
+  private static final int MAX_SHRINK = 4;
+
+  private final long heapBytes;
+  private final LongSupplier spareBytes;
   private final long maxPreparedBytes;
   private final long maxQueuedBytes;
   private final WorkingMemory applying;
   private final WorkingMemory merging;
   private final List<Replica> replicas = new CopyOnWriteArrayList<>();
 
-  public ReplicaMemory(HeapShare heap) {
-    this.maxSessionBytes = heap.heapBytes() / 8;
+  /** {@code spareBytes} returns what is left of the budget, cheaply. */
+  public ReplicaMemory(HeapShare heap, LongSupplier spareBytes) {
+    this.heapBytes = heap.heapBytes();
+    this.spareBytes = spareBytes;
     this.maxPreparedBytes = heap.heapBytes() / 8;
     this.maxQueuedBytes = heap.heapBytes() / 16;
     this.applying = WorkingMemory.of(heap);
@@ -70,6 +77,16 @@ public final class ReplicaMemory {
     return sum;
   }
 
+  /** Returns the memory for the entries of all Raft logs, without their payloads. */
+  public long logEntryBytes() {
+    return yielding(heapBytes / 16, 8);
+  }
+
+  /** Lowers a limit to a fraction of the spare budget, so that it gives way to data. */
+  private long yielding(long maxBytes, int divisor) {
+    return Math.min(maxBytes, Math.max(maxBytes / MAX_SHRINK, spareBytes.getAsLong() / divisor));
+  }
+
   private long share(long bytes) {
     return bytes / Math.max(1, replicas.size());
   }
@@ -94,6 +111,7 @@ public final class ReplicaMemory {
    * shares} even shares of it.
    */
   boolean hasTooManySessions(KeyspaceStateMachine machine, int shares) {
+    long maxSessionBytes = yielding(heapBytes / 8, 3);
     return machine.sessionBytes() > shares * share(maxSessionBytes)
         && sum(KeyspaceStateMachine::sessionBytes) > maxSessionBytes;
   }

@@ -113,7 +113,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
             new PeerHealth(),
             HeapShare.WHOLE,
             HistoryBudget.defaults(platform.clock()),
-            new ReplicaMemory(HeapShare.WHOLE),
+            new ReplicaMemory(HeapShare.WHOLE, () -> Long.MAX_VALUE),
             HeldSnapshots.Budget.of(HeapShare.WHOLE),
             consensus,
             platform.scheduler()::execute,

@@ -87,7 +87,7 @@ class ReplicaConcurrencyTest {
                   loop,
                   platform.scheduler()::execute,
                   HistoryBudget.defaults(platform.clock()),
-                  new ReplicaMemory(HeapShare.WHOLE),
+                  new ReplicaMemory(HeapShare.WHOLE, () -> Long.MAX_VALUE),
                   platform,
                   ReplicaOptions.defaults(),
                   instant,

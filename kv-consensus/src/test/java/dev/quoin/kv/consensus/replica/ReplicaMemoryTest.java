@@ -30,7 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicaMemoryTest {
   private static final int HEAP_BYTES = 1 << 20;
 
-  private final ReplicaMemory memory = new ReplicaMemory(new HeapShare(HEAP_BYTES));
+  private long spareBytes = HEAP_BYTES;
+  private final ReplicaMemory memory =
+      new ReplicaMemory(new HeapShare(HEAP_BYTES), () -> spareBytes);
   private final List<TestGroup> groups = new ArrayList<>();
 
   @TempDir Path directory;
@@ -127,6 +129,14 @@ class ReplicaMemoryTest {
     }
 
     assertThat(memory.retainedBytes()).isBetween(HEAP_BYTES / 10L, HEAP_BYTES / 8L);
+
+    spareBytes = 0;
+    for (int tick = 0; tick < 100; tick++) {
+      groups.forEach(TestGroup::run);
+    }
+    assertThat(memory.retainedBytes())
+        .as("with a full budget")
+        .isBetween(HEAP_BYTES / 40L, HEAP_BYTES / 32L);
   }
 
   private static Command prepare(int number, long decider) {

@@ -44,7 +44,7 @@ final class TestGroup implements ReplicaListener {
   long truncatedUpTo;
 
   TestGroup(StorageEngine engine, ReplicaOptions options, List<@Nullable Bytes> log) {
-    this(engine, options, log, new ReplicaMemory(HeapShare.WHOLE));
+    this(engine, options, log, new ReplicaMemory(HeapShare.WHOLE, () -> Long.MAX_VALUE));
   }
 
   TestGroup(

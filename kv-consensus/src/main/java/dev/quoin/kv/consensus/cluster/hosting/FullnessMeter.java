@@ -59,10 +59,8 @@ final class FullnessMeter {
       }
     }
     parts.admission().setFullIndexes(fullIndexes);
-    if (peakBytes == 0 && !engines.isEmpty()) {
-      return Use.UNLIMITED;
-    }
-    return budget.measured(peakBytes);
+    Use use = budget.measured(peakBytes);
+    return peakBytes == 0 && !engines.isEmpty() ? Use.UNLIMITED : use;
   }
 
   /** Logs once when a resource runs low, once when it is full, and once when it has recovered. */

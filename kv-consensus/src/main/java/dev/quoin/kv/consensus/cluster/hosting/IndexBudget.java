@@ -47,7 +47,7 @@ final class IndexBudget {
         : Use.ofMemory(used, limit);
   }
 
-  /** Returns what the last measurement left for the change histories. Takes no lock. */
+  /** Returns what the last measurement left for histories, sessions and logs. Takes no lock. */
   long spareBytes() {
     return sharesProcess && ownBytes > 0
         ? Math.max(0, ownBytes - peakBytes)

@@ -5,9 +5,9 @@ import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.group.PeerHealth;
 import dev.quoin.kv.consensus.log.SharedLog;
+import dev.quoin.kv.consensus.replica.ReplicaMemory;
 import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.spi.consensus.NodeId;
-import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.List;
 record LogMaintenance(
     SharedLog log,
     long targetBytes,
-    HeapShare heap,
+    ReplicaMemory memory,
     DiskSpace diskSpace,
     HostedGroups groups,
     PeerDirectory nodes,
@@ -35,10 +35,8 @@ record LogMaintenance(
   /** The approximate memory of an entry without its payload, in Raft and in the log's index. */
   private static final int ENTRY_BYTES = 160;
 
-  private static final int SHARE_OF_HEAP = 16;
-
   /** What a group keeps however many there are, so that a slow follower needs no snapshot. */
-  private static final int MIN_ENTRIES = 256;
+  private static final int MIN_ENTRIES = 64;
 
   /** Runs one step and returns the delay until the next. Blocks. */
   Duration step() {
@@ -68,7 +66,7 @@ record LogMaintenance(
 
   /** Halves the logs that exceed an even share, while all of them have too many entries. */
   private void limitEntries(List<GroupMember> members) {
-    long max = heap.heapBytes() / SHARE_OF_HEAP / ENTRY_BYTES;
+    long max = memory.logEntryBytes() / ENTRY_BYTES;
     if (members.stream().mapToLong(member -> log.retainedEntries(member.id())).sum() <= max) {
       return;
     }

@@ -111,7 +111,7 @@ public final class Replication implements AutoCloseable {
       Consensus consensus = startConsensus(options, given, log);
       opened.add(consensus::close);
       IndexBudget indexes = new IndexBudget(options.heap(), given.memoryBytes());
-      ReplicaMemory memory = new ReplicaMemory(options.heap());
+      ReplicaMemory memory = new ReplicaMemory(options.heap(), indexes::spareBytes);
       opened.add(indexes.count(memory::retainedBytes));
       this.parts =
           new GroupParts(
@@ -157,7 +157,7 @@ public final class Replication implements AutoCloseable {
               new LogMaintenance(
                       log,
                       options.logBytes(),
-                      options.heap(),
+                      memory,
                       diskSpace,
                       groups,
                       context.ring(),

@@ -13,6 +13,9 @@ import java.util.ArrayDeque;
 public final class PayloadBudget {
   private record Charged(Operation operation, GroupStorage log, long index) {}
 
+  /** The objects that a charge keeps alive, which outweigh a small payload. */
+  private static final int OVERHEAD_BYTES = 96;
+
   private final long limitBytes;
 
   @GuardedBy("this")
@@ -31,10 +34,10 @@ public final class PayloadBudget {
       return;
     }
     oldestFirst.add(new Charged(operation, log, index));
-    bytes += operation.length();
+    bytes += operation.length() + OVERHEAD_BYTES;
     while (bytes > limitBytes) {
       Charged oldest = oldestFirst.remove();
-      bytes -= oldest.operation.length();
+      bytes -= oldest.operation.length() + OVERHEAD_BYTES;
       oldest.operation.release(() -> oldest.log.entry(oldest.index).data());
     }
   }

@@ -37,13 +37,18 @@ record World(
   static World of(Subject subject, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     boolean isCluster = subject == Subject.CLUSTER;
+    String engine = ENGINES.get(Math.floorMod(seed + subject.ordinal(), ENGINES.size()));
+    int shards = isCluster ? SHARDS.get(Math.floorMod(seed, SHARDS.size())) : 1;
+    // In a smaller heap, so many replicas and their indexes fill the budget, and writes are
+    // rejected.
+    int minHeapMib = engine.equals("mmap") && shards > 16 ? 128 : 0;
     return new World(
         subject,
         seed,
-        ENGINES.get(Math.floorMod(seed + subject.ordinal(), ENGINES.size())),
+        engine,
         oneOf(random, "netty", "netty", "grpc"),
-        oneOf(random, 96, 112, 128),
-        isCluster ? SHARDS.get(Math.floorMod(seed, SHARDS.size())) : 1,
+        Math.max(minHeapMib, oneOf(random, 96, 112, 128)),
+        shards,
         random.nextBoolean() && isCluster,
         oneOf(random, 8, 8, 40, 480),
         oneOf(random, 8 * KIB, 64 * KIB, 256 * KIB),
