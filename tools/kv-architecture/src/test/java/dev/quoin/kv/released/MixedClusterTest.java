@@ -83,12 +83,14 @@ class MixedClusterTest {
     try (KvClient kv = connect()) {
       Keyspace keyspace = kv.keyspace("default");
       exchange(keyspace, "a");
-      if (!hasLatestLevel()) {
+      if (release.featureLevel < Feature.SNAPSHOTS.level()) {
         for (int attempt = 0; attempt < NODES; attempt++) {
           assertThatThrownBy(() -> kv.read(Set.of("default"), view -> 1))
               .isInstanceOfSatisfying(
                   KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
         }
+      }
+      if (!hasLatestLevel()) {
         // The request goes to each node in turn, and an old node would accept it.
         for (int attempt = 0; attempt < NODES; attempt++) {
           assertThatThrownBy(kv.admin()::finishUpgrade).hasMessageContaining("older release");
