@@ -25,10 +25,7 @@ public final class ReplicaMemory {
   private static final Duration APPLY_WAIT = Duration.ofSeconds(5);
 
   /** What a replica needs besides its index, even if it is empty. Most is for Raft's log. */
-  private static final long BYTES_PER_REPLICA = 352 << 10;
-
-  /** The replicas that fit in the memory which {@link HeapShare#nodeIndexBytes} sets aside. */
-  private static final int BASE_REPLICAS = 16;
+  static final long BYTES_PER_REPLICA = 352 << 10;
 
   /** A share shrinks at most by this factor when the budget runs out. */
   private static final int MAX_SHRINK = 4;
@@ -64,7 +61,7 @@ public final class ReplicaMemory {
    * without their indexes. Never blocks.
    */
   public long retainedBytes() {
-    return Math.max(0, replicas.size() - BASE_REPLICAS) * BYTES_PER_REPLICA
+    return replicas.size() * BYTES_PER_REPLICA
         + sum(machine -> machine.sessionBytes() + machine.preparedBytes());
   }
 

@@ -66,16 +66,15 @@ class ReplicaMemoryTest {
   }
 
   @Test
-  void emptyReplicasBeyondThoseOfADefaultNodeCountAgainstTheBudget() {
-    while (groups.size() < 13) {
-      open();
-    }
-    assertThat(memory.retainedBytes()).isZero();
+  void emptyReplicasCountAgainstTheBudget() {
+    open();
+    open();
 
-    while (groups.size() < 96) {
-      open();
-    }
-    assertThat(memory.retainedBytes()).isBetween(20L << 20, 30L << 20);
+    assertThat(memory.retainedBytes()).isBetween(600L << 10, 800L << 10);
+  }
+
+  private long sessionBytes() {
+    return memory.retainedBytes() - groups.size() * ReplicaMemory.BYTES_PER_REPLICA;
   }
 
   @Test
@@ -128,13 +127,13 @@ class ReplicaMemoryTest {
       }
     }
 
-    assertThat(memory.retainedBytes()).isBetween(HEAP_BYTES / 10L, HEAP_BYTES / 8L);
+    assertThat(sessionBytes()).isBetween(HEAP_BYTES / 10L, HEAP_BYTES / 8L);
 
     spareBytes = 0;
     for (int tick = 0; tick < 100; tick++) {
       groups.forEach(TestGroup::run);
     }
-    assertThat(memory.retainedBytes())
+    assertThat(sessionBytes())
         .as("with a full budget")
         .isBetween(HEAP_BYTES / 40L, HEAP_BYTES / 32L);
   }

@@ -103,10 +103,14 @@ public final class HistoryBudget {
     return clock.nanos() - unreadFromNanos < 0;
   }
 
-  private long limit(boolean isRead) {
+  /** Returns the part of the budget that indexes and near caches leave. */
+  private long share() {
     long spare = spareBytes.getAsLong();
-    long share = spare - ProcessMemory.Caches.shareOf(spare);
-    long limit = Math.min(limitBytes, Math.max(limitBytes / MAX_SHRINK, share));
+    return spare - ProcessMemory.Caches.shareOf(spare);
+  }
+
+  private long limit(boolean isRead) {
+    long limit = Math.min(limitBytes, Math.max(limitBytes / MAX_SHRINK, share()));
     return isRead ? limit : Math.min(limit, MAX_UNREAD_BYTES);
   }
 
@@ -124,7 +128,8 @@ public final class HistoryBudget {
     long limit = limit(isRead);
     // Each history keeps its newest block for its watches, unless many such blocks are large.
     evictTo(limit, history -> isRead ? 1 : 0);
-    evictTo(2 * limit, history -> isRead && history.equals(latest) ? 1 : 0);
+    long maxBytes = Math.min(2 * limit, Math.max(limit, share()));
+    evictTo(maxBytes, history -> isRead && history.equals(latest) ? 1 : 0);
   }
 
   private void evictTo(long limit, ToIntFunction<ChangeHistory> keptBlocks) {
