@@ -292,7 +292,7 @@ final class RunningTransaction implements Transaction {
       } else if (scan.isKeysOnly()) {
         merged.add(new Entry(key, Bytes.EMPTY, UNCOMMITTED));
       } else {
-        merged.add(Objects.requireNonNull(applyWrite(key, write.getValue(), old)));
+        merged.add(applyInScan(keyspace, key, write.getValue(), old));
       }
       write = changes.higherEntry(key);
     }
@@ -305,6 +305,16 @@ final class RunningTransaction implements Transaction {
       own.emptied.add(merged.isEmpty() ? seen : before(scan, merged.get(0).key()));
     }
     return seen;
+  }
+
+  /** Applies a put or an increment. A failure ends the scan, but has revealed the stored entry. */
+  private Entry applyInScan(String keyspace, Bytes key, Change change, @Nullable Entry stored) {
+    try {
+      return Objects.requireNonNull(applyWrite(key, change, stored));
+    } catch (KvException e) {
+      ranges.add(new Check.Unchanged(keyspace, key, stored == null ? null : stored.version()));
+      throw e;
+    }
   }
 
   private static boolean precedes(Scan scan, Bytes key, Bytes other) {

@@ -80,13 +80,19 @@ public final class TransactionRunner {
     try {
       T result = EscapedWrites.detectIn(() -> work.apply(transaction));
       return () -> result;
-    } catch (RuntimeException e) {
-      // Inconsistent reads may have caused the exception, so validate them before rethrowing.
+    } catch (Exception | AssertionError e) {
+      // Inconsistent reads may have caused the failure, so validate them before rethrowing. A
+      // function in another JVM language may throw a checked exception.
       transaction.discardWrites();
       return () -> {
-        throw e;
+        throw TransactionRunner.<RuntimeException>rethrow(e);
       };
     }
+  }
+
+  @SuppressWarnings("unchecked") // The cast is erased, so a checked exception passes unwrapped.
+  private static <E extends Throwable> RuntimeException rethrow(Throwable failure) throws E {
+    throw (E) failure;
   }
 
   /**
