@@ -84,7 +84,7 @@ final class EmbeddedKeyspace implements Edits.Blocking, StoreMember {
   @Override
   public Optional<Entry> get(Bytes key, ReadOptions options) {
     Objects.requireNonNull(options, "options");
-    return Optional.ofNullable(reads.get(key));
+    return Optional.ofNullable(reads.get(key, timeoutNanos));
   }
 
   @Override
@@ -122,8 +122,8 @@ final class EmbeddedKeyspace implements Edits.Blocking, StoreMember {
 
   @Override
   public Optional<Instant> expiry(Bytes key) {
-    long millis = reads.lifetime(key).expiresAtMillis();
-    return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
+    long millis = reads.found(key, timeoutNanos).expiresAtMillis();
+    return millis <= 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
   }
 
   @Override

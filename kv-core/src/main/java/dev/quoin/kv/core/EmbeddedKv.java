@@ -38,8 +38,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Read-only.</b> On a {@linkplain StorageEngine#isReadOnly read-only engine}, writes and
  * {@link #lease} fail with UNSUPPORTED, and expired entries are hidden but not deleted.
  *
- * <p><b>Threads.</b> Thread-safe, and suitable for virtual threads. Reads take no lock. Writes to
- * the same key are serialized, and each step of a range deletion blocks all other writes.
+ * <p><b>Threads.</b> Thread-safe, and suitable for virtual threads. A read waits for writes only if
+ * it meets an entry at the moment of its expiry. Writes to the same key are serialized, and each
+ * step of a range deletion blocks all other writes.
  */
 public final class EmbeddedKv implements Kv {
   private final EmbeddedStore store;

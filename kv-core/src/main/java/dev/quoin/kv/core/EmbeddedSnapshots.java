@@ -72,12 +72,11 @@ record EmbeddedSnapshots(EmbeddedStore store) implements SnapshotView.Requests {
       numbers.put(part.keyspace(), number);
       if (table != null) {
         parts.add(new SnapshotQuery.Part(number, part.range()));
-        readers.put(number, table.reader());
+        readers.put(number, table.reader().reporting(store.timeFloor::note));
       }
     }
-    boolean hasExpiring = store.expiries.now() != KeyspaceReader.NOTHING_EXPIRES;
     return new HeldSnapshot(
-        store.engine, parts, readers::get, hasExpiring, store.revisions.time()::now);
+        store.engine, parts, readers::get, store.expiries.isInUse(), store.revisions.time()::now);
   }
 
   private Response read(RequestContext context, SnapshotToken token, Request read) {
@@ -90,9 +89,12 @@ record EmbeddedSnapshots(EmbeddedStore store) implements SnapshotView.Requests {
     Deadline deadline = new Deadline(store.clock, context.deadlineNanos());
     try (var memory = EmbeddedStore.WORKING_MEMORY.reserve(deadline.remainingNanos())) {
       Query query = Query.of(keyspace, read).metered((entries, bytes) -> memory.growTo(bytes));
-      return store.snapshots.read(
-          new SnapshotQuery.Read(SnapshotQuery.Id.of(token, context), token.time(), query),
-          () -> deadline.check(Outcome.NOT_APPLIED));
+      Response response =
+          store.snapshots.read(
+              new SnapshotQuery.Read(SnapshotQuery.Id.of(token, context), token.time(), query),
+              () -> deadline.check(Outcome.NOT_APPLIED));
+      store.timeFloor.coverNoted();
+      return response;
     }
   }
 }

@@ -27,6 +27,8 @@ final class EmbeddedStore {
   final KeyspaceDirectory directory;
   final RevisionSource revisions;
   final StripedLocks locks = new StripedLocks();
+  final ExpiryOrder expiryOrder;
+  final TimeFloor timeFloor;
   final Expiries expiries;
   final Evictions evictions;
   final BatchPool batches;
@@ -61,7 +63,9 @@ final class EmbeddedStore {
     this.directory =
         new KeyspaceDirectory(this.engine, meta, options.valueLimitBytes(), options.route(), clock);
     this.revisions = new RevisionSource(this.engine, meta, options.platform());
-    this.feed = new WriteFeed(options.platform(), locks, revisions, this::expiryTime);
+    this.feed = new WriteFeed(options.platform(), locks, revisions);
+    this.expiryOrder = new ExpiryOrder(locks, revisions.time());
+    this.timeFloor = new TimeFloor(engine, meta, revisions.time(), durability);
     this.expiries = new Expiries(this);
     this.evictions = new Evictions(this, meta);
     this.batches = new BatchPool(engine);
@@ -93,10 +97,6 @@ final class EmbeddedStore {
       throw e;
     }
     return true;
-  }
-
-  private long expiryTime() {
-    return expiries.now();
   }
 
   void checkOpen() {

@@ -2,28 +2,23 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.entry.ExpiryIndex;
-import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.LeaseIndex;
 import dev.quoin.kv.core.operation.LeaseOperation;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Precondition;
 import dev.quoin.kv.core.operation.Result;
-import dev.quoin.kv.core.operation.StoredEntry;
 import dev.quoin.kv.core.operation.TransactOperation;
-import dev.quoin.kv.core.operation.WorkingMemory;
-import dev.quoin.kv.core.operation.WriteView;
 import dev.quoin.kv.core.session.Receipt;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.storage.Durability;
-import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.spi.transaction.TransactionalStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,54 +41,34 @@ final class EmbeddedTransactions implements TransactionalStore {
     this.store = store;
   }
 
-  /** The views, lock stripes and batch of one transaction. */
+  /** The keyspaces and lock stripes of one transaction. */
   private final class Plan {
-    final Map<String, LockedView> views = new HashMap<>();
-    final Map<Integer, LockedView> byNumber = new HashMap<>();
-    private final Durability durability;
-    private final WriteBatch batch;
-    private final Deadline deadline;
+    private final Map<String, KeyspaceRoute> routes = new HashMap<>();
     private final BitSet stripes = new BitSet();
+    private final Deadline deadline;
 
-    /** The view that publishes the changes of all. */
-    private @Nullable LockedView first;
-
-    Plan(Durability durability, WriteBatch batch, Deadline deadline) {
-      this.durability = durability;
-      this.batch = batch;
+    Plan(Deadline deadline) {
       this.deadline = deadline;
     }
 
-    private LockedView keyspace(@Nullable String name) {
-      return views.computeIfAbsent(
+    private KeyspaceRoute keyspace(@Nullable String name) {
+      return routes.computeIfAbsent(
           String.valueOf(name),
           each -> {
             Arguments.checkKeyspace(each);
             KeyspaceTable table = store.directory.findOrCreate(each);
             store.evictions.keepUp(table, deadline);
-            LockedView created;
-            if (first == null) {
-              created = new LockedView(store, table, durability, batch);
-              first = created;
-            } else {
-              created = first.sibling(table);
-            }
-            byNumber.put(created.keyspace().number(), created);
-            return created;
+            return table.route();
           });
-    }
-
-    void reportPuts() {
-      byNumber.values().forEach(LockedView::reportPuts);
     }
 
     Operation command(Request.Transact request) {
       List<Precondition> checks = new ArrayList<>();
       for (Check check : request.checks()) {
-        LockedView view = keyspace(check.keyspace());
-        checks.add(Precondition.of(view.keyspace(), check, false));
+        KeyspaceRoute route = keyspace(check.keyspace());
+        checks.add(Precondition.of(route, check, false));
         if (check instanceof Check.Unchanged one) {
-          stripes.set(StripedLocks.stripe(view.keyspace().number(), one.key()));
+          stripes.set(StripedLocks.stripe(route.number(), one.key()));
         } else {
           stripes.or(store.locks.all());
         }
@@ -108,15 +83,15 @@ final class EmbeddedTransactions implements TransactionalStore {
         if (part.needsLeases() && !part.makesKeyspace() && store.directory.find(name) == null) {
           throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " was dropped");
         }
-        LockedView view = keyspace(name);
-        Operation step = Operation.step(view.keyspace(), part);
+        KeyspaceRoute route = keyspace(name);
+        Operation step = Operation.step(route, part);
         steps.add(step);
         if (step instanceof LeaseOperation lease) {
           store.expiries.protectLeases();
           stripes.set(StripedLocks.stripe(ExpiryIndex.KEYSPACE, LeaseIndex.lockedBy(lease)));
         }
         Bytes key = Objects.requireNonNull(part.key());
-        stripes.set(StripedLocks.stripe(view.keyspace().number(), key));
+        stripes.set(StripedLocks.stripe(route.number(), key));
       }
       return steps;
     }
@@ -131,50 +106,11 @@ final class EmbeddedTransactions implements TransactionalStore {
     store.checkOpen();
     deadline.check(Outcome.NOT_APPLIED);
     store.expiries.keepUp(deadline);
-    WriteBatch batch = store.batches.acquire();
-    try {
-      Plan plan = new Plan(durability, batch, deadline);
-      Operation command = plan.command(request);
-      WriteLimits.PROCESS.check(command);
-      IndexView index = new IndexView(store, batch, store.revisions::stamp);
-      store.locks.lock(plan.stripes, deadline);
-      boolean written = false;
-      try (var memory = EmbeddedStore.WORKING_MEMORY.reserve(deadline.remainingNanos())) {
-        Result result = command.execute(new TransactionView(plan.byNumber, index, memory));
-        boolean isRecorded = receipt == null || record(receipt, command, result, batch);
-        if (batch.count() > 0) {
-          store.engine.write(batch, durability);
-        }
-        if (receipt != null && !isRecorded) {
-          receipt.keep(result);
-        }
-        written = true;
-        return result;
-      } finally {
-        index.end();
-        if (plan.first != null) {
-          plan.first.end(written);
-        }
-        store.locks.unlock(plan.stripes);
-        plan.reportPuts();
-      }
-    } finally {
-      store.batches.release(batch);
-    }
-  }
-
-  /** Returns false if the disk has no room for the session table and the command adds no data. */
-  private static boolean record(
-      Receipt receipt, Operation command, Result result, WriteBatch batch) {
-    try {
-      receipt.addTo(batch, result);
-      return true;
-    } catch (KvException e) {
-      if (e.code() != ErrorCode.NO_SPACE || command.addsData()) {
-        throw e;
-      }
-      return false;
-    }
+    Plan plan = new Plan(deadline);
+    Operation command = plan.command(request);
+    WriteLimits.PROCESS.check(command);
+    return Commit.run(
+        store, plan.stripes, durability, deadline, commit -> commit.stageAlone(command, receipt));
   }
 
   @Override
@@ -193,62 +129,5 @@ final class EmbeddedTransactions implements TransactionalStore {
   @Override
   public void pause(Duration time) {
     LockSupport.parkNanos(time.toNanos());
-  }
-
-  /** A transaction's view of its keyspaces, by number, and the expiry index. Uses one batch. */
-  private record TransactionView(
-      Map<Integer, LockedView> keyspaces, IndexView index, WorkingMemory.Reservation memory)
-      implements WriteView {
-    private WriteView of(int keyspace) {
-      return keyspace == ExpiryIndex.KEYSPACE
-          ? index
-          : Objects.requireNonNull(keyspaces.get(keyspace));
-    }
-
-    @Override
-    public ValueHeader stamp() {
-      return of(ExpiryIndex.KEYSPACE).stamp();
-    }
-
-    @Override
-    public @Nullable StoredEntry find(int keyspace, Bytes key) {
-      return of(keyspace).find(keyspace, key);
-    }
-
-    @Override
-    public boolean has(int keyspace, Bytes key) {
-      return of(keyspace).has(keyspace, key);
-    }
-
-    @Override
-    public void hold(long bytes) {
-      WriteLimits.PROCESS.checkRewritten(bytes);
-      memory.growTo(bytes);
-    }
-
-    @Override
-    public boolean hasRoom(int count, long keysAndValues) {
-      return true;
-    }
-
-    @Override
-    public void put(int keyspace, Bytes key, Bytes value, ValueHeader header) {
-      of(keyspace).put(keyspace, key, value, header);
-    }
-
-    @Override
-    public void remove(int keyspace, Bytes key) {
-      of(keyspace).remove(keyspace, key);
-    }
-
-    @Override
-    public Keys keys(int keyspace, KeyRange range) {
-      return of(keyspace).keys(keyspace, range);
-    }
-
-    @Override
-    public Result.Measured measure(int keyspace, KeyRange range) {
-      return of(keyspace).measure(keyspace, range);
-    }
   }
 }

@@ -12,7 +12,6 @@ import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Table;
-import dev.quoin.kv.spi.storage.WriteBatch;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
@@ -240,28 +239,20 @@ final class Evictions {
     int number = keyspace.route().number();
     BitSet stripes = StripedLocks.none();
     victims.forEach(victim -> stripes.set(StripedLocks.stripe(number, victim.key())));
-    WriteBatch batch = store.batches.acquire();
-    try {
-      LockedView view = new LockedView(store, keyspace, Durability.BUFFERED, batch);
-      boolean written = false;
-      int removed = 0;
-      store.locks.lock(stripes, deadline);
-      try {
-        for (Evictor.Victim victim : victims) {
-          removed += victim.removeFrom(view, number) ? 1 : 0;
-        }
-        if (batch.count() > 0) {
-          store.engine.write(batch, Durability.BUFFERED);
-        }
-        written = true;
-      } finally {
-        view.end(written);
-        store.locks.unlock(stripes);
-      }
-      keyspace.evictionLog.evicted(removed, store.clock.nanos());
-    } finally {
-      store.batches.release(batch);
-    }
+    int evicted =
+        Commit.run(
+            store,
+            stripes,
+            Durability.BUFFERED,
+            deadline,
+            commit -> {
+              int removed = 0;
+              for (Evictor.Victim victim : victims) {
+                removed += victim.removeFrom(commit.view(), number) ? 1 : 0;
+              }
+              return removed;
+            });
+    keyspace.evictionLog.evicted(evicted, store.clock.nanos());
   }
 
   private static void logFailure(Throwable failure) {

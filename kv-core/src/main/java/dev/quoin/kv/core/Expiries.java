@@ -5,16 +5,13 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
-import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.ExpirySweep;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.LeaseIndex;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Scheduler;
-import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
-import dev.quoin.kv.spi.storage.WriteBatch;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -90,6 +87,11 @@ final class Expiries {
     }
   }
 
+  /** Returns whether an entry may have an expiry. Becomes true before the first one is written. */
+  boolean isInUse() {
+    return index != null;
+  }
+
   /** Returns the hybrid time that decides which entries have expired. */
   long now() {
     return index == null ? KeyspaceReader.NOTHING_EXPIRES : time.now();
@@ -132,16 +134,19 @@ final class Expiries {
     if (to == 0) {
       return;
     }
-    locks.lock(locks.all(), new Deadline(store.clock, LOCK_TIMEOUT));
-    try (WriteBatch batch = engine.newBatch()) {
-      long from = time.now();
-      ValueHeader stamp = new ValueHeader(0, 0, Math.max(from, to), ValueHeader.NEVER);
-      IndexView view = new IndexView(store, batch, () -> stamp);
-      LeaseIndex.extend(from, stamp.timestamp(), Integer.MAX_VALUE, view);
-      if (batch.count() > 0) {
-        engine.write(batch, Durability.BUFFERED);
-      }
-      view.end();
+    Deadline deadline = new Deadline(store.clock, LOCK_TIMEOUT);
+    // The locks outlast the commit, or the jump would end a lease that is renewed in between.
+    locks.lock(locks.all(), deadline);
+    try {
+      Commit.runUnsynced(
+          store,
+          locks.all(),
+          deadline,
+          view -> {
+            long from = view.instant();
+            view.stampWithoutRevision(Math.max(from, to));
+            LeaseIndex.extend(from, Math.max(from, to), Integer.MAX_VALUE, view);
+          });
       time.observe(to);
       time.holdBackJumps();
     } finally {
@@ -227,6 +232,7 @@ final class Expiries {
       sweep(true);
     } finally {
       followJump();
+      store.timeFloor.flush();
     }
   }
 

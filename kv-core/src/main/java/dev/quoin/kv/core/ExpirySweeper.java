@@ -6,17 +6,14 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
-import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.ExpirySweep;
 import dev.quoin.kv.core.operation.ExpirySweep.Due;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.StaleRecords;
 import dev.quoin.kv.core.operation.StoredEntry;
 import dev.quoin.kv.spi.storage.Cursor;
-import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Table;
-import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -115,24 +112,15 @@ final class ExpirySweeper {
 
   /** Passes a few records at a time to {@code write}, with their entries locked. */
   private void inLockedBatches(
-      List<Bytes> records, Deadline deadline, BiConsumer<List<Due>, WriteBatch> write) {
-    if (records.isEmpty()) {
-      return;
-    }
-    try (WriteBatch batch = store.engine.newBatch()) {
-      for (int from = 0; from < records.size(); from += RECORDS_PER_WRITE) {
-        List<Bytes> some =
-            records.subList(from, Math.min(records.size(), from + RECORDS_PER_WRITE));
-        skippingDamage(some, intact -> inLockedBatch(intact, batch, deadline, write));
-      }
+      List<Bytes> records, Deadline deadline, BiConsumer<List<Due>, LockedView> write) {
+    for (int from = 0; from < records.size(); from += RECORDS_PER_WRITE) {
+      List<Bytes> some = records.subList(from, Math.min(records.size(), from + RECORDS_PER_WRITE));
+      skippingDamage(some, intact -> inLockedBatch(intact, deadline, write));
     }
   }
 
   private void inLockedBatch(
-      List<Bytes> records,
-      WriteBatch batch,
-      Deadline deadline,
-      BiConsumer<List<Due>, WriteBatch> write) {
+      List<Bytes> records, Deadline deadline, BiConsumer<List<Due>, LockedView> write) {
     List<Due> due = new ArrayList<>(records.size());
     BitSet stripes = StripedLocks.none();
     for (Bytes record : records) {
@@ -140,14 +128,14 @@ final class ExpirySweeper {
       due.add(new Due(record, place));
       stripes.set(StripedLocks.stripe(place.keyspace(), place.key()));
     }
-    batch.clear();
-    store.locks.lock(stripes, deadline);
-    try {
-      store.checkOpen();
-      write.accept(due, batch);
-    } finally {
-      store.locks.unlock(stripes);
-    }
+    Commit.runUnsynced(
+        store,
+        stripes,
+        deadline,
+        view -> {
+          store.checkOpen();
+          write.accept(due, view);
+        });
   }
 
   /** Repeats work that meets damage for each record alone, and skips the records that still do. */
@@ -166,14 +154,13 @@ final class ExpirySweeper {
     }
   }
 
-  private void removeIfStale(List<Due> records, WriteBatch batch) {
+  private void removeIfStale(List<Due> records, LockedView view) {
     long now = nowMillis();
     for (Due each : records) {
       if (StaleRecords.isStale(each.record(), entries, now)) {
-        batch.delete(store.expiries.index(), each.record());
+        view.remove(ExpiryIndex.KEYSPACE, each.record());
       }
     }
-    store.engine.write(batch, Durability.BUFFERED);
   }
 
   private @Nullable StoredEntry stored(int number, Bytes key) {
@@ -195,42 +182,16 @@ final class ExpirySweeper {
     }
   }
 
-  private void removeExpired(List<Due> records, WriteBatch batch) {
-    ValueHeader stamp = new ValueHeader(0, 0, time.now(), ValueHeader.NEVER);
-    IndexView index = new IndexView(store, batch, () -> stamp);
-    WriteFeed.Write feedWrite = store.feed.begin();
-    boolean written = false;
-    try {
-      hasMoreDue |=
-          ExpirySweep.remove(records, index, place -> removeIfExpired(place, batch, feedWrite))
-              .more();
-      store.engine.write(batch, Durability.BUFFERED);
-      written = true;
-    } finally {
-      index.end();
-      if (feedWrite != null) {
-        feedWrite.end(written);
-      }
-    }
-  }
-
-  private boolean removeIfExpired(
-      ExpiryIndex.Place place, WriteBatch batch, WriteFeed.@Nullable Write feedWrite) {
-    KeyspaceTable keyspace = store.directory.find(place.keyspace());
-    if (keyspace == null || !hasExpired(keyspace, place.key())) {
-      return false;
-    }
-    if (feedWrite != null) {
-      feedWrite.expire(keyspace, place.key());
-    }
-    batch.delete(keyspace.table(), place.key());
-    return true;
+  private void removeExpired(List<Due> records, LockedView view) {
+    view.stampWithoutRevision(view.instant());
+    hasMoreDue |= ExpirySweep.remove(records, view, place -> removeIfExpired(place, view)).more();
   }
 
   /** Returns false for a damaged entry, so that the sweep skips it and verification finds it. */
-  private boolean hasExpired(KeyspaceTable keyspace, Bytes key) {
+  private boolean removeIfExpired(ExpiryIndex.Place place, LockedView view) {
     try {
-      return keyspace.reader().hasExpired(key, time.now());
+      return store.directory.find(place.keyspace()) != null
+          && view.removeIfExpired(place.keyspace(), place.key());
     } catch (KvException e) {
       if (e.code() != ErrorCode.DAMAGED) {
         throw e;

@@ -2,10 +2,15 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.entry.VerifiedLookup;
 import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Query;
@@ -14,14 +19,37 @@ import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.storage.Snapshot;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The read operations on one keyspace of an embedded store. They take no lock. */
+/**
+ * The read operations on one keyspace of an embedded store. A read takes no lock, unless it meets
+ * an expiry that a write in flight may precede; see {@link ExpiryOrder}.
+ */
 final class KeyspaceReads {
   /** The limit of a {@link #getAll} whose result stays in this process. */
   private static final long MAX_RESULT_BYTES = HeapShare.WHOLE.heapBytes() / 2;
+
+  /** How often a read of several keys runs without locks before it stops the writers. */
+  private static final int OPTIMISTIC_ATTEMPTS = 2;
+
+  /** A read that may run more than once. */
+  private interface Read<T> {
+    T at(KeyspaceReader reader, long now);
+  }
+
+  /** The latest end among the entries that a read has omitted, or 0. */
+  private static final class LastEnd implements LongConsumer {
+    long millis;
+
+    @Override
+    public void accept(long endMillis) {
+      millis = Math.max(millis, endMillis);
+    }
+  }
 
   private final EmbeddedStore store;
   private final String name;
@@ -42,20 +70,55 @@ final class KeyspaceReads {
     return found;
   }
 
-  @Nullable Entry get(Bytes key) {
+  /** Returns an entry, waiting up to {@code nanos} for writes that precede its expiry. */
+  @Nullable Entry get(Bytes key, long nanos) {
     KeyspaceReader reader = reader(key);
-    return reader == null ? null : reader.get(key, store.expiries.now());
+    Bytes stored = reader == null ? null : VerifiedLookup.get(store.engine, reader.table(), key);
+    if (stored == null) {
+      return null;
+    }
+    Entry entry = ValueHeader.read(name, key, stored);
+    // The expiry of a leased entry is negative, so the second lookup resolves its lease.
+    return hasPassed(ValueHeader.expiresAtMillis(stored)) ? found(key, nanos).entry() : entry;
   }
 
   /** Like {@link #get}, but returns a response, which includes the expiry. */
-  Response.Found found(Bytes key) {
+  Response.Found found(Bytes key, long nanos) {
     KeyspaceReader reader = reader(key);
-    return reader == null ? Response.Found.NOTHING : reader.found(key, store.expiries.now());
+    if (reader == null) {
+      return Response.Found.NOTHING;
+    }
+    Response.Found found = reader.found(key, KeyspaceReader.NOTHING_EXPIRES);
+    return hasExpired(found)
+        ? confirmExpiry(reader, key, found, new Deadline(store.clock, store.clock.nanos() + nanos))
+        : found;
   }
 
-  Response.Lifetime lifetime(Bytes key) {
-    KeyspaceReader reader = reader(key);
-    return reader == null ? Response.Lifetime.NOTHING : reader.lifetime(key, store.expiries.now());
+  /** Returns nothing if an entry is unchanged once its expiry is settled, or else its successor. */
+  private Response.Found confirmExpiry(
+      KeyspaceReader reader, Bytes key, Response.Found first, Deadline deadline) {
+    Response.Found expired = first;
+    while (true) {
+      store.expiryOrder.awaitSettled(expired.expiresAtMillis(), deadline);
+      Response.Found found = reader.found(key, KeyspaceReader.NOTHING_EXPIRES);
+      if (found.equals(expired)) {
+        store.timeFloor.cover(found.expiresAtMillis());
+        return Response.Found.NOTHING;
+      } else if (!hasExpired(found)) {
+        return found;
+      }
+      deadline.check(Outcome.NOT_APPLIED);
+      expired = found;
+    }
+  }
+
+  private boolean hasExpired(Response.Found found) {
+    return found.entry() != null && hasPassed(found.expiresAtMillis());
+  }
+
+  private boolean hasPassed(long endMillis) {
+    return endMillis != ValueHeader.NEVER
+        && endMillis <= HybridLogicalClock.millis(store.expiries.now());
   }
 
   /** Validates a key and returns the keyspace's reader, or null if the keyspace does not exist. */
@@ -81,24 +144,27 @@ final class KeyspaceReads {
     if (keyspace == null || keys.isEmpty()) {
       return List.of();
     }
-    return keyspace
-        .reader()
-        .getAll(
-            keys, MAX_RESULT_BYTES, ReadMeter.NONE, store.expiries.now(), deadlineCheck(deadline));
+    return readMany(
+        keyspace,
+        deadline,
+        (reader, now) ->
+            reader.getAll(keys, MAX_RESULT_BYTES, ReadMeter.NONE, now, deadlineCheck(deadline)));
   }
 
   Page scan(Scan scan, Deadline deadline) {
     KeyspaceTable keyspace = find();
     return keyspace == null
         ? new Page(List.of(), null)
-        : keyspace.reader().page(scan, store.expiries.now(), deadlineCheck(deadline));
+        : readMany(
+            keyspace, deadline, (reader, now) -> reader.page(scan, now, deadlineCheck(deadline)));
   }
 
   long count(KeyRange range, Deadline deadline) {
     KeyspaceTable keyspace = find();
     return keyspace == null
         ? 0
-        : keyspace.reader().count(range, store.expiries.now(), deadlineCheck(deadline));
+        : readMany(
+            keyspace, deadline, (reader, now) -> reader.count(range, now, deadlineCheck(deadline)));
   }
 
   /** Executes a read request. For a scan, returns the first page. */
@@ -107,10 +173,94 @@ final class KeyspaceReads {
     if (keyspace == null) {
       return EmptyKeyspace.respond(request);
     }
-    try (var memory = EmbeddedStore.WORKING_MEMORY.reserve(deadline.remainingNanos())) {
-      return Query.of(keyspace.route(), request)
-          .metered((entries, bytes) -> memory.growTo(bytes))
-          .execute(keyspace.reader(), store.expiries.now(), deadlineCheck(deadline));
+    Query query = Query.of(keyspace.route(), request);
+    Read<Response> read =
+        (reader, now) -> {
+          // Released after each attempt, because a writer that this read awaits may need the
+          // memory.
+          try (var memory = EmbeddedStore.WORKING_MEMORY.reserve(deadline.remainingNanos())) {
+            return query
+                .metered((entries, bytes) -> memory.growTo(bytes))
+                .execute(reader, now, deadlineCheck(deadline));
+          }
+        };
+    List<Bytes> keys = query.keys();
+    return keys != null && keys.size() == 1
+        ? readOne(keyspace, keys.get(0), deadline, read)
+        : readMany(keyspace, deadline, read);
+  }
+
+  /** Reads one key without a snapshot, which on some engines costs far more than a lookup. */
+  private <T> T readOne(KeyspaceTable keyspace, Bytes key, Deadline deadline, Read<T> read) {
+    while (true) {
+      LastEnd omitted = new LastEnd();
+      T result = read.at(keyspace.reader().reporting(omitted), store.expiries.now());
+      if (omitted.millis == 0 || get(key, deadline.remainingNanos()) == null) {
+        return result;
+      }
+      deadline.check(Outcome.NOT_APPLIED);
+    }
+  }
+
+  /** Reads entries and their leases from one snapshot, at one instant. */
+  private <T> T readMany(KeyspaceTable keyspace, Deadline deadline, Read<T> read) {
+    T result = store.expiries.isInUse() ? null : tryWithoutExpiries(keyspace, read);
+    for (int attempt = 0; result == null; attempt++) {
+      LastEnd omitted = new LastEnd();
+      result =
+          tryAt(
+              attempt < OPTIMISTIC_ATTEMPTS ? capture() : captureLocked(deadline),
+              keyspace,
+              read,
+              omitted);
+      if (result == null) {
+        store.expiryOrder.awaitSettled(omitted.millis, deadline);
+      } else {
+        store.timeFloor.cover(omitted.millis);
+      }
+    }
+    return result;
+  }
+
+  /** Returns null if the store's first expiry was set during the read. */
+  private <T> @Nullable T tryWithoutExpiries(KeyspaceTable keyspace, Read<T> read) {
+    T result = read.at(keyspace.reader(), KeyspaceReader.NOTHING_EXPIRES);
+    return store.expiries.isInUse() ? null : result;
+  }
+
+  /** Returns null if the read meets an expiry that was not settled. Closes the snapshot. */
+  private <T> @Nullable T tryAt(
+      Moment moment, KeyspaceTable keyspace, Read<T> read, LastEnd omitted) {
+    try (Snapshot snapshot = moment.snapshot) {
+      T result = read.at(keyspace.reader().in(snapshot, moment.now).reporting(omitted), moment.now);
+      if (keyspace.isDropped()) {
+        // An engine's snapshot is not required to retain a dropped table.
+        throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " was dropped");
+      }
+      return omitted.millis <= moment.settledMillis ? result : null;
+    }
+  }
+
+  /**
+   * A state of the store and its time.
+   *
+   * @param now a hybrid time that is not before that of any write in the snapshot
+   * @param settledMillis the snapshot has every write that precedes an expiry up to this time
+   */
+  private record Moment(Snapshot snapshot, long now, long settledMillis) {}
+
+  private Moment capture() {
+    long settled = store.expiryOrder.settledMillis();
+    return new Moment(store.engine.snapshot(), store.revisions.time().last(), settled);
+  }
+
+  private Moment captureLocked(Deadline deadline) {
+    store.locks.lock(store.locks.all(), deadline);
+    try {
+      long now = store.expiries.now();
+      return new Moment(store.engine.snapshot(), now, HybridLogicalClock.millis(now));
+    } finally {
+      store.locks.unlock(store.locks.all());
     }
   }
 

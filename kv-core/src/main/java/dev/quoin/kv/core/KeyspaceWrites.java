@@ -1,15 +1,12 @@
 package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.DeleteRangeOperation;
-import dev.quoin.kv.core.operation.ExpireOperation;
 import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Result;
@@ -18,19 +15,10 @@ import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.storage.Durability;
-import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.BitSet;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The write operations on one keyspace of an embedded store.
- *
- * <p>A write locks its keys before it obtains its revision, and unlocks them after the engine
- * write. The versions of a key therefore become visible in increasing order, and a conditional
- * write is atomic. Writes execute as an {@link Operation}, except that plain puts, the most
- * frequent kind, go directly to the engine.
- */
+/** Validates the writes to one keyspace of an embedded store, and runs each as a {@link Commit}. */
 final class KeyspaceWrites {
   /**
    * The number of entries that a range deletion removes in one step. A step blocks all other
@@ -80,35 +68,7 @@ final class KeyspaceWrites {
       store.evictions.keepUp(keyspace, new Deadline(store.clock, store.clock.nanos() + nanos));
       Evictions.checkEvictable(keyspace);
     }
-    ReentrantLock lock = store.locks.lock(keyspace.route().number(), key, nanos);
-    try {
-      WriteFeed.Write feedWrite = store.feed.begin();
-      if (feedWrite != null) {
-        return put(keyspace, key, value, feedWrite);
-      }
-      long revision = store.revisions.next();
-      long timestamp = store.revisions.timestamp();
-      Bytes head = ValueHeader.encode(revision, 0, timestamp, ValueHeader.NEVER, key, value);
-      store.engine.put(keyspace.table(), key, head, value, durability);
-      return new Version(revision, 0);
-    } finally {
-      store.evictions.written(keyspace, 1, (long) key.length() + value.length());
-      lock.unlock();
-    }
-  }
-
-  /** Writes a value and publishes the change to watches. */
-  private Version put(KeyspaceTable keyspace, Bytes key, Bytes value, WriteFeed.Write feedWrite) {
-    boolean written = false;
-    try {
-      ValueHeader header = store.revisions.stamp();
-      feedWrite.put(keyspace, key, value, header);
-      store.engine.put(keyspace.table(), key, header.encode(key, value), value, durability);
-      written = true;
-      return header.version();
-    } finally {
-      feedWrite.end(written);
-    }
+    return Commit.put(store, keyspace, key, value, durability, nanos);
   }
 
   /**
@@ -122,29 +82,40 @@ final class KeyspaceWrites {
       return new Result.Written(put(put.key(), put.value(), deadline.remainingNanos()));
     }
     KeyspaceTable keyspace = write.makesKeyspace() ? findOrCreate() : find();
-    Operation operation =
-        keyspace == null ? null : Operation.of(keyspace.route(), write, REMOVED_PER_STEP);
+    if (keyspace == null) {
+      Result result = EmptyKeyspace.write(write);
+      return Commit.run(
+          store,
+          StripedLocks.none(),
+          durability,
+          deadline,
+          commit -> commit.recordWithoutPut(result, receipt));
+    }
+    Operation operation = Operation.of(keyspace.route(), write, REMOVED_PER_STEP);
     if (operation instanceof BatchOperation) {
       WriteLimits.PROCESS.check(operation);
     }
-    if (keyspace != null && write.makesKeyspace()) {
+    if (write.makesKeyspace()) {
       store.evictions.keepUp(keyspace, deadline);
     }
-    if (keyspace != null && operation != null && receipt == null && operation.changesOneRecord()) {
-      return execute(
-          operation, new LockedView(store, keyspace, durability, null), null, null, deadline);
+    if (!operation.changesOneRecord()) {
+      store.expiries.keepUp(deadline);
     }
-    store.expiries.keepUp(deadline);
-    WriteBatch batch = store.batches.acquire();
-    try {
-      if (keyspace == null || operation == null) {
-        return commit(EmptyKeyspace.write(write), false, null, batch, receipt);
-      }
-      LockedView view = new LockedView(store, keyspace, durability, batch);
-      return execute(operation, view, batch, receipt, deadline);
-    } finally {
-      store.batches.release(batch);
+    return Commit.run(
+        store,
+        stripes(operation),
+        durability,
+        deadline,
+        commit -> commit.stageAlone(operation, receipt));
+  }
+
+  private BitSet stripes(Operation operation) {
+    if (operation instanceof Operation.OnKey one) {
+      return StripedLocks.stripes(one.keyspace(), one.key());
     }
+    return operation instanceof BatchOperation several
+        ? StripedLocks.stripes(several.keyspace(), several.writes())
+        : store.locks.all();
   }
 
   /** Deletes all entries of a range, in steps, and returns their number. */
@@ -154,21 +125,12 @@ final class KeyspaceWrites {
       return 0;
     }
     long removed = 0;
-    WriteBatch batch = store.batches.acquire();
     try {
-      LockedView view = new LockedView(store, keyspace, durability, batch);
-      KeyRange rest = range;
-      boolean more = true;
-      while (more) {
+      for (KeyRange rest = range; rest != null; ) {
         deadline.check(Outcome.NOT_APPLIED);
-        Operation next =
-            new DeleteRangeOperation(keyspace.route().number(), rest, REMOVED_PER_STEP, true);
-        Result.Deleted step = (Result.Deleted) execute(next, view, batch, null, deadline);
-        removed += step.count();
-        more = step.more();
-        if (more) {
-          rest = new KeyRange(KeyRange.after(view.nextStep()), rest.to());
-        }
+        Step step = deleteFirst(keyspace, rest, deadline);
+        removed += step.removed;
+        rest = step.rest;
       }
       return removed;
     } catch (KvException e) {
@@ -181,103 +143,26 @@ final class KeyspaceWrites {
           "keyspace %s: range deletion failed after deleting %s entries: %s"
               .formatted(name, removed, e.getMessage()),
           e);
-    } finally {
-      store.batches.release(batch);
     }
   }
 
-  private Result execute(
-      Operation operation,
-      LockedView view,
-      @Nullable WriteBatch batch,
-      @Nullable Receipt receipt,
-      Deadline deadline) {
-    if (operation instanceof Operation.OnKey one) {
-      ReentrantLock lock = store.locks.lock(one.keyspace(), one.key(), deadline);
-      try {
-        return commit(operation, view, batch, receipt);
-      } finally {
-        lock.unlock();
-      }
-    }
-    BitSet stripes =
-        operation instanceof BatchOperation several
-            ? StripedLocks.stripes(several.keyspace(), several.writes())
-            : store.locks.all();
-    store.locks.lock(stripes, deadline);
-    try {
-      return commit(operation, view, batch, receipt);
-    } finally {
-      store.locks.unlock(stripes);
-    }
-  }
+  /** One step of a range deletion. {@code rest} is null after the last. */
+  private record Step(long removed, @Nullable KeyRange rest) {}
 
-  private Result commit(
-      Operation operation, LockedView view, @Nullable WriteBatch batch, @Nullable Receipt receipt) {
-    boolean written = false;
-    try {
-      Result result = operation.execute(view);
-      if (batch != null) {
-        if (operation instanceof ExpireOperation) {
-          batch.markAsExpiryChange();
-        }
-        result = commit(result, operation.addsData(), view, batch, receipt);
-      }
-      written = true;
-      return result;
-    } finally {
-      view.end(written);
-    }
-  }
-
-  /**
-   * Writes an operation's changes, and its session record if there is a receipt, in one batch. If
-   * the disk is full and the operation adds no data, it succeeds without the record. The failed
-   * write may already have deleted the keys, so the original result is kept and only the deletions
-   * are repeated.
-   */
-  private Result commit(
-      Result result,
-      boolean addsData,
-      @Nullable LockedView view,
-      WriteBatch batch,
-      @Nullable Receipt receipt) {
-    if (receipt == null) {
-      write(batch);
-      return result;
-    }
-    try {
-      receipt.addTo(batch, result);
-      write(batch);
-      return result;
-    } catch (KvException e) {
-      if (e.code() != ErrorCode.NO_SPACE || needsSpace(addsData, result)) {
-        throw e;
-      }
-    }
-    if (view != null) {
-      writeDeletions(view, batch);
-    }
-    receipt.keep(result);
-    return result;
-  }
-
-  /** Returns whether an operation with this result must fail on a full disk. */
-  static boolean needsSpace(boolean addsData, Result result) {
-    return addsData
-        && (result instanceof Result.Written
-            || (result instanceof Result.Updated updated && updated.version() != null));
-  }
-
-  /** Repeats only the deletions of a batch that did not fit on the disk. */
-  void writeDeletions(LockedView view, WriteBatch batch) {
-    view.keepOnlyDeletions();
-    write(batch);
-  }
-
-  void write(WriteBatch batch) {
-    if (batch.count() > 0) {
-      store.engine.write(batch, durability);
-    }
+  private Step deleteFirst(KeyspaceTable keyspace, KeyRange range, Deadline deadline) {
+    Operation operation =
+        new DeleteRangeOperation(keyspace.route().number(), range, REMOVED_PER_STEP, true);
+    return Commit.run(
+        store,
+        stripes(operation),
+        durability,
+        deadline,
+        commit -> {
+          Result.Deleted deleted = (Result.Deleted) commit.stageAlone(operation, null);
+          Bytes last = deleted.more() ? commit.changes().lastRemoved(keyspace) : null;
+          return new Step(
+              deleted.count(),
+              last == null ? null : new KeyRange(KeyRange.after(last), range.to()));
+        });
   }
 }

@@ -5,148 +5,195 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.entry.VerifiedLookup;
 import dev.quoin.kv.core.operation.KeyspaceReader;
+import dev.quoin.kv.core.operation.LeaseIndex;
 import dev.quoin.kv.core.operation.LenientCursor;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.StoredEntry;
+import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.core.operation.WriteView;
 import dev.quoin.kv.spi.message.Check;
-import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.storage.Cursor;
-import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Table;
-import dev.quoin.kv.spi.storage.WriteBatch;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operation's view of one keyspace of an embedded store, while its keys are locked. Changes go
- * into a batch and are not visible through this view. An operation with a single change can go
- * without a batch and write directly to the engine, which is faster.
+ * The view of an embedded store through which a {@link Commit} reads and stages, while its keys are
+ * locked. Staged changes are not visible through it. Not thread-safe.
+ *
+ * <p>An operation reads the clock once. That instant stamps its writes, and decides which entries
+ * and leases have ended; see {@link ExpiryOrder}.
  */
 final class LockedView implements WriteView {
+  private static final long UNREAD = -1;
+
   private final EmbeddedStore store;
-  private final KeyspaceTable keyspace;
-  private final Durability durability;
-  private final @Nullable WriteBatch batch;
-  private final List<Bytes> removed = new ArrayList<>(0);
+  private final StagedChanges changes;
+  private final BitSet stripes;
+  private final Deadline deadline;
+  private @Nullable BitSet neededStripes;
+  private WorkingMemory.@Nullable Reservation memory;
+
+  /** The keyspace of the last call. */
+  private @Nullable KeyspaceTable current;
+
+  /** The key of that keyspace that the last lookup found absent, unless a put has followed. */
   private @Nullable Bytes missing;
 
   /** Whether this view deletes a range, and thus only keys that it has found. */
   private boolean hasListedKeys;
 
-  private @Nullable IndexView index;
-  private int puts;
-  private long putBytes;
-  private WriteFeed.@Nullable Write feedWrite;
+  private long instant = UNREAD;
+  private @Nullable ValueHeader fixedStamp;
+  private boolean isRegistered;
 
-  /** The view that publishes this view's changes, if both belong to one transaction. */
-  private @Nullable LockedView publisher;
+  /** The earliest end among the entries and leases that were found alive. */
+  private long firstAliveMillis = ExpiryOrder.NONE;
 
-  /** If {@code batch} is null, the one change is written directly, with the given durability. */
-  LockedView(
-      EmbeddedStore store,
-      KeyspaceTable keyspace,
-      Durability durability,
-      @Nullable WriteBatch batch) {
+  /** The latest end among those that were found to have ended. */
+  private long lastEndedMillis;
+
+  LockedView(EmbeddedStore store, StagedChanges changes, BitSet stripes, Deadline deadline) {
     this.store = store;
-    this.keyspace = keyspace;
-    this.durability = durability;
-    this.batch = batch;
+    this.changes = changes;
+    this.stripes = stripes;
+    this.deadline = deadline;
   }
 
-  /** Returns a view of another keyspace that belongs to the same write. */
-  LockedView sibling(KeyspaceTable other) {
-    LockedView view = new LockedView(store, other, durability, batch);
-    view.publisher = publisher == null ? this : publisher;
-    return view;
+  /** Gives the following calls a new instant. */
+  void beginOperation() {
+    instant = UNREAD;
   }
 
-  KeyspaceRoute keyspace() {
-    return keyspace.route();
+  /** Returns the hybrid time of the current operation. */
+  long instant() {
+    if (instant == UNREAD) {
+      if (!isRegistered && store.expiries.isInUse() && !stripes.isEmpty()) {
+        isRegistered = true;
+        store.expiryOrder.register(stripes.nextSetBit(0));
+      }
+      instant = store.revisions.timestamp();
+    }
+    return instant;
   }
 
-  /** Clears the batch for the next step of a range deletion, and returns the last key deleted. */
-  Bytes nextStep() {
-    Bytes last = removed.get(removed.size() - 1);
-    removed.clear();
-    Objects.requireNonNull(batch).clear();
-    return last;
+  /** Stamps the following index records with a hybrid time, and allocates no revision for them. */
+  void stampWithoutRevision(long time) {
+    fixedStamp = new ValueHeader(0, 0, time, ValueHeader.NEVER);
   }
 
-  /** Rebuilds the batch so that it contains only this view's deletions. */
-  void keepOnlyDeletions() {
-    WriteBatch target = Objects.requireNonNull(batch);
-    target.clear();
-    removed.forEach(key -> target.delete(keyspace.table(), key));
+  /** Returns all stripes that the reads needed, or null if they are locked. */
+  @Nullable BitSet neededStripes() {
+    return neededStripes;
   }
 
-  /** Reports the puts so far to the keyspace's evictor, after the engine write. Never throws. */
-  void reportPuts() {
-    if (puts > 0) {
-      store.evictions.written(keyspace, puts, putBytes);
-      puts = 0;
-      putBytes = 0;
+  /** Fixes the place of this write among the expiries. Call it before the engine write. */
+  void finishReading() {
+    if (isRegistered) {
+      store.expiryOrder.narrow(stripes.nextSetBit(0), firstAliveMillis);
+    }
+    store.timeFloor.cover(lastEndedMillis);
+  }
+
+  /** Releases what the view holds. Call it after the engine write, before unlocking the keys. */
+  void end() {
+    if (isRegistered) {
+      store.expiryOrder.narrow(stripes.nextSetBit(0), ExpiryOrder.NONE);
+    }
+    if (memory != null) {
+      memory.close();
     }
   }
 
-  /** Reports the changes to watches and sweeps. Call before unlocking the keys. Never throws. */
-  void end(boolean written) {
-    reportPuts();
-    if (index != null) {
-      index.end();
+  private KeyspaceTable keyspace(int number) {
+    KeyspaceTable found = current;
+    if (found == null || found.route().number() != number) {
+      found = store.directory.find(number);
+      if (found == null) {
+        throw KvException.notApplied(
+            ErrorCode.NOT_FOUND, "the keyspace was dropped during the write");
+      }
+      current = found;
+      missing = null;
     }
-    WriteFeed.Write changes = feedWrite;
-    if (changes != null) {
-      feedWrite = null;
-      changes.end(written);
-    }
+    return found;
   }
 
-  private WriteFeed.@Nullable Write feedWrite() {
-    if (publisher != null) {
-      return publisher.feedWrite();
+  private boolean hasExpired(int number, ValueHeader header) {
+    long end =
+        header.lease() == 0
+            ? header.expiresAtMillis()
+            : LeaseIndex.endMillis(findInIndex(LeaseIndex.key(number, header.lease())));
+    if (end == ValueHeader.NEVER) {
+      return false;
     }
-    if (feedWrite == null) {
-      feedWrite = store.feed.begin();
+    dependOn(end);
+    return end <= HybridLogicalClock.millis(instant());
+  }
+
+  /** Notes that the operation's result depends on whether a time has passed. */
+  private void dependOn(long endMillis) {
+    if (endMillis <= HybridLogicalClock.millis(instant())) {
+      lastEndedMillis = Math.max(lastEndedMillis, endMillis);
+    } else {
+      firstAliveMillis = Math.min(firstAliveMillis, endMillis);
     }
-    return feedWrite;
   }
 
   /** Allocates a revision. That can fail on a full disk, so deletions must not call this. */
   @Override
   public ValueHeader stamp() {
-    return store.revisions.stamp();
+    return fixedStamp != null
+        ? fixedStamp
+        : new ValueHeader(store.revisions.next(), 0, instant(), ValueHeader.NEVER);
   }
 
   @Override
   public @Nullable StoredEntry find(int number, Bytes key) {
-    Bytes stored = stored(key);
+    if (number == ExpiryIndex.KEYSPACE) {
+      return findInIndex(key);
+    }
+    Bytes stored = stored(number, key);
     if (stored == null) {
       return null;
     }
-    ValueHeader header = ValueHeader.decode(keyspace().name(), key, stored);
-    return keyspace.reader().isExpired(header, store.expiries.now())
-        ? null
-        : StoredEntry.of(header, stored);
+    ValueHeader header = decode(number, key, stored);
+    return hasExpired(number, header) ? null : StoredEntry.of(header, stored);
+  }
+
+  private @Nullable StoredEntry findInIndex(Bytes key) {
+    Table index = store.expiries.index();
+    Bytes stored = store.engine.get(index, key);
+    StoredEntry record = stored == null ? null : StoredEntry.decode(index.name(), key, stored);
+    if (LeaseIndex.isLease(key)) {
+      // The lock of an entry does not keep its lease from being renewed or closed.
+      require(StripedLocks.stripe(ExpiryIndex.KEYSPACE, key));
+      dependOn(LeaseIndex.endMillis(record));
+    }
+    return record;
+  }
+
+  private void require(int stripe) {
+    if (!stripes.get(stripe)) {
+      if (neededStripes == null) {
+        neededStripes = (BitSet) stripes.clone();
+      }
+      neededStripes.set(stripe);
+    }
   }
 
   /** Returns true for a damaged entry too, so that it can be deleted; no replica can repair it. */
   @Override
   public boolean has(int number, Bytes key) {
     try {
-      Bytes stored = stored(key);
-      long now = store.expiries.now();
+      Bytes stored = stored(number, key);
       return stored != null
-          && (now == KeyspaceReader.NOTHING_EXPIRES
-              || !keyspace
-                  .reader()
-                  .isExpired(ValueHeader.decode(keyspace().name(), key, stored), now));
+          && !(store.expiries.isInUse() && hasExpired(number, decode(number, key, stored)));
     } catch (KvException e) {
       if (e.code() == ErrorCode.DAMAGED) {
         return true;
@@ -155,10 +202,23 @@ final class LockedView implements WriteView {
     }
   }
 
-  private @Nullable Bytes stored(Bytes key) {
-    Bytes stored = VerifiedLookup.get(store.engine, keyspace.table(), key);
+  private @Nullable Bytes stored(int number, Bytes key) {
+    Bytes stored = VerifiedLookup.get(store.engine, keyspace(number).table(), key);
     missing = stored == null ? key : null;
     return stored;
+  }
+
+  private ValueHeader decode(int number, Bytes key, Bytes stored) {
+    return ValueHeader.decode(keyspace(number).route().name(), key, stored);
+  }
+
+  @Override
+  public void hold(long bytes) {
+    WriteLimits.PROCESS.checkRewritten(bytes);
+    if (memory == null) {
+      memory = EmbeddedStore.WORKING_MEMORY.reserve(deadline.remainingNanos());
+    }
+    memory.growTo(bytes);
   }
 
   /** Always true, because the engine rejects a batch that is too large. */
@@ -169,71 +229,51 @@ final class LockedView implements WriteView {
 
   @Override
   public void put(int number, Bytes key, Bytes value, ValueHeader header) {
-    if (number == ExpiryIndex.KEYSPACE) {
-      if (index == null) {
-        index = new IndexView(store, Objects.requireNonNull(batch), this::stamp);
-      }
-      index.put(number, key, value, header);
-      return;
-    }
-    Evictions.checkEvictable(keyspace);
-    puts++;
-    putBytes += (long) key.length() + value.length();
-    Bytes head = header.encode(key, value);
-    WriteFeed.Write changes = feedWrite();
-    if (changes != null) {
-      changes.put(keyspace, key, value, header);
-    }
-    missing = null;
-    Table table = keyspace.table();
-    if (batch == null) {
-      store.engine.put(table, key, head, value, durability);
+    long end = header.expiresAtMillis();
+    if (number != ExpiryIndex.KEYSPACE) {
+      changes.put(keyspace(number), key, value, header);
+      missing = null;
     } else {
-      batch.put(table, key, head, value);
+      changes.putInIndex(key, value, header);
+      end = LeaseIndex.isLease(key) ? LeaseIndex.endMillis(new StoredEntry(header, value)) : end;
+    }
+    // The write may itself end the entry or the lease.
+    if (end > 0) {
+      dependOn(end);
     }
   }
 
-  /** Skips the engine write if the last lookup found this key absent, and no put has followed. */
   @Override
   public void remove(int number, Bytes key) {
-    if (key.equals(missing)) {
+    if (number == ExpiryIndex.KEYSPACE) {
+      changes.removeFromIndex(key);
       return;
     }
-    WriteFeed.Write changes = feedWrite();
-    if (changes != null && (batch == null || hasListedKeys || exists(key, changes))) {
-      changes.remove(keyspace, key);
-    }
-    if (batch == null) {
-      store.engine.delete(keyspace.table(), key, durability);
-    } else {
-      batch.delete(keyspace.table(), key);
-      removed.add(key);
+    KeyspaceTable keyspace = keyspace(number);
+    if (!key.equals(missing)) {
+      long now = store.expiries.isInUse() ? instant() : KeyspaceReader.NOTHING_EXPIRES;
+      changes.remove(keyspace, key, hasListedKeys, now);
     }
   }
 
-  /** Returns whether a deletion has an effect, which batches and transactions do not check. */
-  private boolean exists(Bytes key, WriteFeed.Write changes) {
-    try {
-      return changes
-          .leavesEntry(keyspace, key)
-          .orElseGet(() -> store.engine.get(keyspace.table(), key) != null);
-    } catch (KvException e) {
-      if (e.code() == ErrorCode.DAMAGED) {
-        return true;
-      }
-      throw e;
+  /** Deletes an entry if it has expired, and returns whether it did. */
+  boolean removeIfExpired(int number, Bytes key) {
+    Bytes stored = stored(number, key);
+    if (stored == null || !hasExpired(number, decode(number, key, stored))) {
+      return false;
     }
+    changes.expire(keyspace(number), key);
+    return true;
   }
 
   @Override
   public Result.Measured measure(int number, KeyRange range) {
-    long now = store.expiries.now();
     long count = 0;
     long digest = 0;
-    try (Cursor cursor = store.engine.scan(keyspace.table(), ScanRange.forward(range))) {
+    try (Cursor cursor = store.engine.scan(keyspace(number).table(), ScanRange.forward(range))) {
       while (cursor.next()) {
-        ValueHeader header = ValueHeader.decode(keyspace().name(), cursor.key(), cursor.value());
-        if (!keyspace.reader().isExpired(header, now)) {
+        ValueHeader header = decode(number, cursor.key(), cursor.value());
+        if (!hasExpired(number, header)) {
           count++;
           digest += Check.digest(cursor.key(), header.version());
         }
@@ -244,15 +284,15 @@ final class LockedView implements WriteView {
 
   @Override
   public Keys keys(int number, KeyRange range) {
-    hasListedKeys = true;
-    long now = store.expiries.now();
-    boolean expires = now != KeyspaceReader.NOTHING_EXPIRES;
+    boolean isIndex = number == ExpiryIndex.KEYSPACE;
+    hasListedKeys |= !isIndex;
+    Table table = isIndex ? store.expiries.index() : keyspace(number).table();
+    boolean expires = !isIndex && store.expiries.isInUse();
     ScanRange scan = ScanRange.forward(range);
     // The previous values that a watch needs must count toward the size of a step.
-    boolean readsValues = expires || store.feed.keepsPrevious();
+    boolean readsValues = expires || (!isIndex && store.feed.keepsPrevious());
     LenientCursor cursor =
-        new LenientCursor(
-            store.engine, keyspace.table(), readsValues ? scan : scan.withoutValues());
+        new LenientCursor(store.engine, table, readsValues ? scan : scan.withoutValues());
     return new Keys() {
       @Override
       public boolean next() {
@@ -268,7 +308,7 @@ final class LockedView implements WriteView {
       @Override
       public boolean isExpired() {
         ValueHeader header = expires ? cursor.intactHeader() : null;
-        return header != null && keyspace.reader().isExpired(header, now);
+        return header != null && hasExpired(number, header);
       }
 
       @Override

@@ -6,7 +6,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
-import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -45,11 +44,11 @@ final class RevisionSource {
         new BackgroundTask(
             platform.scheduler(), Duration.ZERO, this::reserveAhead, RevisionSource::logFailure);
     Bytes record = engine.get(meta, KEY);
-    long floor = 0;
+    long floor = TimeFloor.load(engine, meta);
     if (record != null) {
       ByteBuffer fields = MetaRecord.open(KEY, record);
       ceiling = fields.getLong();
-      floor = fields.getLong();
+      floor = Math.max(floor, fields.getLong());
     }
     this.last = new AtomicLong(ceiling);
     this.time = new HybridLogicalClock(platform.clock(), floor);
@@ -65,11 +64,6 @@ final class RevisionSource {
       reservations.request();
     }
     return revision;
-  }
-
-  /** Returns the header for the next write, without an expiry. */
-  ValueHeader stamp() {
-    return new ValueHeader(next(), 0, timestamp(), ValueHeader.NEVER);
   }
 
   /** Returns a revision that is only reported to watches, and so needs no durable reservation. */

@@ -47,7 +47,9 @@ final class SalvagedMetadata {
       capacityRecords.put(Bytes.copyOf(key.asByteBuffer()), Bytes.copyOf(record.asByteBuffer()));
     } else if (key.equals(RevisionSource.KEY)) {
       ceiling = fields.getLong();
-      timestamp = fields.getLong();
+      timestamp = Math.max(timestamp, fields.getLong());
+    } else if (key.equals(TimeFloor.KEY)) {
+      timestamp = Math.max(timestamp, fields.getLong());
     } else if (key.equals(StoreExport.IDENTITY)) {
       identity = Bytes.copyOf(fields).toUtf8();
     } else if (key.equals(StoreLayout.KEY)) {

@@ -112,7 +112,9 @@ public final class StoreService implements AutoCloseable {
       case GET_CAPACITY ->
           new Response.Bounded(store.evictions.capacity(((Request.GetCapacity) request).name()));
       case SET_CAPACITY -> setCapacity((Request.SetCapacity) request);
-      case GET -> reads(request).found(((Request.Get) request).key());
+      case GET ->
+          reads(request)
+              .found(((Request.Get) request).key(), context.remainingNanos(store.clock.nanos()));
       case REVALIDATE ->
           new EmbeddedWatches(store).revalidate((Request.Revalidate) request, deadline(context));
       case GET_ALL, GET_EXPIRY, LOAD, SCAN, COUNT ->

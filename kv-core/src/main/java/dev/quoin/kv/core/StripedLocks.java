@@ -15,7 +15,17 @@ import java.util.concurrent.locks.ReentrantLock;
  * ascending order to prevent deadlock. Waiting does not pin a virtual thread.
  */
 final class StripedLocks {
-  private static final int STRIPES = 1024;
+  static final int STRIPES = 1024;
+
+  /** The set of each single stripe, so that a write of one key allocates none. */
+  private static final BitSet[] SINGLE = new BitSet[STRIPES];
+
+  static {
+    for (int stripe = 0; stripe < STRIPES; stripe++) {
+      SINGLE[stripe] = new BitSet(stripe + 1);
+      SINGLE[stripe].set(stripe);
+    }
+  }
 
   private final ReentrantLock[] locks = new ReentrantLock[STRIPES];
   private final BitSet all = new BitSet(STRIPES);
@@ -39,13 +49,15 @@ final class StripedLocks {
     return lock;
   }
 
-  /** Like {@link #lock(int, Bytes, long)}, but reads the clock only if the lock is contended. */
-  ReentrantLock lock(int keyspace, Bytes key, Deadline deadline) {
-    ReentrantLock lock = locks[stripe(keyspace, key)];
-    if (!lock.tryLock()) {
-      acquire(lock, deadline.remainingNanos());
-    }
-    return lock;
+  /** Waits until the current holder of a stripe, if any, has released it. */
+  void awaitRelease(int stripe, Deadline deadline) {
+    lock(SINGLE[stripe], deadline);
+    unlock(SINGLE[stripe]);
+  }
+
+  /** Returns the stripe of one key, as a set that the caller must not modify. */
+  static BitSet stripes(int keyspace, Bytes key) {
+    return SINGLE[stripe(keyspace, key)];
   }
 
   /** Returns the stripes of the keys in a batch. */

@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +45,6 @@ final class WriteFeed {
   private final ChangeHistory history;
   private final StripedLocks locks;
   private final RevisionSource revisions;
-  private final LongSupplier now;
   private final Scheduler scheduler;
   private final ReentrantLock enableLock = new ReentrantLock();
   private volatile boolean isEnabled;
@@ -69,13 +67,11 @@ final class WriteFeed {
   /** Why a change is missing from the history, until it has restarted. Written under this lock. */
   private volatile @Nullable Throwable gap;
 
-  /** {@code now} supplies the hybrid time that decides which entries have expired. */
-  WriteFeed(Platform platform, StripedLocks locks, RevisionSource revisions, LongSupplier now) {
+  WriteFeed(Platform platform, StripedLocks locks, RevisionSource revisions) {
     this.group = platform.random().nextLong() >>> 2;
     this.history = new ChangeHistory(HistoryBudget.embedded(), platform, StoredChange.endOf(0));
     this.locks = locks;
     this.revisions = revisions;
-    this.now = now;
     this.scheduler = platform.scheduler();
     this.restarts =
         new BackgroundTask(platform.scheduler(), Duration.ZERO, this::restart, WriteFeed::logGap);
@@ -252,12 +248,12 @@ final class WriteFeed {
 
     /** Records a put. Must be called before the engine write. */
     void put(KeyspaceTable keyspace, Bytes key, Bytes value, ValueHeader header) {
-      add(keyspace, key, value, header, previous(keyspace, key, now.getAsLong()));
+      add(keyspace, key, value, header, previous(keyspace, key, header.timestamp()));
     }
 
-    /** Records a deletion. Must be called before the engine write. */
-    void remove(KeyspaceTable keyspace, Bytes key) {
-      add(keyspace, key, null, removal(), previous(keyspace, key, now.getAsLong()));
+    /** Records a deletion at a hybrid time. Must be called before the engine write. */
+    void remove(KeyspaceTable keyspace, Bytes key, long now) {
+      add(keyspace, key, null, removal(), previous(keyspace, key, now));
     }
 
     /** Like {@link #remove}, for an entry that has expired. */
@@ -328,6 +324,12 @@ final class WriteFeed {
         }
         throw e;
       }
+    }
+
+    /** Like {@link #end}, for a write that has not reached the engine. */
+    void cancel() {
+      changes.clear();
+      publish(this);
     }
 
     /**

@@ -11,7 +11,6 @@ import dev.quoin.kv.core.session.SessionTable;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
-import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -44,13 +43,15 @@ final class WriteGroup {
   /** The receipt of a write that has begun but is not a member yet. */
   private @Nullable Receipt joining;
 
-  /** The result of each member, or null if the members must run one by one. */
-  private @Nullable List<Result> results;
+  /** The commit in which the members were last staged. */
+  private @Nullable Commit commit;
+
+  private final List<Result> results = new ArrayList<>();
+
+  /** The indexes of the members that have put an entry. */
+  private final BitSet puts = new BitSet();
 
   private @Nullable KvException failure;
-
-  /** Whether the deletions were written although the whole batch did not fit on the disk. */
-  private boolean wroteDeletions;
 
   WriteGroup(
       EmbeddedStore store, SessionTable sessions, KeyspaceTable keyspace, KeyspaceWrites writes) {
@@ -110,50 +111,22 @@ final class WriteGroup {
       Deadline deadline = new Deadline(store.clock, earliestNanos);
       store.expiries.keepUp(deadline);
       store.evictions.keepUp(keyspace, deadline);
-      WriteBatch batch = store.batches.acquire();
-      try {
-        write(batch, deadline);
-      } finally {
-        store.batches.release(batch);
-      }
+      var unused = Commit.run(store, stripes, writes.durability(), deadline, this::stage);
     } catch (KvException e) {
-      // Before the engine write, the failure may concern only one member, such as a damaged entry.
-      failure = results == null ? null : e;
+      failure = e;
     }
   }
 
-  private void write(WriteBatch batch, Deadline deadline) {
-    LockedView view = new LockedView(store, keyspace, writes.durability(), batch);
-    store.locks.lock(stripes, deadline);
-    boolean written = false;
-    try {
-      results = stage(view, batch);
-      try {
-        writes.write(batch);
-        written = true;
-      } catch (KvException e) {
-        if (e.code() == ErrorCode.NO_SPACE) {
-          writes.writeDeletions(view, batch);
-          wroteDeletions = true;
-        }
-        throw e;
-      }
-    } finally {
-      view.end(written);
-      store.locks.unlock(stripes);
-    }
-  }
-
-  private List<Result> stage(LockedView view, WriteBatch batch) {
-    List<Result> staged = new ArrayList<>(members.size());
+  private List<Result> stage(Commit next) {
+    commit = next;
+    results.clear();
     for (Member member : members) {
-      Result result = member.operation.execute(view);
-      if (member.receipt != null) {
-        member.receipt.addTo(batch, result);
-      }
-      staged.add(result);
+      int before = next.changes().puts();
+      Result result = next.stage(member.operation, member.receipt);
+      puts.set(results.size(), next.changes().puts() > before);
+      results.add(result);
     }
-    return staged;
+    return results;
   }
 
   /** Returns the attempt of the next member, or throws its failure. */
@@ -179,25 +152,19 @@ final class WriteGroup {
   }
 
   private Result result(int index) {
-    Member member = members.get(index);
     if (failure == null) {
-      return results != null
-          ? results.get(index)
-          : writes.execute(member.request, member.receipt, member.deadline);
+      return results.get(index);
     }
-    if (results == null || !wroteDeletions) {
-      throw failure;
-    }
-    if (KeyspaceWrites.needsSpace(member.operation.addsData(), results.get(index))) {
-      if (failure.outcome() != Outcome.NOT_APPLIED) {
+    if (commit != null && commit.changes().hasReachedEngine()) {
+      if (commit.wroteAllButPuts() && !puts.get(index)) {
+        return results.get(index);
+      } else if (failure.code() != ErrorCode.NO_SPACE || failure.outcome() != Outcome.NOT_APPLIED) {
         throw failure;
       }
-      // Alone it may fit: an index at its memory limit rejects only new keys.
-      return writes.execute(member.request, member.receipt, member.deadline);
     }
-    if (member.receipt != null) {
-      member.receipt.keep(results.get(index));
-    }
-    return results.get(index);
+    // The failure may concern only other members: an entry is damaged, or an index at its memory
+    // limit rejects new keys.
+    Member member = members.get(index);
+    return writes.execute(member.request, member.receipt, member.deadline);
   }
 }

@@ -7,6 +7,7 @@ import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.core.session.SessionListener;
 import dev.quoin.kv.core.session.SessionOptions;
+import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -14,6 +15,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.time.Duration;
+import java.util.List;
 
 /** An embedded store behind a {@link StoreService}, with factories for common requests. */
 final class ServedStore implements AutoCloseable {
@@ -40,7 +42,7 @@ final class ServedStore implements AutoCloseable {
         SessionListener.NONE);
   }
 
-  private ServedStore(
+  ServedStore(
       StorageEngine engine,
       EmbeddedOptions store,
       SessionOptions options,
@@ -60,6 +62,15 @@ final class ServedStore implements AutoCloseable {
 
   static Request delete(String key) {
     return new Request.Delete("k", utf8(key), DeleteOptions.ALWAYS);
+  }
+
+  /** Returns an edit of the lease with the id 7. */
+  static Request lease(Edit.Lease.Action action, String key, Duration time) {
+    return new Request.Update("k", utf8(key), new Edit.Lease(action, 7, time.toMillis()));
+  }
+
+  static Request transact(Request... steps) {
+    return new Request.Transact(List.of(), List.of(steps), List.of());
   }
 
   RequestContext context() {

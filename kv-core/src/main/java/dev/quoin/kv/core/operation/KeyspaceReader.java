@@ -199,12 +199,6 @@ public record KeyspaceReader(
     return new Page(entries, null);
   }
 
-  /** Returns whether a key has an expired entry that is not yet deleted. */
-  public boolean hasExpired(Bytes key, long now) {
-    Bytes stored = VerifiedLookup.get(engine, source, table, key);
-    return stored != null && isExpired(ValueHeader.decode(name, key, stored), now);
-  }
-
   /** Returns the first key in a range, including expired entries, or null if there is none. */
   public @Nullable Bytes first(KeyRange range) {
     try (Cursor cursor = source.scan(table, ScanRange.forward(range).withoutValues())) {

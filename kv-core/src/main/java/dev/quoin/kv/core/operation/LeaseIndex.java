@@ -140,7 +140,7 @@ public final class LeaseIndex {
   }
 
   /** Returns whether a key of the index is that of a lease's own record. */
-  static boolean isLease(Bytes key) {
+  public static boolean isLease(Bytes key) {
     return key.byteAt(0) == LEASE && key.length() == LEASE_KEY_BYTES;
   }
 

@@ -1,0 +1,237 @@
+package dev.quoin.kv.core;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.operation.ExpireOperation;
+import dev.quoin.kv.core.operation.Operation;
+import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.TransactOperation;
+import dev.quoin.kv.core.session.Receipt;
+import dev.quoin.kv.spi.storage.Durability;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One atomic write to an embedded store. Every change of an entry or of the expiry index goes
+ * through this class, which locks the keys, stages the changes in a {@link LockedView}, writes them
+ * with their session records, publishes them and unlocks the keys. Not thread-safe.
+ *
+ * <p>A write obtains its revision under the locks, so the versions of a key become visible in
+ * increasing order.
+ *
+ * <p><b>On a full disk</b>, an operation fails only if it puts an entry. The changes of the others
+ * are written again without their session records, whose results stay in memory. Those operations
+ * are not executed again, because the failed write may already have deleted their keys.
+ */
+final class Commit {
+  /** The session record of an operation that puts no entry. */
+  private record Deferrable(Receipt receipt, Result result) {}
+
+  private final EmbeddedStore store;
+  private final StagedChanges changes;
+  private final LockedView view;
+
+  /** Null until an operation has put no entry. */
+  private @Nullable List<Deferrable> deferrable;
+
+  private boolean wroteAllButPuts;
+
+  private Commit(EmbeddedStore store, BitSet stripes, Deadline deadline) {
+    this.store = store;
+    this.changes = new StagedChanges(store);
+    this.view = new LockedView(store, changes, stripes, deadline);
+  }
+
+  /**
+   * Commits what {@code work} stages while the stripes are locked, and returns its result.
+   *
+   * @param work runs again, on a new commit, if it has read a lease whose stripe was not locked
+   */
+  static <T> T run(
+      EmbeddedStore store,
+      BitSet stripes,
+      Durability durability,
+      Deadline deadline,
+      Function<Commit, T> work) {
+    BitSet held = stripes;
+    while (true) {
+      Commit commit = new Commit(store, held, deadline);
+      BitSet needed;
+      store.locks.lock(held, deadline);
+      try {
+        T result = work.apply(commit);
+        needed = commit.view.neededStripes();
+        if (needed == null) {
+          commit.write(durability);
+          return result;
+        }
+      } finally {
+        try {
+          commit.end();
+        } finally {
+          store.locks.unlock(held);
+        }
+      }
+      held = needed;
+    }
+  }
+
+  /** Like {@link #run}, for the store's own cleanup, which no caller waits to be durable. */
+  static void runUnsynced(
+      EmbeddedStore store, BitSet stripes, Deadline deadline, Consumer<LockedView> work) {
+    var unused =
+        run(
+            store,
+            stripes,
+            Durability.BUFFERED,
+            deadline,
+            commit -> {
+              work.accept(commit.view);
+              return true;
+            });
+  }
+
+  /**
+   * Commits an unconditional put without an expiry or a session, waiting up to {@code nanos} for
+   * the key's lock. The most frequent write reads nothing, and so needs neither a view nor a batch.
+   */
+  static Version put(
+      EmbeddedStore store,
+      KeyspaceTable keyspace,
+      Bytes key,
+      Bytes value,
+      Durability durability,
+      long nanos) {
+    WriteFeed.Write feedWrite = null;
+    boolean written = false;
+    ReentrantLock lock = store.locks.lock(keyspace.route().number(), key, nanos);
+    try {
+      feedWrite = store.feed.begin();
+      long revision = store.revisions.next();
+      long timestamp = store.revisions.timestamp();
+      if (feedWrite != null) {
+        feedWrite.put(
+            keyspace, key, value, new ValueHeader(revision, 0, timestamp, ValueHeader.NEVER));
+      }
+      Bytes head = ValueHeader.encode(revision, 0, timestamp, ValueHeader.NEVER, key, value);
+      store.engine.put(keyspace.table(), key, head, value, durability);
+      written = true;
+      return new Version(revision, 0);
+    } finally {
+      try {
+        if (feedWrite != null) {
+          feedWrite.end(written);
+        }
+        store.evictions.written(keyspace, 1, (long) key.length() + value.length());
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  LockedView view() {
+    return view;
+  }
+
+  StagedChanges changes() {
+    return changes;
+  }
+
+  /** Like {@link #stage}, for the only operation of this commit. */
+  Result stageAlone(Operation operation, @Nullable Receipt receipt) {
+    if (receipt == null && operation.changesOneRecord()) {
+      changes.expectOneRecord();
+    }
+    Result result = stage(operation, receipt);
+    if (changes.puts() > 0 && putsOnlyExpiries(operation)) {
+      changes.batch().markAsExpiryChange();
+    }
+    return result;
+  }
+
+  private static boolean putsOnlyExpiries(Operation operation) {
+    return operation instanceof TransactOperation transaction
+        ? transaction.then().stream().allMatch(Commit::putsOnlyExpiries)
+            && transaction.otherwise().stream().allMatch(Commit::putsOnlyExpiries)
+        : operation instanceof ExpireOperation || !operation.addsData();
+  }
+
+  /**
+   * Executes an operation at an instant of its own. It does not see the changes of earlier ones.
+   *
+   * @param receipt stores the result in the same batch as the effect; null without a session
+   */
+  Result stage(Operation operation, @Nullable Receipt receipt) {
+    int puts = changes.puts();
+    view.beginOperation();
+    Result result = operation.execute(view);
+    if (changes.puts() == puts) {
+      return recordWithoutPut(result, receipt);
+    } else if (receipt != null) {
+      receipt.addTo(changes.batch(), result);
+    }
+    return result;
+  }
+
+  /** Records the result of an operation that has put no entry, and returns it. */
+  Result recordWithoutPut(Result result, @Nullable Receipt receipt) {
+    if (deferrable == null) {
+      deferrable = new ArrayList<>();
+    }
+    if (receipt != null) {
+      deferrable.add(new Deferrable(receipt, result));
+    }
+    return result;
+  }
+
+  private void write(Durability durability) {
+    view.finishReading();
+    try {
+      if (deferrable != null) {
+        deferrable.forEach(each -> each.receipt.addTo(changes.batch(), each.result));
+      }
+      changes.write(durability);
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.NO_SPACE || deferrable == null) {
+        throw e;
+      }
+      writeAllButPuts(deferrable, durability, e);
+      if (changes.puts() > 0) {
+        throw e;
+      }
+    }
+  }
+
+  private void writeAllButPuts(List<Deferrable> records, Durability durability, KvException first) {
+    try {
+      changes.writeAllButPuts(durability);
+    } catch (KvException e) {
+      // A rejection of the second attempt must not hide that the first may have been applied.
+      throw first.outcome() == Outcome.NOT_APPLIED ? e : first;
+    }
+    records.forEach(each -> each.receipt.keep(each.result));
+    wroteAllButPuts = true;
+  }
+
+  /** Returns whether the operations without a put have succeeded, although the disk is full. */
+  boolean wroteAllButPuts() {
+    return wroteAllButPuts;
+  }
+
+  private void end() {
+    try {
+      changes.end();
+    } finally {
+      view.end();
+    }
+  }
+}
