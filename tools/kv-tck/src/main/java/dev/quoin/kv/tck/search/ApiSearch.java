@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Runs random programs on a store, and compares every result with a model. A failure gives the seed
  * and the shortest program that was found to fail.
  *
+ * <p>During some calls the clock advances and entries expire. One instant within such a call must
+ * explain its result and its effect.
+ *
  * <p>The search leaves out eventual pools, eviction from a keyspace with several shards, waiting
  * for a lock, and the calls of a transaction function that follow a failing one. It accepts a
  * missing previous value in a change, any expiration time of a leased entry, a lower version for a

@@ -33,6 +33,9 @@ final class Draft {
 
   final long commit;
 
+  /** The instant at which calls take effect. */
+  long nowMillis;
+
   /** See {@link Stack#mayApplyTransactionsLate}. */
   boolean mayBeLate;
 
@@ -42,7 +45,8 @@ final class Draft {
   /** The writes of each key, in order. An empty element is a delete. */
   private final Map<Id, List<Optional<Stored>>> writes = new TreeMap<>();
 
-  Draft(Model model, long commit) {
+  Draft(Model model, long commit, long nowMillis) {
+    this.nowMillis = nowMillis;
     this.model = model;
     this.commit = commit;
     this.entries = new TreeMap<>(model.entries);
@@ -68,7 +72,7 @@ final class Draft {
   }
 
   private boolean isLive(Stored stored) {
-    return stored.end().millis() > model.nowMillis();
+    return stored.end().millis() > nowMillis;
   }
 
   List<Stored> within(String keyspace, KeyRange range) {
@@ -151,7 +155,7 @@ final class Draft {
 
   private End resolve(Id id, Expiry expiry) {
     if (expiry instanceof Expiry.After after) {
-      return new End(model.nowMillis() + after.time().toMillis(), null);
+      return new End(nowMillis + after.time().toMillis(), null);
     } else if (expiry instanceof Expiry.At at) {
       return new End(at.moment().toEpochMilli(), null);
     }
@@ -219,7 +223,7 @@ final class Draft {
 
   /** Applies a batch, and returns the version that its entries share. */
   Expected batch(String keyspace, List<Batch.Write> batch) {
-    Draft before = new Draft(model, commit);
+    Draft before = new Draft(model, commit, nowMillis);
     List<Expected> versions = new ArrayList<>();
     for (Batch.Write write : batch) {
       Id id = new Id(keyspace, write.key());

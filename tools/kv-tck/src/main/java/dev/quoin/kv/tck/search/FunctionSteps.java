@@ -140,7 +140,7 @@ final class FunctionSteps {
    * may be ordered before it, and an eviction could come between the two.
    */
   private boolean canRace(Run run, List<Call> calls) {
-    if (rival == null || !run.model.capacities.isEmpty()) {
+    if (rival == null || run.race != null || !run.model.capacities.isEmpty()) {
       return false;
     }
     Draft alone = run.model.begin();

@@ -29,12 +29,35 @@ final class Inputs {
   private final Set<Capability> capabilities;
   private final List<String> keyspaces;
   private final List<Bytes> keys;
+  private final boolean isRace;
 
   Inputs(long seed, Set<Capability> capabilities) {
     this.random = new SplittableRandom(seed);
     this.capabilities = capabilities;
     this.keyspaces = oneIn(2) ? Stack.KEYSPACES : List.of(pick(Stack.KEYSPACES));
     this.keys = Stream.generate(this::newKey).limit(pick(List.of(2, 4, 8, 16, 60))).toList();
+    this.isRace = false;
+  }
+
+  private Inputs(Inputs all) {
+    this.random = all.random;
+    this.capabilities = all.capabilities;
+    this.keyspaces = List.of(all.keyspace());
+    this.keys = all.some(4, all::validKey).stream().distinct().toList();
+    this.isRace = true;
+  }
+
+  /**
+   * Returns the arguments for a {@link Race}: a few keys of one keyspace, current reads of one
+   * page, distant expiries, and deltas that cannot overflow a new counter.
+   */
+  Inputs forRace() {
+    return new Inputs(this);
+  }
+
+  /** Returns all valid keys of all keyspaces. */
+  List<Id> ids() {
+    return keyspaces.stream().flatMap(name -> keys.stream().map(key -> new Id(name, key))).toList();
   }
 
   boolean has(Capability capability) {
@@ -100,7 +123,7 @@ final class Inputs {
   }
 
   long delta() {
-    return oneIn(10) ? pick(EXTREMES) : below(7) - 3;
+    return !isRace && oneIn(10) ? pick(EXTREMES) : below(7) - 3;
   }
 
   /**
@@ -112,7 +135,7 @@ final class Inputs {
 
   /** Returns an expiry that, when resolved, is clearly in the past or clearly in the future. */
   Argument<Expiry> expiry() {
-    long millis = oneIn(3) ? Duration.ofDays(1 + below(3)).toMillis() : millis();
+    long millis = isRace || oneIn(3) ? Duration.ofDays(1 + below(3)).toMillis() : millis();
     ToLongFunction<Run> ahead = run -> millis + 2 * run.model.toleranceMillis;
     return switch (has(Capability.UPDATES) ? below(9) : 0) {
       case 0, 1 -> new Argument<>("NEVER", run -> Expiry.NEVER);
@@ -140,7 +163,7 @@ final class Inputs {
 
   Argument<ReadOptions> readOptions() {
     Consistency level = pick(List.of(Consistency.values()));
-    return oneIn(2)
+    return isRace || oneIn(2)
         ? new Argument<>("DEFAULT", run -> ReadOptions.DEFAULT)
         : new Argument<>(level.name(), run -> run.stack.prepareRead(level));
   }
@@ -176,7 +199,7 @@ final class Inputs {
     Scan scan = oneIn(6) ? Scan.prefix(prefix()) : Scan.range(range());
     scan = oneIn(2) ? scan : scan.reversed();
     scan = oneIn(2) ? scan : scan.limit(below(5));
-    scan = oneIn(2) ? scan : scan.pageBytes(pick(List.of(1, 20, 600)));
+    scan = isRace || oneIn(2) ? scan : scan.pageBytes(pick(List.of(1, 20, 600)));
     Scan chosen = oneIn(3) ? scan.keysOnly() : scan;
     return new Argument<>(
         Step.show(chosen.range())

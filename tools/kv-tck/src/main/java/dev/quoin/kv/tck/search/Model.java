@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** What a store should contain, and the changes that led there. A {@link Draft} modifies it. */
 final class Model {
@@ -46,7 +47,11 @@ final class Model {
   }
 
   Draft begin() {
-    return new Draft(this, ++commits);
+    return beginAt(nowMillis);
+  }
+
+  Draft beginAt(long millis) {
+    return new Draft(this, ++commits, millis);
   }
 
   /**
@@ -85,15 +90,26 @@ final class Model {
 
   /** Applies the writes of a draft. */
   void commit(Draft draft) {
-    draft.writes().forEach((id, writes) -> apply(draft, id, writes));
+    commitBy(nowMillis, draft);
+  }
+
+  /**
+   * Applies a draft at a later time. The store may have applied it earlier with the same outcome,
+   * and then reports the entries that have expired in between as replaced.
+   */
+  void commitBy(long millis, Draft draft) {
+    Map<Id, Stored> replaced = new HashMap<>(entries);
+    advanceTo(millis);
+    draft.writes().forEach((id, writes) -> apply(draft, id, replaced.get(id), writes));
     advanceTo(nowMillis);
   }
 
   /** Applies one commit's writes of a key, of which the store must report only the last. */
-  private void apply(Draft draft, Id id, List<Optional<Stored>> writes) {
+  private void apply(Draft draft, Id id, @Nullable Stored replaced, List<Optional<Stored>> writes) {
     List<Event> events = events(id);
     Stored before = entries.remove(id);
-    List<Bytes> previous = new ArrayList<>(before == null ? List.of() : List.of(before.value()));
+    List<Bytes> previous =
+        new ArrayList<>(replaced == null ? List.of() : List.of(replaced.value()));
     if (!events.isEmpty() && events.get(events.size() - 1).isExpiry) {
       Event expiry = events.get(events.size() - 1);
       expiry.isOptional |= writes.stream().anyMatch(Optional::isPresent);

@@ -48,6 +48,7 @@ final class Programs {
           kind(12, MapSteps::next),
           kind(24, in -> new FunctionSteps(in).next(), TRANSACTIONS, UPDATES),
           kind(10, RequestSteps::next, TRANSACTIONS, UPDATES),
+          kind(10, RaceSteps::next, TRANSACTIONS, UPDATES, CONTROL),
           kind(3, WatchSteps::open, WATCHES),
           kind(3, WatchSteps::read, WATCHES),
           kind(2, WatchSteps::resume, WATCHES),

@@ -29,6 +29,9 @@ final class Run implements AutoCloseable {
   /** The open watch of each keyspace. */
   final Map<String, WatchCheck> watches = new TreeMap<>();
 
+  /** Judges the next call, if the clock advances during it. */
+  @Nullable Race race;
+
   Run(Stack stack) {
     this.stack = stack;
     this.model = new Model(stack.clockToleranceMillis());
@@ -46,11 +49,16 @@ final class Run implements AutoCloseable {
 
   /** Sets the model's time, after skipping any period in which it is uncertain what has expired. */
   void synchronizeTime() {
+    synchronizeTime(model.toleranceMillis);
+  }
+
+  /** Like {@link #synchronizeTime()}, until no entry expires in the next {@code quietMillis}. */
+  void synchronizeTime(long quietMillis) {
     long now = stack.nowMillis();
     long tolerance = model.toleranceMillis;
     for (long end :
         model.entries.values().stream().mapToLong(it -> it.end().millis()).sorted().toArray()) {
-      if (end > now - tolerance && end < now + tolerance) {
+      if (end > now - tolerance && end < now + quietMillis) {
         stack.advance(Duration.ofMillis(end + tolerance - now));
         now = stack.nowMillis();
       }
@@ -61,6 +69,12 @@ final class Run implements AutoCloseable {
   /** Makes one atomic call on the model and on the store, and compares the results or failures. */
   void check(
       Function<Draft, @Nullable Object> onModel, Supplier<? extends @Nullable Object> onStore) {
+    Race pending = race;
+    if (pending != null) {
+      race = null;
+      pending.check(this, onModel, outcome(onStore));
+      return;
+    }
     Draft draft = model.begin();
     Object expected = outcome(() -> onModel.apply(draft));
     Object actual = outcome(onStore);
@@ -74,7 +88,8 @@ final class Run implements AutoCloseable {
     }
   }
 
-  private static @Nullable Object outcome(Supplier<? extends @Nullable Object> call) {
+  /** Returns the normalized result of a call, or its {@link Failure}. */
+  static @Nullable Object outcome(Supplier<? extends @Nullable Object> call) {
     try {
       return Expected.normalize(call.get());
     } catch (KvException e) {
@@ -83,7 +98,7 @@ final class Run implements AutoCloseable {
   }
 
   /** A failed call. Failures are equal if their codes and outcomes are. */
-  private record Failure(KvException exception) {
+  record Failure(KvException exception) {
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Failure that && toString().equals(that.toString());

@@ -43,6 +43,12 @@ public interface Stack extends AutoCloseable {
   /** Advances the time. */
   default void advance(Duration time) {}
 
+  /**
+   * Makes the time advance within the following calls, up to a wall time. A stack whose calls take
+   * time anyway need not do anything.
+   */
+  default void tickUntil(long millis) {}
+
   /** Gives background work, such as expiry and eviction, an opportunity to run. */
   void idle();
 

@@ -51,7 +51,12 @@ abstract class LocalStack implements Stack {
 
   @Override
   public final long nowMillis() {
-    return time.wallMillis();
+    return time.peekMillis();
+  }
+
+  @Override
+  public final void tickUntil(long millis) {
+    time.tickUntil(millis);
   }
 
   @Override

@@ -18,6 +18,7 @@ final class SkippingTime implements Clock, Scheduler, AutoCloseable {
   private final AtomicLong wallMillis = new AtomicLong(1_700_000_000_000L);
   private final AtomicLong skippedNanos = new AtomicLong();
   private final Set<Timer> timers = ConcurrentHashMap.newKeySet();
+  private volatile long tickLimitMillis;
 
   Platform platform() {
     return SYSTEM.withClock(this).withScheduler(this);
@@ -30,7 +31,17 @@ final class SkippingTime implements Clock, Scheduler, AutoCloseable {
 
   @Override
   public long wallMillis() {
+    return wallMillis.getAndUpdate(now -> now < tickLimitMillis ? now + 1 : now);
+  }
+
+  /** Returns the wall time without a tick. */
+  long peekMillis() {
     return wallMillis.get();
+  }
+
+  /** Makes each reading of the wall time advance it by a millisecond, until it reaches a limit. */
+  void tickUntil(long millis) {
+    tickLimitMillis = millis;
   }
 
   /** Advances both times. */
