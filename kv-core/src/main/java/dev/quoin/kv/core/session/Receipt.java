@@ -33,9 +33,9 @@ public final class Receipt {
   public void addTo(WriteBatch batch, Result result) {
     added = true;
     earlier = session.unwritten();
-    earlier.forEach(
-        (earlierSequence, earlierResult) ->
-            table.record(batch, session, earlierSequence, earlierResult));
+    if (!earlier.isEmpty()) {
+      earlier.forEach((number, kept) -> table.record(batch, session, number, kept));
+    }
     table.record(batch, session, sequence, result);
   }
 

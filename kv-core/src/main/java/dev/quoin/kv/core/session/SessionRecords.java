@@ -63,7 +63,7 @@ final class SessionRecords {
             .putLong(write.sequence())
             .putLong(write.acknowledged())
             .putLong(write.millis())
-            .put(result.asByteBuffer());
+            .put(UnsafeBytes.array(result), UnsafeBytes.offset(result), result.length());
     return MetaRecord.seal(key, fields);
   }
 
