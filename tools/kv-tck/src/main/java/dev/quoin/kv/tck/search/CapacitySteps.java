@@ -78,7 +78,7 @@ final class CapacitySteps {
   }
 
   private static void evict(Run run, List<Stored> all, List<Stored> survivors, Capacity capacity) {
-    ToLongFunction<Stored> age = it -> it.bytes() > capacity.bytes() ? 0 : it.age();
+    ToLongFunction<Stored> age = it -> it.bytes() > capacity.bytes() ? 0 : it.commit();
     List<Stored> victims = all.stream().filter(it -> !survivors.contains(it)).toList();
     long newest = victims.stream().mapToLong(age).max().orElseThrow();
     // An older entry may stay if it is too small to have saved a victim.

@@ -36,9 +36,6 @@ final class Draft {
   /** The instant at which calls take effect. */
   long nowMillis;
 
-  /** See {@link Stack#mayApplyTransactionsLate}. */
-  boolean mayBeLate;
-
   private final Model model;
   private final NavigableMap<Id, Stored> entries;
 
@@ -169,9 +166,7 @@ final class Draft {
 
   Expected put(Id id, Bytes value, End end) {
     checkKey(id);
-    Stored stored =
-        new Stored(
-            id, value, end, new Stamp(model.versions(id)), commit, model.nextAge(id.keyspace()));
+    Stored stored = new Stored(id, value, end, new Stamp(model.versions(id)), commit);
     entries.put(id, stored);
     writes.computeIfAbsent(id, first -> new ArrayList<>()).add(Optional.of(stored));
     return stored.stamp().expected();

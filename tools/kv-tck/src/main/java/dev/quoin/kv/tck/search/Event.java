@@ -24,9 +24,6 @@ final class Event {
   /** Whether a delete may have removed the expired entry before the store noticed the expiry. */
   boolean mayBeDelete;
 
-  /** Whether the change may follow those of later commits. */
-  boolean mayBeLate;
-
   /** The time before which the store need not have delivered the change. */
   long dueMillis;
 
@@ -34,7 +31,6 @@ final class Event {
     this.commit = commit;
     this.written = written;
     this.isExpiry = isExpiry;
-    this.mayBeLate = isExpiry;
     this.previous = List.copyOf(previous);
   }
 

@@ -127,12 +127,7 @@ final class FunctionSteps {
                 isAsync
                     ? run.stack.await(run.kv().transactAsync(function))
                     : run.kv().transact(function));
-    run.check(
-        draft -> {
-          draft.mayBeLate = run.stack.mayApplyTransactionsLate();
-          return calls.stream().map(call -> call.onModel.apply(run, draft)).toList();
-        },
-        result);
+    run.check(draft -> calls.stream().map(call -> call.onModel.apply(run, draft)).toList(), result);
   }
 
   /**

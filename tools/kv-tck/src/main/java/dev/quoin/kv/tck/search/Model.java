@@ -34,7 +34,6 @@ final class Model {
   final long toleranceMillis;
 
   private final Map<Id, NavigableSet<Version>> versions = new HashMap<>();
-  private final Map<String, Long> ages = new HashMap<>();
   private long nowMillis;
   private long commits;
 
@@ -52,13 +51,6 @@ final class Model {
 
   Draft beginAt(long millis) {
     return new Draft(this, ++commits, millis);
-  }
-
-  /**
-   * Returns the age of a keyspace's next write. A late transaction shares it with its successor.
-   */
-  long nextAge(String keyspace) {
-    return ages.getOrDefault(keyspace, 1L);
   }
 
   /** Returns the versions that the store has revealed for a key. */
@@ -121,7 +113,6 @@ final class Model {
       if (written != null || !previous.isEmpty()) {
         Event event = new Event(draft.commit, written, false, previous);
         event.isOptional = !isLast || (written == null && before == null);
-        event.mayBeLate = draft.mayBeLate;
         events.add(event);
       }
       if (written != null) {
@@ -129,7 +120,6 @@ final class Model {
         if (isLast) {
           entries.put(id, written);
           keyspaces.add(id.keyspace());
-          ages.put(id.keyspace(), written.age() + (draft.mayBeLate ? 0 : 1));
         }
       }
     }

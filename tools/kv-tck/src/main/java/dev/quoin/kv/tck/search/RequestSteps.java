@@ -36,10 +36,7 @@ final class RequestSteps {
                   parts.forEach(part -> part.add.accept(run, builder));
                   TransactionRequest request = builder.build();
                   run.check(
-                      draft -> {
-                        draft.mayBeLate = run.stack.mayApplyTransactionsLate();
-                        return execute(draft, request);
-                      },
+                      draft -> execute(draft, request),
                       () -> {
                         TransactionResult result = run.kv().transact(request);
                         return List.of(result.succeeded(), result.entries(), result.counters());

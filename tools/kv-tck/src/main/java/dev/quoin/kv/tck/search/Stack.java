@@ -32,14 +32,6 @@ public interface Stack extends AutoCloseable {
    */
   long clockToleranceMillis();
 
-  /**
-   * Returns whether a shard may apply a transaction after it has returned. A later write of another
-   * key can then precede it in a watch, and in the order of eviction.
-   */
-  default boolean mayApplyTransactionsLate() {
-    return true;
-  }
-
   /** Advances the time. */
   default void advance(Duration time) {}
 

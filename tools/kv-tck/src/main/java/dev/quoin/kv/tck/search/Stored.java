@@ -7,10 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * An entry of the model.
  *
- * @param commit the number of the commit that wrote it
- * @param age the order in which a keyspace evicts; see {@link Model#nextAge}
+ * @param commit the number of the commit that wrote it, and so its place in the order of eviction
  */
-record Stored(Id id, Bytes value, End end, Stamp stamp, long commit, long age) {
+record Stored(Id id, Bytes value, End end, Stamp stamp, long commit) {
   /**
    * What ends an entry's life.
    *

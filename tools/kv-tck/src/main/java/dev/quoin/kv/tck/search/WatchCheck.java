@@ -164,7 +164,7 @@ final class WatchCheck implements AutoCloseable {
     for (int position : positions(id)) {
       for (int at = position; at < events.size(); at++) {
         Event event = events.get(at);
-        if (event.matches(change) && (!isOrdered || event.mayBeLate || event.commit >= minCommit)) {
+        if (event.matches(change) && (!isOrdered || event.isExpiry || event.commit >= minCommit)) {
           reached.add(at + 1);
           commit = Math.min(commit, event.isExpiry ? minCommit : Math.max(minCommit, event.commit));
         }

@@ -65,11 +65,6 @@ abstract class LocalStack implements Stack {
   }
 
   @Override
-  public final boolean mayApplyTransactionsLate() {
-    return false;
-  }
-
-  @Override
   public final void advance(Duration period) {
     time.advance(period);
   }
