@@ -113,12 +113,12 @@ class IntegrationTest {
     fixture.builder.listener(KvClientMetrics.in(registry));
     CompletableFuture<?> write = fixture.keyspace().put(KEY, VALUE);
     fixture.advanceMillis(10);
-    for (int session = 0; session < 2; session++) {
+    for (int session = 0; session < 5; session++) {
       fixture.node.take().fail(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
       fixture.advanceMillis(10);
     }
     assertThat(write).isCompletedExceptionally();
-    assertThat(count("sessions.expired")).isEqualTo(2);
+    assertThat(count("sessions.expired")).isEqualTo(5);
     assertThat(
             registry
                 .get("quoin.client.calls")

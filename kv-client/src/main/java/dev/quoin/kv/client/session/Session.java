@@ -33,6 +33,12 @@ final class Session implements Interceptor {
   /** How long a full window may stand still. Shorter would open sessions under ordinary load. */
   private static final Duration MAX_STALL = Duration.ofMillis(500);
 
+  /**
+   * How often a write may move after an expiry. Once is too little: a new leader's session may have
+   * been evicted as well, and a fresh one may have opened without a slow shard.
+   */
+  private static final int MAX_MOVES = 4;
+
   private enum State {
     NEW,
     OPENING,
@@ -223,18 +229,22 @@ final class Session implements Interceptor {
         sessions.forget(Session.this, true);
       }
       end(sequence);
-      if (expired && failure.outcome() == Outcome.NOT_APPLIED && !(reply instanceof Renewed)) {
-        attach(nextStage(), sessions.call(context, request, new Renewed(reply)));
+      int moves = reply instanceof Renewed renewed ? renewed.moves : 0;
+      if (expired && failure.outcome() == Outcome.NOT_APPLIED && moves < MAX_MOVES) {
+        attach(nextStage(), sessions.call(context, request, new Renewed(reply, moves + 1)));
       } else {
         reply.failed(failure);
       }
     }
   }
 
-  /** Marks a write that has moved to a new session once, so that it does not move again. */
+  /** Counts how often a write has moved to another session. */
   private static final class Renewed extends ForwardingReply {
-    Renewed(Reply delegate) {
+    final int moves;
+
+    Renewed(Reply delegate, int moves) {
       super(delegate);
+      this.moves = moves;
     }
   }
 

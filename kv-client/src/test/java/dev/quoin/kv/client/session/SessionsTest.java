@@ -189,13 +189,15 @@ class SessionsTest {
   }
 
   @Test
-  void writeFailsWhenItsSessionAndTheReplacementSessionBothExpire() {
+  void writeFailsOnlyAfterFourReplacementSessionsHaveExpiredToo() {
     CompletableFuture<?> write = put();
     fixture.advanceMillis(10);
-    expire(fixture.node.take());
-    expire(fixture.node.take());
+    for (int session = 0; session < 5; session++) {
+      assertThat(write).isNotDone();
+      expire(fixture.node.take());
+    }
     assertFailed(write, ErrorCode.SESSION_EXPIRED, Outcome.NOT_APPLIED);
-    assertThat(fixture.node.sessions).hasSize(2);
+    assertThat(fixture.node.sessions).hasSize(5);
     assertThat(fixture.node.calls).isEmpty();
   }
 
