@@ -1,5 +1,7 @@
 package dev.quoin.kv.core.history;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.message.Response;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,12 +38,36 @@ public sealed interface ChangeBlock permits ChangeBlock.Recent, EncodedChanges {
 
   /** Changes held as objects, which all up-to-date watches share. */
   record Recent(List<StoredChange> changes, long bytes) implements ChangeBlock {
+    /**
+     * Keys and values are often views of a whole request, of which little may have had an effect.
+     * The block either counts those arrays or copies its part of them.
+     */
     public static Recent of(List<StoredChange> changes) {
       long bytes = 0;
       for (StoredChange change : changes) {
         bytes += change.bytes();
       }
-      return new Recent(changes, bytes);
+      long viewed = viewedBytes(changes);
+      return viewed <= 2 * bytes
+          ? new Recent(changes, Math.max(bytes, viewed))
+          : new Recent(changes.stream().map(StoredChange::detached).toList(), bytes);
+    }
+
+    /** Returns the size of the arrays behind the changes. Those of one request are adjacent. */
+    private static long viewedBytes(List<StoredChange> changes) {
+      long bytes = 0;
+      byte[] lastKey = null;
+      byte[] lastValue = null;
+      for (StoredChange change : changes) {
+        byte[] key = UnsafeBytes.array(change.changed().key());
+        Bytes put = change.changed().value();
+        byte[] value = put == null ? key : UnsafeBytes.array(put);
+        bytes += key == lastKey ? 0 : key.length;
+        bytes += value == key || value == lastValue ? 0 : value.length;
+        lastKey = key;
+        lastValue = value;
+      }
+      return bytes;
     }
   }
 }

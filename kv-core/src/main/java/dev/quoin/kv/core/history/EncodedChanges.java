@@ -144,21 +144,6 @@ public final class EncodedChanges implements ChangeBlock {
   /** Copies the bytes, because a view would keep the whole block in memory. */
   @Override
   public Response.Changed detach(Response.Changed changed) {
-    Bytes value = changed.value();
-    Bytes previous = changed.previous();
-    return new Response.Changed(
-        changed.position(),
-        copy(changed.key()),
-        value == null ? null : copy(value),
-        changed.version(),
-        changed.millis(),
-        previous == null ? null : copy(previous),
-        changed.isExpiry());
-  }
-
-  /** A value that fills most of its array is shared, or each watch would have its own copy. */
-  private static Bytes copy(Bytes view) {
-    boolean isMost = view.length() > UnsafeBytes.array(view).length / 2;
-    return isMost ? view : UnsafeBytes.wrap(view.toByteArray());
+    return StoredChange.detach(changed);
   }
 }

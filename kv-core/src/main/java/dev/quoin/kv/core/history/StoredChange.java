@@ -1,6 +1,7 @@
 package dev.quoin.kv.core.history;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
@@ -111,6 +112,30 @@ public record StoredChange(int keyspace, Response.Changed changed, long expiresA
         key,
         changed.millis(),
         value == null ? null : header.encode(key, value).concat(value));
+  }
+
+  /** Returns a change whose keys and values keep no much larger array in memory. */
+  static Response.Changed detach(Response.Changed changed) {
+    Bytes value = changed.value();
+    Bytes previous = changed.previous();
+    return new Response.Changed(
+        changed.position(),
+        copy(changed.key()),
+        value == null ? null : copy(value),
+        changed.version(),
+        changed.millis(),
+        previous == null ? null : copy(previous),
+        changed.isExpiry());
+  }
+
+  /** A value that fills most of its array is shared, or each watch would have its own copy. */
+  private static Bytes copy(Bytes view) {
+    boolean isMost = view.length() > UnsafeBytes.array(view).length / 2;
+    return isMost ? view : UnsafeBytes.wrap(view.toByteArray());
+  }
+
+  StoredChange detached() {
+    return new StoredChange(keyspace, detach(changed), expiresAtMillis);
   }
 
   long bytes() {
