@@ -268,15 +268,22 @@ final class Caller {
       return true;
     } catch (KvException | CompletionException e) {
       Throwable cause = e instanceof CompletionException ? e.getCause() : e;
-      if (cause instanceof KvException failure
-          // After an attempt without a response, even TOO_LARGE is in doubt. Later reads check it.
-          && (failure.outcome() == Outcome.NOT_APPLIED || failure.code() == TOO_LARGE)
-          && (allowed.contains(failure.code())
-              || (failure.code() == OVERLOADED && choose.threads() > 1))) {
+      if (cause instanceof KvException failure && isRefusal(failure, allowed)) {
         journal.call("  refused with " + failure.code());
         return false;
       }
       throw new AssertionError(description + " failed: " + cause, cause);
     }
+  }
+
+  /** After an attempt without a response, even a refusal is in doubt. Later reads check it. */
+  private boolean isRefusal(KvException failure, Set<ErrorCode> allowed) {
+    if (failure.code() == ErrorCode.SESSION_EXPIRED) {
+      // Short-lived clients evict idle sessions, which the client hides unless it is in doubt.
+      return failure.outcome() == Outcome.IN_DOUBT;
+    }
+    return (failure.outcome() == Outcome.NOT_APPLIED || failure.code() == TOO_LARGE)
+        && (allowed.contains(failure.code())
+            || (failure.code() == OVERLOADED && choose.threads() > 1));
   }
 }
