@@ -14,12 +14,19 @@ final class IndexBudget {
   /** The node's own limit, or 0 if it has only that of the process. */
   private final long ownBytes;
 
+  /**
+   * Kept from histories and sessions for what is not measured, such as Raft's entries and their
+   * payloads.
+   */
+  private final long unmeasuredBytes;
+
   private final boolean sharesProcess;
   private volatile long peakBytes;
 
   /** {@code simulatedBytes} replaces both limits, unless it is 0. */
   IndexBudget(HeapShare heap, long simulatedBytes) {
     this.sharesProcess = simulatedBytes == 0;
+    this.unmeasuredBytes = heap.heapBytes() / 16;
     this.ownBytes =
         !sharesProcess ? simulatedBytes : heap.equals(HeapShare.WHOLE) ? 0 : heap.nodeIndexBytes();
   }
@@ -51,6 +58,6 @@ final class IndexBudget {
   long spareBytes() {
     return sharesProcess && ownBytes > 0
         ? Math.max(0, ownBytes - peakBytes)
-        : ProcessMemory.spareBytes();
+        : Math.max(0, ProcessMemory.spareBytes() - unmeasuredBytes);
   }
 }

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * write order. The producer holds the write lock, and the consumer holds the {@link Merger}'s lock.
  */
 public final class Delta {
-  private static final int CHUNK = 4096;
+  /** Small, because each shard of a node keeps a chunk even while it is idle. */
+  private static final int CHUNK = 512;
 
   private static final class Chunk {
     final long[] addresses = new long[CHUNK];
