@@ -53,15 +53,20 @@ final class TimeFloor {
 
   /** Saves the time, unless the saved one covers an expiry that the clock has passed. */
   void cover(long endMillis) {
-    if (endMillis > coveredMillis) {
-      lock.lock();
-      try {
-        if (endMillis > coveredMillis) {
-          save();
-        }
-      } finally {
-        lock.unlock();
+    // A failing write can take seconds, so only flush repeats it.
+    if (endMillis > coveredMillis && !hasFailed) {
+      saveUnlessCovered(endMillis);
+    }
+  }
+
+  private void saveUnlessCovered(long endMillis) {
+    lock.lock();
+    try {
+      if (endMillis > coveredMillis) {
+        save();
       }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -81,7 +86,7 @@ final class TimeFloor {
   /** Makes the record as durable as the store's writes. Call it periodically. */
   void flush() {
     if (hasFailed) {
-      cover(Long.MAX_VALUE);
+      saveUnlessCovered(Long.MAX_VALUE);
     }
     if (needsSync.getAndSet(false)) {
       engine.sync();

@@ -8,6 +8,7 @@ import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.state.Reading;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -54,7 +55,7 @@ record LocalRead(
    * Fails with CONFLICT if a key is locked. Without a leader, it misses expiries like other writes.
    */
   CompletableFuture<ReadResult> sequential(CompletableFuture<Long> ready) {
-    return read(ready, ANY_INDEX, millis -> time.reach(millis).exceptionally(noLeader -> 0L));
+    return read(ready, ANY_INDEX, millis -> time.tryToReach(millis, deadlineNanos));
   }
 
   /** Waits briefly for locked keys. {@code ready} must come from {@link Replica#linearizable}. */
@@ -100,7 +101,14 @@ record LocalRead(
                     : replica.readWhen(
                         logTime.apply(first.unloggedMillis()),
                         executor,
-                        machine -> unlessLockedBy(index, machine, LOG_TIME).result()));
+                        machine -> uncached(unlessLockedBy(index, machine, LOG_TIME).result())));
+  }
+
+  /** The log's time may be old, so it cannot say how long a near cache may keep an entry. */
+  private static ReadResult uncached(ReadResult result) {
+    return result.response() instanceof Response.Loaded loaded && loaded.entry() != null
+        ? new ReadResult(result.index(), new Response.Loaded(loaded.entry(), 0))
+        : result;
   }
 
   /** Reads unless a key was locked by an entry up to {@code index}, or before the newest one. */

@@ -47,6 +47,17 @@ final class LoggedTime {
     return round.applied();
   }
 
+  /** Like {@link #reach}, but never fails, and leaves half of the time until a deadline. */
+  CompletableFuture<Long> tryToReach(long millis, long deadlineNanos) {
+    CompletableFuture<Long> ended = reach(millis).exceptionally(noLeader -> 0L);
+    long nanos = Math.max(0, deadlineNanos - parts.platform().clock().nanos()) / 2;
+    if (nanos < TIMEOUT.toNanos()) {
+      var unused =
+          parts.platform().scheduler().schedule(() -> ended.complete(0L), Duration.ofNanos(nanos));
+    }
+    return ended;
+  }
+
   private CompletableFuture<Long> begin() {
     long deadline = parts.platform().clock().nanos() + TIMEOUT.toNanos();
     return submit(deadline)

@@ -69,9 +69,10 @@ final class ReplicaSnapshots implements AutoCloseable {
           "node %s is too full to keep a snapshot; use a plain scan, or free space"
               .formatted(node));
     }
-    long time = 0;
+    long time;
     if (open.isTrial()) {
       held.prepare(engine.get());
+      time = machine.hasExpiring() ? machine.appliedTimestamp() : 0;
     } else {
       HeldSnapshot snapshot = machine.hold(open);
       time = snapshot.time();

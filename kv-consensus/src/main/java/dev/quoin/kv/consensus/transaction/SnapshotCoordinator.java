@@ -37,8 +37,9 @@ import java.util.function.Supplier;
  * <p>It locks the ranges of each group like a transaction that only reads, in the same order. Once
  * all are locked, a replica of each group takes a snapshot and confirms that its lock still holds.
  * No range has changed since the last lock, so the snapshots show that instant. Entries expire as
- * of the latest lock, whose time each group logs first, so that none of them can return. The
- * transaction is then aborted, as its groups would do by themselves if this node failed.
+ * of the latest time that any group has reached by then. Each group logs that time first, so that
+ * none of them can return. The transaction is then aborted, as its groups would do by themselves if
+ * this node failed.
  */
 public final class SnapshotCoordinator {
   /** Groups release older locks anyway. */
@@ -48,6 +49,8 @@ public final class SnapshotCoordinator {
 
   /** How long a prepare may be under way, by the cluster's clock. */
   private static final Duration PREPARE_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final TransactionId NO_TRANSACTION = new TransactionId(0, 0);
 
   /** The failures that concern only this attempt. */
   private static final Set<ErrorCode> TRANSIENT =
@@ -119,8 +122,8 @@ public final class SnapshotCoordinator {
     private final SnapshotQuery.Id id;
     private final List<Long> locked = new ArrayList<>();
 
-    /** The hybrid time at which each group has taken its lock. */
-    private final Map<Long, Long> lockTimes = new TreeMap<>();
+    /** The hybrid time as of which entries expire. */
+    private long time;
 
     Attempt(
         RequestContext context,
@@ -144,9 +147,11 @@ public final class SnapshotCoordinator {
         locks = locks.thenCompose(previous -> lock(group, deadline));
       }
       return locks
-          .thenCompose(all -> agreeOnTime(deadline))
+          .thenCompose(all -> openAll(true, deadline))
+          .thenCompose(tried -> logTime(tried, deadline))
           .thenCompose(agreed -> whileLocked.get())
           .thenCompose(checked -> openAll(false, deadline))
+          .thenApply(this::taken)
           .whenComplete(
               (taken, failure) -> {
                 stopCoordinating.run();
@@ -170,7 +175,7 @@ public final class SnapshotCoordinator {
                 if (applied.result() instanceof Result.Refused refused) {
                   throw refused.toException();
                 } else if (applied.result() instanceof Result.Prepared prepared) {
-                  lockTimes.put(group, prepared.time());
+                  time = Math.max(time, prepared.time());
                 } else {
                   throw KvException.notApplied(
                       ErrorCode.UNAVAILABLE,
@@ -179,24 +184,34 @@ public final class SnapshotCoordinator {
               });
     }
 
-    private CompletableFuture<?> agreeOnTime(long deadlineNanos) {
-      long latest = lockTimes.values().stream().max(Long::compare).orElse(0L);
-      Submission advance = Submission.of(new Command.Advance(latest));
-      return CompletableFuture.allOf(
-          lockTimes.entrySet().stream()
-              .filter(
-                  lock ->
-                      HybridLogicalClock.millis(lock.getValue())
-                          < HybridLogicalClock.millis(latest))
-              .map(lock -> cluster.shard(lock.getKey()).submit(advance, deadlineNanos))
-              .toArray(CompletableFuture[]::new));
+    /** Advances the groups that have expiring entries to the snapshot's time. */
+    private CompletableFuture<?> logTime(
+        Map<Long, SnapshotQuery.Opened> tried, long deadlineNanos) {
+      // An Advance would extend leases, and frequent snapshots would then keep them forever.
+      Submission commit = Submission.of(new Command.Resolve(NO_TRANSACTION, time));
+      List<CompletableFuture<?>> logged = new ArrayList<>();
+      tried.forEach(
+          (group, trial) -> {
+            if (trial.time() != 0
+                && HybridLogicalClock.millis(trial.time()) < HybridLogicalClock.millis(time)) {
+              logged.add(cluster.shard(group).submit(commit, deadlineNanos));
+            }
+          });
+      return CompletableFuture.allOf(logged.toArray(CompletableFuture[]::new));
+    }
+
+    private Taken taken(Map<Long, SnapshotQuery.Opened> opened) {
+      Map<Long, String> nodes = new TreeMap<>();
+      opened.forEach((group, part) -> nodes.put(group, part.node()));
+      return new Taken(id.lock(), time, nodes);
     }
 
     private List<SnapshotQuery.Part> partsOf(long group) {
       return Objects.requireNonNull(parts.get(group));
     }
 
-    CompletableFuture<Taken> openAll(boolean isTrial, long deadlineNanos) {
+    CompletableFuture<Map<Long, SnapshotQuery.Opened>> openAll(
+        boolean isTrial, long deadlineNanos) {
       Map<Long, CompletableFuture<ReadResult>> results = new TreeMap<>();
       for (long group : parts.keySet()) {
         Query open = new SnapshotQuery.Open(id, partsOf(group), lifetimeMillis, isTrial);
@@ -206,14 +221,12 @@ public final class SnapshotCoordinator {
       return CompletableFuture.allOf(results.values().toArray(CompletableFuture[]::new))
           .thenApply(
               all -> {
-                Map<Long, String> nodes = new TreeMap<>();
-                long time = 0;
-                for (var result : results.entrySet()) {
-                  var opened = SnapshotQuery.Opened.of(result.getValue().join().response());
-                  nodes.put(result.getKey(), opened.node());
-                  time = Math.max(time, opened.time());
-                }
-                return new Taken(id.lock(), time, nodes);
+                Map<Long, SnapshotQuery.Opened> opened = new TreeMap<>();
+                results.forEach(
+                    (group, result) ->
+                        opened.put(group, SnapshotQuery.Opened.of(result.join().response())));
+                opened.values().forEach(part -> time = Math.max(time, part.time()));
+                return opened;
               });
     }
 

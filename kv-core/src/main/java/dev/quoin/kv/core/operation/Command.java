@@ -281,6 +281,13 @@ public interface Command {
       this(id, decider, checks, steps, isTimed ? PrepareMode.TIMED : PrepareMode.PLAIN, 0);
     }
 
+    /** Returns whether this is the lock of a snapshot, which has read nothing yet. */
+    public boolean onlyLocks() {
+      return steps.isEmpty()
+          && checks.stream()
+              .allMatch(check -> check instanceof Precondition.OfRange range && range.onlyLocks());
+    }
+
     @Override
     public void encode(BinaryWriter out) {
       TransactionCodec.prepare(this, out);

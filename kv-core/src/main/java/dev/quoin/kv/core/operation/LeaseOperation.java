@@ -40,6 +40,8 @@ public record LeaseOperation(int keyspace, Bytes key, Edit.Lease edit) implement
     // The key of a renewal only selects the shard.
     if (edit.action() != Edit.Lease.Action.RENEW) {
       keys.write(keyspace, key);
+    } else if (edit.millis() == 0) {
+      keys.closeLease(keyspace);
     }
   }
 

@@ -30,6 +30,10 @@ public final class ReadWriteSet {
   private final Set<Key> writes = new HashSet<>();
   private final List<Range> readRanges = new ArrayList<>();
   private final List<Range> writtenRanges = new ArrayList<>();
+
+  /** The keyspaces in which a lease is closed. */
+  private final List<Range> closed = new ArrayList<>();
+
   private boolean excludesReaders;
 
   private ReadWriteSet() {}
@@ -62,6 +66,20 @@ public final class ReadWriteSet {
 
   void write(int keyspace, KeyRange range) {
     writtenRanges.add(new Range(keyspace, range));
+  }
+
+  void closeLease(int keyspace) {
+    closed.add(new Range(keyspace, KeyRange.all()));
+  }
+
+  /** Returns whether this set closes a lease that may own one of the other's keys. */
+  public boolean closesLeaseOf(ReadWriteSet other) {
+    for (Range keyspace : closed) {
+      if (other.readsIn(keyspace) || other.writes.stream().anyMatch(keyspace::has)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Makes this set conflict with those that only read the same keys. */

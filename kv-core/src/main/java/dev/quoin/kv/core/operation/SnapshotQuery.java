@@ -94,7 +94,8 @@ public sealed interface SnapshotQuery extends Query {
    * Takes a snapshot, and fails with HISTORY_GONE unless its ranges are still locked.
    *
    * @param isTrial whether to keep nothing and need no locks. A trial finds most reasons to fail,
-   *     and lets the engine do its slow work, before writers have to wait
+   *     and lets the engine do its slow work, before writers have to wait. A replica's trial
+   *     returns the time of its log, or 0 if nothing there expires
    */
   record Open(Id id, List<Part> parts, long lifetimeMillis, boolean isTrial)
       implements SnapshotQuery {

@@ -43,7 +43,19 @@ record Held(
 
   /** Returns whether a command with these keys has to wait at the hybrid time {@code now}. */
   boolean blocks(ReadWriteSet other, long now) {
-    return holdsExpired(now) ? keys.overlaps(other) : keys.conflictsWith(other);
+    return (holdsExpired(now) ? keys.overlaps(other) : keys.conflictsWith(other))
+        || racesWithClosing(other);
+  }
+
+  /** Closing a lease ends its entries early, without naming their keys. */
+  private boolean racesWithClosing(ReadWriteSet other) {
+    return switch (prepared.mode()) {
+      case PLAIN, TIMED, EXACT -> false;
+      case BOUNDED ->
+          keys.closesLeaseOf(other)
+              || (untilMillis != Result.Prepared.FOREVER && other.closesLeaseOf(keys));
+      case LOCK, AS_OF -> keys.closesLeaseOf(other) || other.closesLeaseOf(keys);
+    };
   }
 
   /** Returns whether an entry that it relies on may have expired by the hybrid time {@code now}. */
@@ -57,6 +69,6 @@ record Held(
         prepared.mode() == PrepareMode.BOUNDED
             ? endMillis >= untilMillis
             : endMillis > HybridLogicalClock.millis(since);
-    return mayHaveSeenAlive && keys.overlaps(query);
+    return mayHaveSeenAlive && !prepared.onlyLocks() && keys.overlaps(query);
   }
 }

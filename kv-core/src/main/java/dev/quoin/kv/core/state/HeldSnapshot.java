@@ -30,6 +30,7 @@ public final class HeldSnapshot implements AutoCloseable {
   private final Map<Integer, KeyspaceReader> readers = new HashMap<>();
   private final long rangeBytes;
   private final long time;
+  private final long sourceTime;
   private final boolean hasExpiring;
 
   /**
@@ -44,6 +45,17 @@ public final class HeldSnapshot implements AutoCloseable {
       IntFunction<@Nullable KeyspaceReader> current,
       boolean hasExpiring,
       LongSupplier clock) {
+    this(engine, parts, current, hasExpiring, clock, Long.MAX_VALUE);
+  }
+
+  /** Takes a snapshot that can be read as of any time since its ranges were locked. */
+  HeldSnapshot(
+      StorageEngine engine,
+      List<SnapshotQuery.Part> parts,
+      IntFunction<@Nullable KeyspaceReader> current,
+      boolean hasExpiring,
+      LongSupplier clock,
+      long lockedAt) {
     for (SnapshotQuery.Part part : parts) {
       readers.computeIfAbsent(part.keyspace(), current::apply);
     }
@@ -52,7 +64,8 @@ public final class HeldSnapshot implements AutoCloseable {
     this.rangeBytes = parts.stream().mapToLong(part -> bytes(part.range())).sum();
     this.hasExpiring = hasExpiring;
     this.snapshot = engine.snapshot();
-    this.time = clock.getAsLong();
+    this.sourceTime = clock.getAsLong();
+    this.time = Math.min(lockedAt, sourceTime);
   }
 
   /** The keys may be views of a whole request. */
@@ -81,7 +94,7 @@ public final class HeldSnapshot implements AutoCloseable {
     return engine;
   }
 
-  /** Returns the hybrid time at which the snapshot was taken. */
+  /** Returns the earliest hybrid time as of which the snapshot can be read. */
   public long time() {
     return time;
   }
@@ -96,7 +109,7 @@ public final class HeldSnapshot implements AutoCloseable {
     KeyspaceReader reader = readers.get(query.keyspace());
     Response response =
         query.execute(
-            reader == null ? null : reader.in(snapshot, time),
+            reader == null ? null : reader.in(snapshot, sourceTime),
             hasExpiring ? Math.max(now, time) : KeyspaceReader.NOTHING_EXPIRES,
             checkDeadline);
     if (reader != null) {

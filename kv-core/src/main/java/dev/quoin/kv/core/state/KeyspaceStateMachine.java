@@ -514,8 +514,8 @@ public final class KeyspaceStateMachine {
   }
 
   /**
-   * Takes a snapshot of ranges that a prepared transaction has locked, as of the time of its
-   * prepare. Call it once the prepare is applied.
+   * Takes a snapshot of ranges that a prepared transaction has locked. Call it once the prepare is
+   * applied.
    *
    * @throws KvException HISTORY_GONE if the locks have been released; CONFLICT if another
    *     transaction delays an expiry in the ranges
@@ -528,7 +528,13 @@ public final class KeyspaceStateMachine {
             ErrorCode.CONFLICT, "an entry has expired under the lock of a transaction");
       }
       HeldSnapshot snapshot =
-          new HeldSnapshot(engine, open.parts(), tables::reader, tables.hasExpiring(), lock::since);
+          new HeldSnapshot(
+              engine,
+              open.parts(),
+              tables::reader,
+              tables.hasExpiring(),
+              this::appliedTimestamp,
+              lock.since());
       if (isPrepared(open.id().lock())) {
         return snapshot;
       }

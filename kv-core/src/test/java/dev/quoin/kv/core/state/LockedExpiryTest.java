@@ -10,15 +10,19 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.ExpireOperation;
 import dev.quoin.kv.core.operation.IncrementOperation;
+import dev.quoin.kv.core.operation.LeaseOperation;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Precondition;
 import dev.quoin.kv.core.operation.PrepareMode;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.operation.TransactOperation;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -97,6 +101,41 @@ class LockedExpiryTest {
     apply(new Command.Resolve(ID, 0));
     assertThat(apply(reader)).isInstanceOf(Result.Transacted.class);
     assertThat(readAt(0)).noneMatch(Reading::isLocked);
+  }
+
+  private static Operation lease(Edit.Lease.Action action, long millis) {
+    return new LeaseOperation(1, KEY, new Edit.Lease(action, 7, millis));
+  }
+
+  @Test
+  void leaseIsRenewedButNotClosedUnderATransactionThatReadItsEntry() {
+    apply(lease(Edit.Lease.Action.ATTACH, 60_000));
+    apply(new Command.Prepare(ID, 2, reads(false), List.of(), PrepareMode.BOUNDED, 0));
+
+    assertThat(apply(lease(Edit.Lease.Action.RENEW, 60_000))).isInstanceOf(Result.Updated.class);
+    assertThat(apply(lease(Edit.Lease.Action.RENEW, 0))).isEqualTo(new Result.Locked());
+
+    apply(new Command.Resolve(ID, 0));
+    apply(lease(Edit.Lease.Action.RENEW, 0));
+    assertThat(replica.machine.get(1, KEY)).isNull();
+  }
+
+  @Test
+  void snapshotDelaysNoReadAndShowsALeaseThatEndedWhileOtherShardsWereLocking() {
+    apply(lease(Edit.Lease.Action.ATTACH, 1_500));
+    SnapshotQuery.Part part = new SnapshotQuery.Part(1, KeyRange.all());
+    apply(new Command.Prepare(ID, 2, List.of(part.lock()), List.of(), true));
+    apply(new Command.ExpireSessions(0));
+    SnapshotQuery.Id id = SnapshotQuery.Id.of(ID, RequestContext.until(0));
+
+    assertThat(readAt(0)).noneMatch(Reading::isLocked);
+    try (HeldSnapshot snapshot =
+        replica.machine.hold(new SnapshotQuery.Open(id, List.of(part), 1_000, false))) {
+      assertThat(snapshot.read(QUERIES.get(1), HybridLogicalClock.at(END_MILLIS - 1), () -> {}))
+          .isEqualTo(new Response.Counted(1));
+      assertThat(snapshot.read(QUERIES.get(1), HybridLogicalClock.at(END_MILLIS), () -> {}))
+          .isEqualTo(new Response.Counted(0));
+    }
   }
 
   @Test
