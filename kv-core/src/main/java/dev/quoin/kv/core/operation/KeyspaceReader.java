@@ -247,7 +247,8 @@ public record KeyspaceReader(
   /** Returns whether an entry of this keyspace, or the lease that owns it, has expired. */
   public boolean isExpired(ValueHeader header, long now) {
     // The entry may have been written, already expired, after the caller read the clock.
-    return hasEnded(header.expiresAtMillis(), Math.max(now, header.timestamp()));
+    return now != NOTHING_EXPIRES
+        && hasEnded(header.expiresAtMillis(), Math.max(now, header.timestamp()));
   }
 
   private @Nullable Entry unexpired(Bytes key, Bytes stored, long now) {
