@@ -21,7 +21,8 @@ public interface Hold extends AutoCloseable {
   /**
    * Releases the lock, permit or leadership to the next waiter. Calling this again has no effect.
    *
-   * @throws KvException if the release fails; the hold then becomes free within {@link Lease#time}
+   * @throws KvException if the release does not succeed within the store's timeout; it then
+   *     continues in the background
    */
   @Override
   void close();

@@ -14,7 +14,8 @@ public interface Lock {
 
   /**
    * Acquires the lock, waiting up to {@code timeout} for it. Transient failures are retried within
-   * that time.
+   * that time. If the store is slow, the call may take 1.5 seconds longer, and leaves the queue in
+   * the background. With a timeout of zero, it waits for the store as long as any other call.
    *
    * @return the hold; close it to release the lock
    * @throws KvException with {@link ErrorCode#DEADLINE_EXCEEDED} if the lock does not become free

@@ -7,6 +7,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.Lock;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.internal.lease.RunningLease;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
@@ -48,7 +49,12 @@ public final class SharedLease implements AutoCloseable {
       Duration left = timeout.minusNanos(clock.nanos() - start);
       boolean waits = left.compareTo(Duration.ZERO) > 0;
       try {
-        return waits ? Optional.of(lease.lock(name).lock(left)) : lease.lock(name).tryLock();
+        if (waits) {
+          return Optional.of(lease.lock(name).lock(left));
+        }
+        return timeout.compareTo(Duration.ZERO) > 0 && lease instanceof RunningLease running
+            ? running.tryLockBriefly(name)
+            : lease.lock(name).tryLock();
       } catch (KvException e) {
         // After a timeout, one more attempt distinguishes a busy lock from an unreachable store.
         boolean isLost = e.code() == ErrorCode.CLOSED && !lease.isValid();

@@ -2,6 +2,7 @@ package dev.quoin.kv.spi.internal.lease;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
+import java.time.Duration;
 import java.util.List;
 
 /** A ticket in a {@link TicketQueue} that this process keeps alive with a lease. Thread-safe. */
@@ -22,8 +23,11 @@ interface Claim {
    *
    * @param ahead this ticket's entry and all entries before it, as just read
    */
-  void confirm(List<Entry> ahead);
+  void confirm(List<Entry> ahead, WaitDeadline deadline);
 
-  /** Deletes the ticket if that has not been done yet. Blocks. */
-  void release();
+  /**
+   * Deletes the ticket if that has not been done yet. Blocks for at most {@code wait}, and
+   * continues in the background if it fails.
+   */
+  void release(Duration wait);
 }

@@ -10,6 +10,7 @@ import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.Transaction;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,13 +40,14 @@ final class CountedTicket implements Claim {
    * Joins a queue, directly as a holder if a permit is free. Returns null if none is free and
    * {@code waits} is false.
    */
-  static @Nullable CountedTicket enqueue(TicketQueue queue, Ticket ticket, boolean waits) {
+  static @Nullable CountedTicket enqueue(
+      TicketQueue queue, Ticket ticket, boolean waits, WaitDeadline deadline) {
     Enqueued enqueued;
     try {
       enqueued = queue.lease().kv().transact(tx -> enqueue(queue, tx, ticket, waits));
     } catch (KvException e) {
       // If the write lands after this search, the ticket is never renewed and simply expires.
-      enqueued = e.outcome() == Outcome.NOT_APPLIED ? null : find(queue, ticket, e);
+      enqueued = e.outcome() == Outcome.NOT_APPLIED ? null : find(queue, ticket, deadline, e);
       if (enqueued == null) {
         throw e;
       }
@@ -85,11 +87,13 @@ final class CountedTicket implements Claim {
 
   /** Searches the queue for a ticket whose write had an unknown outcome. */
   private static @Nullable Enqueued find(
-      TicketQueue queue, Ticket ticket, KvException writeFailure) {
+      TicketQueue queue, Ticket ticket, WaitDeadline deadline, KvException writeFailure) {
     // Clear the interrupt that may have failed the write, or it would fail this scan too.
     boolean wasInterrupted = Thread.interrupted();
     try {
-      ScanIterator all = new ScanIterator(queue.keyspace(), Scan.prefix(queue.prefix()).reversed());
+      ScanIterator all =
+          new ScanIterator(
+              deadline.limit(queue.keyspace()), Scan.prefix(queue.prefix()).reversed());
       while (all.hasNext()) {
         Entry found = all.next();
         if (ticket.is(found.value())) {
@@ -138,7 +142,7 @@ final class CountedTicket implements Claim {
   }
 
   @Override
-  public void confirm(List<Entry> ahead) {
+  public void confirm(List<Entry> ahead, WaitDeadline deadline) {
     Long sent =
         lease
             .kv()
@@ -162,7 +166,7 @@ final class CountedTicket implements Claim {
   }
 
   @Override
-  public void release() {
-    lease.release(entry.renewalKey(), entry);
+  public void release(Duration wait) {
+    lease.release(entry.renewalKey(), entry, lease.nanos(), wait);
   }
 }

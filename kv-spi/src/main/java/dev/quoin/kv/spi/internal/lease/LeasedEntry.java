@@ -146,16 +146,26 @@ final class LeasedEntry extends Renewable {
   }
 
   @Override
-  void remove() {
-    long left = leftNanos(lease.nanos());
-    if (left <= 0) {
-      return;
-    }
-    Keyspace calls = keyspace.withTimeout(Duration.ofNanos(left));
-    for (Optional<Entry> found = calls.get(key); isOurs(found); found = calls.get(key)) {
+  Duration timeout() {
+    return keyspace.timeout();
+  }
+
+  @Override
+  void remove(long beganNanos, Duration wait) {
+    lease
+        .cleanups()
+        .run(removalTimeout(beganNanos, wait, lease.nanos()), this::delete, this::deleteAsync);
+  }
+
+  private boolean delete(Duration timeout) {
+    WaitDeadline deadline = lease.newDeadline(Duration.ZERO, timeout);
+    while (true) {
+      Optional<Entry> found = deadline.limit(keyspace).get(key);
       try {
-        calls.delete(key, DeleteOptions.ifVersion(found.orElseThrow().version()));
-        return;
+        if (isOurs(found)) {
+          deadline.limit(keyspace).delete(key, ifUnchanged(found));
+        }
+        return true;
       } catch (KvException e) {
         // CONDITION_FAILED means that a renewal was still in flight, so read again and retry.
         if (e.code() != ErrorCode.CONDITION_FAILED) {
@@ -163,5 +173,24 @@ final class LeasedEntry extends Renewable {
         }
       }
     }
+  }
+
+  private CompletableFuture<Boolean> deleteAsync(Duration timeout) {
+    // Once the entry may have expired, an equal value may be a successor's.
+    if (leftNanos(lease.nanos()) <= 0) {
+      return CompletableFuture.completedFuture(true);
+    }
+    AsyncKeyspace calls = keyspace.withTimeout(timeout).async();
+    return calls
+        .get(key)
+        .thenCompose(
+            found ->
+                isOurs(found)
+                    ? calls.delete(key, ifUnchanged(found))
+                    : CompletableFuture.completedFuture(true));
+  }
+
+  private static DeleteOptions ifUnchanged(Optional<Entry> found) {
+    return DeleteOptions.ifVersion(found.orElseThrow().version());
   }
 }

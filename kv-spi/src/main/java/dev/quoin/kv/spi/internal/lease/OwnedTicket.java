@@ -3,13 +3,13 @@ package dev.quoin.kv.spi.internal.lease;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Edit.Lease.Action;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -54,19 +54,24 @@ final class OwnedTicket implements Claim {
    * {@code waits} is false.
    */
   static @Nullable OwnedTicket enqueue(
-      TicketQueue queue, StoreLeases store, Ticket ticket, boolean waits) {
+      TicketQueue queue, StoreLeases store, Ticket ticket, boolean waits, WaitDeadline deadline) {
     // Optimistically assume an empty queue: an uncontended lock then takes one request.
     OwnedTicket enqueued =
-        queue.isCounted() ? null : tryEnqueue(queue, store, ticket, null, List.of());
+        queue.isCounted() ? null : tryEnqueue(queue, store, ticket, null, List.of(), deadline);
     while (enqueued == null) {
       queue.lease().checkValid();
-      List<Entry> tail = queue.read(KeyRange.prefix(queue.prefix()), queue.permits());
+      List<Entry> tail = queue.read(KeyRange.prefix(queue.prefix()), queue.permits(), deadline);
       if (tail.size() == queue.permits() && !waits) {
         return null;
       }
       enqueued =
           tryEnqueue(
-              queue, store, ticket, queue.keyspace().get(queue.counter()).orElse(null), tail);
+              queue,
+              store,
+              ticket,
+              deadline.limit(queue.keyspace()).get(queue.counter()).orElse(null),
+              tail,
+              deadline);
     }
     return enqueued;
   }
@@ -77,7 +82,8 @@ final class OwnedTicket implements Claim {
       StoreLeases store,
       Ticket ticket,
       @Nullable Entry counter,
-      List<Entry> tail) {
+      List<Entry> tail,
+      WaitDeadline deadline) {
     boolean isFree = tail.size() < queue.permits();
     KeyRange whole = KeyRange.prefix(queue.prefix());
     KeyRange seen = isFree ? whole : new KeyRange(tail.get(tail.size() - 1).key(), whole.to());
@@ -99,7 +105,10 @@ final class OwnedTicket implements Claim {
           Math.max(
               counted + 1,
               store.edit(
-                  RunningLease.KEYSPACE, queue.counter(), newToken, queue.keyspace().timeout()));
+                  RunningLease.KEYSPACE,
+                  queue.counter(),
+                  newToken,
+                  deadline.limit(queue.keyspace()).timeout()));
       key = queue.key(number);
       first =
           new Request.Put(
@@ -127,7 +136,8 @@ final class OwnedTicket implements Claim {
               key,
               (isFree ? ticket.holding() : ticket).value(),
               checks,
-              List.of(first));
+              List.of(first),
+              deadline.limit(queue.keyspace()).timeout());
       if (attached == null) {
         return null;
       }
@@ -137,29 +147,12 @@ final class OwnedTicket implements Claim {
       attached.shard().tickets().add(enqueued);
     } catch (RuntimeException | Error e) {
       if (!RunningLease.isNotApplied(e)) {
-        abandon(queue, store, key, id, e);
+        RunningLease.undo(() -> store.abandon(key, id));
       }
       throw e;
     }
     queue.lease().removeIfEnded(enqueued.shard);
     return enqueued;
-  }
-
-  /** Deletes a ticket whose write is in doubt, so that it cannot block the queue or a retry. */
-  private static void abandon(
-      TicketQueue queue, StoreLeases store, Bytes key, long id, Throwable writeFailure) {
-    store.abandon(key, id);
-    try {
-      RunningLease.uninterrupted(
-          () ->
-              store.edit(
-                  RunningLease.KEYSPACE,
-                  key,
-                  new Edit.Lease(Action.RELEASE, id, 0),
-                  queue.lease().renewalTimeout()));
-    } catch (KvException e) {
-      writeFailure.addSuppressed(e);
-    }
   }
 
   private static Check unchanged(KeyRange range, List<Entry> entries) {
@@ -196,7 +189,7 @@ final class OwnedTicket implements Claim {
   }
 
   @Override
-  public void confirm(List<Entry> ahead) {
+  public void confirm(List<Entry> ahead, WaitDeadline deadline) {
     Check check = unchanged(KeyRange.of(queue.prefix(), KeyRange.after(key)), ahead);
     StoreLeases.Attached attached =
         store.attach(
@@ -205,7 +198,8 @@ final class OwnedTicket implements Claim {
             key,
             ticket.holding().value(),
             List.of(check),
-            List.of());
+            List.of(),
+            deadline.limit(queue.keyspace()).timeout());
     isHeld = attached != null && isAlive();
   }
 
@@ -217,19 +211,10 @@ final class OwnedTicket implements Claim {
   }
 
   @Override
-  public void release() {
-    if (!isTracked()) {
-      return;
-    }
-    isHeld = false;
-    // Registered first, so that renewals delete the ticket whatever fails below.
-    StoreLeases.Orphan orphan = store.abandon(key, shard.recordId().id());
+  public void release(Duration wait) {
     if (untrack()) {
-      RunningLease.uninterrupted(() -> shard.edit(key, Action.RELEASE));
-      if (!isAlive()) {
-        return;
-      }
+      isHeld = false;
+      shard.cleanUp(key, Action.RELEASE, queue.lease().nanos(), wait);
     }
-    store.forget(orphan);
   }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.spi.internal.lease;
 
+import dev.quoin.kv.spi.message.Arguments;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -50,6 +51,21 @@ abstract class Renewable {
   /** Returns why the lease was lost, after a renewal has returned {@code LOST}. */
   abstract String lossReason();
 
-  /** Deletes the record from the store. Blocks. */
-  abstract void remove();
+  /** Returns the timeout of the calls to this record's keyspace. */
+  abstract Duration timeout();
+
+  /**
+   * Deletes the record from the store. Blocks until at most {@code wait} after {@code beganNanos},
+   * and continues in the background if it fails.
+   */
+  abstract void remove(long beganNanos, Duration wait);
+
+  /**
+   * Returns the timeout for a removal that a caller waits for. It is positive unless the record may
+   * have expired, so that a caller without time left gets a failure.
+   */
+  final Duration removalTimeout(long beganNanos, Duration wait, long now) {
+    long left = Math.max(1, Arguments.nanos(wait) - (now - beganNanos));
+    return Duration.ofNanos(Math.min(left, leftNanos(now)));
+  }
 }

@@ -59,6 +59,7 @@ public final class RunningLease implements Lease {
   private final Platform platform;
   private final Consumer<Duration> pause;
   private final Duration time;
+  private final Cleanups cleanups;
   private final Map<Object, Renewable> renewables = new ConcurrentHashMap<>();
   private final Map<Claim, Watch> waiters = new ConcurrentHashMap<>();
 
@@ -91,6 +92,7 @@ public final class RunningLease implements Lease {
             time.dividedBy(RETRY_DIVISOR),
             this::restart,
             RunningLease::logFailure);
+    this.cleanups = new Cleanups(this);
     this.store = store == null ? null : new StoreLeases(this, store);
   }
 
@@ -127,8 +129,12 @@ public final class RunningLease implements Lease {
     return platform.clock().nanos();
   }
 
-  WaitDeadline newDeadline(Duration timeout) {
-    return new WaitDeadline(platform, pause, timeout);
+  Cleanups cleanups() {
+    return cleanups;
+  }
+
+  WaitDeadline newDeadline(Duration timeout, Duration grace) {
+    return new WaitDeadline(platform, pause, timeout, grace);
   }
 
   Duration renewalTimeout() {
@@ -214,9 +220,6 @@ public final class RunningLease implements Lease {
       return;
     }
     Duration timeout = Duration.ofNanos(Math.min(left, renewalTimeout().toNanos()));
-    if (store != null) {
-      store.releaseOrphans(timeout);
-    }
     new Round(timeout).start();
   }
 
@@ -370,7 +373,7 @@ public final class RunningLease implements Lease {
   void add(LeasedEntry entry) {
     renewables.put(entry.renewalKey(), entry);
     if (hasEnded()) {
-      release(entry.renewalKey(), entry);
+      undo(() -> release(entry.renewalKey(), entry, nanos(), Cleanups.BRIEF_WAIT));
     }
     checkValid();
   }
@@ -378,9 +381,18 @@ public final class RunningLease implements Lease {
   /** If the lease ended while a write was in flight, undoes the write and throws {@code CLOSED}. */
   void removeIfEnded(ShardLease shard) {
     if (hasEnded()) {
-      uninterrupted(shard::remove);
+      undo(() -> shard.remove(nanos(), Cleanups.BRIEF_WAIT));
     }
     checkValid();
+  }
+
+  /** Runs a removal whose failure does not concern the caller, because {@link Cleanups} retries. */
+  static void undo(Runnable removal) {
+    try {
+      removal.run();
+    } catch (KvException e) {
+      LOG.log(System.Logger.Level.DEBUG, "a lease's cleanup continues in the background", e);
+    }
   }
 
   boolean has(LeasedEntry entry) {
@@ -388,9 +400,9 @@ public final class RunningLease implements Lease {
   }
 
   /** Stops renewing a record and deletes it from the store, if that has not been done yet. */
-  void release(Object renewalKey, Renewable each) {
+  void release(Object renewalKey, Renewable each, long beganNanos, Duration wait) {
     if (renewables.remove(renewalKey, each)) {
-      uninterrupted(each::remove);
+      each.remove(beganNanos, wait);
     }
   }
 
@@ -428,6 +440,11 @@ public final class RunningLease implements Lease {
     return new TicketLock(name, new TicketQueue(this, "lock", name, 1));
   }
 
+  /** Like {@link Lock#tryLock}, but waits only briefly for the store. */
+  public Optional<Hold> tryLockBriefly(String name) {
+    return new TicketQueue(this, "lock", name, 1).tryAcquire(WaitDeadline.GRACE);
+  }
+
   @Override
   public Semaphore semaphore(String name, int permits) {
     return new TicketSemaphore(name, permits, new TicketQueue(this, "semaphore", name, permits));
@@ -441,8 +458,10 @@ public final class RunningLease implements Lease {
   @Override
   public void close() {
     end(KvException.notApplied(ErrorCode.CLOSED, "the lease is closed"));
+    long began = nanos();
     try (Closers all = new Closers()) {
-      renewables.forEach((renewalKey, each) -> all.add(() -> release(renewalKey, each)));
+      renewables.forEach(
+          (renewalKey, each) -> all.add(() -> release(renewalKey, each, began, each.timeout())));
     }
   }
 
@@ -454,7 +473,7 @@ public final class RunningLease implements Lease {
 
     @Override
     public Optional<Hold> tryLock() {
-      return queue.tryAcquire("");
+      return queue.tryAcquire(queue.keyspace().timeout());
     }
   }
 
@@ -466,7 +485,7 @@ public final class RunningLease implements Lease {
 
     @Override
     public Optional<Hold> tryAcquire() {
-      return queue.tryAcquire("");
+      return queue.tryAcquire(queue.keyspace().timeout());
     }
   }
 

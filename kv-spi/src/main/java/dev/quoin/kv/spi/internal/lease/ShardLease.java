@@ -1,6 +1,8 @@
 package dev.quoin.kv.spi.internal.lease;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Edit.Lease.Action;
 import dev.quoin.kv.spi.runtime.Closers;
@@ -18,12 +20,16 @@ final class ShardLease extends Renewable {
   /** The number of values that close deletes explicitly, so that watches see them at once. */
   private static final int MAX_REMEMBERED_VALUES = 32;
 
+  /** The store counts a lease from the start of the current millisecond. */
+  private static final long ROUNDING_NANOS = 999_999;
+
   /** Identifies a lease record. The store assigns {@code number} when an entry is attached. */
   record RecordId(String keyspace, long id, long number) {}
 
   private final RunningLease lease;
   private final StoreLeases store;
   private final RecordId recordId;
+  private final Duration timeout;
 
   /** An arbitrary key in the shard, used to route renewals to it. */
   private final Bytes route;
@@ -33,8 +39,14 @@ final class ShardLease extends Renewable {
   private volatile String lossReason;
 
   ShardLease(
-      RunningLease lease, StoreLeases store, RecordId recordId, Bytes route, long sentNanos) {
-    super(lease.time(), sentNanos);
+      RunningLease lease,
+      StoreLeases store,
+      RecordId recordId,
+      Bytes route,
+      Duration timeout,
+      long sentNanos) {
+    super(lease.time().minusNanos(ROUNDING_NANOS), sentNanos);
+    this.timeout = timeout;
     this.lease = lease;
     this.store = store;
     this.recordId = recordId;
@@ -118,24 +130,50 @@ final class ShardLease extends Renewable {
   }
 
   @Override
-  void remove() {
+  Duration timeout() {
+    return timeout;
+  }
+
+  @Override
+  void remove(long beganNanos, Duration wait) {
     try (Closers steps = new Closers()) {
       // Closers runs in reverse order, so this step, a zero-length renewal, ends the lease last.
-      steps.add(() -> edit(route, Action.RENEW));
-      values.forEach(key -> steps.add(() -> edit(key, Action.RELEASE)));
-      tickets.forEach(ticket -> steps.add(ticket::release));
+      steps.add(() -> cleanUp(route, Action.RENEW, beganNanos, wait));
+      // Explicit deletes only notify watches sooner, so they leave half the time for that step.
+      long endNanos = beganNanos + Arguments.nanos(wait) / 2;
+      values.forEach(key -> steps.add(() -> deleteBefore(endNanos, key)));
+      for (OwnedTicket ticket : tickets) {
+        if (ticket.untrack()) {
+          steps.add(() -> deleteBefore(endNanos, ticket.key()));
+        }
+      }
     }
   }
 
-  /** Sends an edit that releases an entry or ends the lease, unless the lease has expired. */
-  void edit(Bytes key, Action action) {
-    long left = leftNanos(lease.nanos());
+  private void deleteBefore(long endNanos, Bytes key) {
+    long now = lease.nanos();
+    long left = Math.min(endNanos - now, leftNanos(now));
     if (left > 0) {
-      store.edit(
-          recordId.keyspace(),
-          key,
-          new Edit.Lease(action, recordId.id(), 0),
-          Duration.ofNanos(left));
+      Edit.Lease release = new Edit.Lease(Action.RELEASE, recordId.id(), 0);
+      try {
+        RunningLease.uninterrupted(
+            () -> store.edit(recordId.keyspace(), key, release, Duration.ofNanos(left)));
+      } catch (KvException e) {
+        // After a timeout, the end of the lease removes the entry or reports the failure.
+        if (!e.code().isRetryable()) {
+          throw e;
+        }
+      }
     }
+  }
+
+  /** Releases an entry or ends the lease, within the same time as {@link #remove}. */
+  void cleanUp(Bytes key, Action action, long beganNanos, Duration wait) {
+    store.cleanUp(
+        recordId.keyspace(),
+        key,
+        new Edit.Lease(action, recordId.id(), 0),
+        removalTimeout(beganNanos, wait, lease.nanos()),
+        result -> true);
   }
 }

@@ -13,10 +13,9 @@ import dev.quoin.kv.spi.transaction.TransactionalStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the {@link Edit.Lease} requests of one lease to the store. Thread-safe. */
@@ -24,13 +23,9 @@ final class StoreLeases {
   /** How long a delayed write of a ticket may still reach the store. */
   private static final Duration LATE_ARRIVAL = Duration.ofMinutes(5);
 
-  /** A ticket that may exist in the store although no caller is using it. */
-  record Orphan(Bytes key, long id, long untilNanos) {}
-
   private final RunningLease lease;
   private final TransactionalStore store;
   private final AtomicLong id;
-  private final Queue<Orphan> orphans = new ConcurrentLinkedQueue<>();
 
   StoreLeases(RunningLease lease, TransactionalStore store) {
     this.lease = lease;
@@ -72,15 +67,15 @@ final class StoreLeases {
       Bytes key,
       Bytes value,
       List<Check> checks,
-      List<Request> before) {
+      List<Request> before,
+      Duration timeout) {
     List<Request> parts = new ArrayList<>(before);
     parts.add(new Request.Put(keyspace.name(), key, value, PutOptions.ALWAYS));
     parts.add(
         new Request.Update(keyspace.name(), key, new Edit.Lease(Action.ATTACH, id, millis())));
     long sent = lease.nanos();
     Response.Transacted done =
-        store.commit(
-            new Request.Transact(checks, parts, List.of()), Arguments.nanos(keyspace.timeout()));
+        store.commit(new Request.Transact(checks, parts, List.of()), Arguments.nanos(timeout));
     if (done.failedCheck() != Response.Transacted.SUCCEEDED) {
       return null;
     }
@@ -91,16 +86,20 @@ final class StoreLeases {
     }
     ShardLease.RecordId recordId = new ShardLease.RecordId(keyspace.name(), id, number);
     ShardLease shard =
-        lease.shard(recordId, () -> new ShardLease(lease, this, recordId, key, sent));
+        lease.shard(
+            recordId, () -> new ShardLease(lease, this, recordId, key, keyspace.timeout(), sent));
     lease.renewed(shard, sent);
     return new Attached(shard, done.responses());
   }
 
   void put(Keyspace keyspace, Bytes key, Bytes value) {
+    WaitDeadline deadline = lease.newDeadline(Duration.ZERO, keyspace.timeout());
     Attached attached = null;
     while (attached == null) {
       lease.checkValid();
-      attached = attach(id(), keyspace, key, value, List.of(), List.of());
+      attached =
+          attach(
+              id(), keyspace, key, value, List.of(), List.of(), deadline.limit(keyspace).timeout());
     }
     attached.shard().addValue(key);
     lease.removeIfEnded(attached.shard());
@@ -126,33 +125,27 @@ final class StoreLeases {
     return ((Response.Updated) done.responses().get(done.responses().size() - 1)).number();
   }
 
-  /** Schedules a ticket for deletion. Otherwise renewals would keep it in the queue forever. */
-  Orphan abandon(Bytes key, long owner) {
-    Orphan orphan = new Orphan(key, owner, lease.nanos() + LATE_ARRIVAL.toNanos());
-    orphans.add(orphan);
-    return orphan;
+  /**
+   * Deletes a ticket whose write is in doubt. Otherwise renewals could keep it in the queue
+   * forever.
+   */
+  void abandon(Bytes key, long owner) {
+    long untilNanos = lease.nanos() + LATE_ARRIVAL.toNanos();
+    cleanUp(
+        RunningLease.KEYSPACE,
+        key,
+        new Edit.Lease(Action.RELEASE, owner, 0),
+        Cleanups.BRIEF_WAIT,
+        removed -> removed != 0 || untilNanos - lease.nanos() <= 0);
   }
 
-  /** Cancels the deletion of a ticket that is known to be gone. */
-  void forget(Orphan orphan) {
-    orphans.remove(orphan);
-  }
-
-  /** Makes one attempt to delete each abandoned ticket. Does not block. */
-  void releaseOrphans(Duration timeout) {
-    for (Orphan orphan : orphans) {
-      var unused =
-          editAsync(
-                  RunningLease.KEYSPACE,
-                  orphan.key(),
-                  new Edit.Lease(Action.RELEASE, orphan.id(), 0),
-                  timeout)
-              .thenAccept(
-                  removed -> {
-                    if (removed != 0 || orphan.untilNanos() - lease.nanos() <= 0) {
-                      orphans.remove(orphan);
-                    }
-                  });
-    }
+  /** Repeats an edit until its result is final. See {@link Cleanups#run}. */
+  void cleanUp(String keyspace, Bytes key, Edit.Lease edit, Duration wait, LongPredicate isFinal) {
+    lease
+        .cleanups()
+        .run(
+            wait,
+            timeout -> isFinal.test(edit(keyspace, key, edit, timeout)),
+            timeout -> editAsync(keyspace, key, edit, timeout).thenApply(isFinal::test));
   }
 }

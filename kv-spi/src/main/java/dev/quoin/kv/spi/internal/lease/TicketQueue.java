@@ -9,8 +9,8 @@ import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
-import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,30 +115,36 @@ final class TicketQueue {
   }
 
   /** Returns the keys and versions of the last {@code limit} tickets in a range, newest first. */
-  List<Entry> read(KeyRange range, int limit) {
+  List<Entry> read(KeyRange range, int limit, WaitDeadline deadline) {
     List<Entry> entries = new ArrayList<>();
-    new ScanIterator(keyspace, Scan.range(range).reversed().limit(limit).keysOnly())
-        .forEachRemaining(entries::add);
+    for (Scan next = Scan.range(range).reversed().limit(limit).keysOnly(); next != null; ) {
+      Page page = deadline.limit(keyspace).scan(next);
+      entries.addAll(page.entries());
+      next = page.next();
+    }
     return entries;
   }
 
-  /** Acquires a permit if one is free, without waiting. */
-  Optional<Hold> tryAcquire(String text) {
+  /** Acquires a permit if one is free, waiting only for the store and up to {@code timeout}. */
+  Optional<Hold> tryAcquire(Duration timeout) {
+    WaitDeadline deadline = lease.newDeadline(Duration.ZERO, timeout);
     lease.checkValid();
-    Claim claim = enqueue(text, false);
-    return claim == null
-        ? Optional.empty()
-        : Optional.ofNullable(hold(claim, lease.newDeadline(Duration.ZERO)));
+    Claim claim = enqueue("", false, deadline);
+    return claim == null ? Optional.empty() : Optional.ofNullable(hold(claim, deadline));
   }
 
   /** Acquires a permit, waiting up to {@code timeout}. */
   Hold acquire(String text, Duration timeout) {
-    WaitDeadline deadline = lease.newDeadline(timeout);
+    WaitDeadline deadline =
+        timeout.compareTo(Duration.ZERO) > 0
+            ? lease.newDeadline(timeout, WaitDeadline.GRACE)
+            : lease.newDeadline(Duration.ZERO, keyspace.timeout());
     while (true) {
       lease.checkValid();
       Hold hold =
           hold(
-              deadline.retry(description, () -> Objects.requireNonNull(enqueue(text, true))),
+              deadline.retry(
+                  description, () -> Objects.requireNonNull(enqueue(text, true, deadline))),
               deadline);
       if (hold != null) {
         return hold;
@@ -146,20 +152,20 @@ final class TicketQueue {
     }
   }
 
-  private @Nullable Claim enqueue(String text, boolean waits) {
+  private @Nullable Claim enqueue(String text, boolean waits, WaitDeadline deadline) {
     Ticket ticket =
         new Ticket(false, "%016x".formatted(lease.platform().random().nextLong()), text);
     StoreLeases store = lease.store();
     if (store != null) {
       try {
-        return OwnedTicket.enqueue(this, store, ticket, waits);
+        return OwnedTicket.enqueue(this, store, ticket, waits, deadline);
       } catch (KvException e) {
         if (!e.isUnsupportedOperation()) {
           throw e;
         }
       }
     }
-    return CountedTicket.enqueue(this, ticket, waits);
+    return CountedTicket.enqueue(this, ticket, waits, deadline);
   }
 
   /** Waits until the ticket is a holder. Returns null if the ticket disappears from the queue. */
@@ -170,14 +176,15 @@ final class TicketQueue {
         lease.checkValid();
         List<Entry> ahead =
             deadline.retry(
-                description, () -> read(upToOwn, permits + WaitDeadline.MAX_WAITERS_AHEAD + 1));
+                description,
+                () -> read(upToOwn, permits + WaitDeadline.MAX_WAITERS_AHEAD + 1, deadline));
         if (ahead.isEmpty() || !ahead.get(0).key().equals(claim.key()) || !claim.isTracked()) {
-          claim.release();
+          RunningLease.undo(() -> claim.release(Cleanups.BRIEF_WAIT));
           return null;
         }
         int ticketsAhead = ahead.size() - 1;
         if (ticketsAhead < permits) {
-          deadline.retry(description, () -> confirm(claim, ahead));
+          deadline.retry(description, () -> confirm(claim, ahead, deadline));
         } else if (claim instanceof OwnedTicket) {
           deadline.retry(
               description, () -> awaitRemoval(claim, ahead.get(permits).key(), deadline));
@@ -186,19 +193,15 @@ final class TicketQueue {
         }
       }
       lease.checkValid();
-      return new TicketHold(lease, claim);
+      return new TicketHold(lease, claim, keyspace.timeout());
     } catch (RuntimeException | Error e) {
-      try {
-        claim.release();
-      } catch (KvException releaseFailure) {
-        e.addSuppressed(releaseFailure);
-      }
+      RunningLease.undo(() -> claim.release(Cleanups.BRIEF_WAIT));
       throw e;
     }
   }
 
-  private static boolean confirm(Claim claim, List<Entry> ahead) {
-    claim.confirm(ahead);
+  private static boolean confirm(Claim claim, List<Entry> ahead, WaitDeadline deadline) {
+    claim.confirm(ahead, deadline);
     return claim.isHeld();
   }
 
@@ -210,14 +213,15 @@ final class TicketQueue {
    * @return true if a ticket was deleted, or false if the wait ended for another reason
    */
   private boolean awaitRemoval(Claim claim, Bytes farthest, WaitDeadline deadline) {
-    Duration left = deadline.left(description);
+    deadline.left(description);
     KeyRange range = permits == 1 ? KeyRange.single(farthest) : KeyRange.of(farthest, claim.key());
-    try (Watch watch = keyspace.watch(range)) {
+    try (Watch watch = deadline.limit(keyspace).watch(range)) {
       lease.waitsOn(claim, watch);
-      if (read(range, permits).size() < permits) {
+      if (read(range, permits, deadline).size() < permits) {
         return true;
       }
-      for (; claim.isTracked() && !lease.hasEnded(); left = deadline.left(description)) {
+      while (claim.isTracked() && !lease.hasEnded()) {
+        Duration left = deadline.left(description);
         if (watch.next(left).filter(change -> change.value().isEmpty()).isPresent()) {
           return true;
         }
@@ -232,7 +236,7 @@ final class TicketQueue {
     return false;
   }
 
-  private record TicketHold(RunningLease lease, Claim claim) implements Hold {
+  private record TicketHold(RunningLease lease, Claim claim, Duration timeout) implements Hold {
     @Override
     public long token() {
       return claim.token();
@@ -245,7 +249,7 @@ final class TicketQueue {
 
     @Override
     public void close() {
-      claim.release();
+      claim.release(timeout);
     }
   }
 }

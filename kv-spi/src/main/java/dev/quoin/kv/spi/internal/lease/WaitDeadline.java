@@ -1,6 +1,7 @@
 package dev.quoin.kv.spi.internal.lease;
 
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.retry.Backoff;
 import dev.quoin.kv.spi.message.Arguments;
@@ -19,12 +20,17 @@ final class WaitDeadline {
   /** The number of waiters ahead beyond which the pause stops growing. */
   static final int MAX_WAITERS_AHEAD = 8;
 
+  /** How long requests may outlast the timeout, so that a short one can still get a free lock. */
+  static final Duration GRACE = Duration.ofSeconds(1);
+
   private final Platform platform;
   private final Consumer<Duration> pause;
   private final Duration timeout;
   private final long end;
+  private final Duration grace;
 
-  WaitDeadline(Platform platform, Consumer<Duration> pause, Duration timeout) {
+  WaitDeadline(Platform platform, Consumer<Duration> pause, Duration timeout, Duration grace) {
+    this.grace = grace;
     this.platform = platform;
     this.pause = pause;
     this.timeout = timeout;
@@ -33,6 +39,22 @@ final class WaitDeadline {
 
   private long leftNanos() {
     return end - platform.clock().nanos();
+  }
+
+  /**
+   * Returns a view of a keyspace for one request, which then ends within the grace period.
+   *
+   * @throws KvException {@code DEADLINE_EXCEEDED} if that period is over
+   */
+  Keyspace limit(Keyspace keyspace) {
+    Duration left = grace.plusNanos(leftNanos());
+    if (left.compareTo(Duration.ZERO) <= 0) {
+      throw KvException.notApplied(
+          ErrorCode.DEADLINE_EXCEEDED,
+          "timed out after %s waiting for keyspace %s"
+              .formatted(timeout.plus(grace), keyspace.name()));
+    }
+    return left.compareTo(keyspace.timeout()) < 0 ? keyspace.withTimeout(left) : keyspace;
   }
 
   /** Returns the remaining time, or throws {@code DEADLINE_EXCEEDED} if there is none. */

@@ -141,6 +141,7 @@ public final class PollingWatch implements Watch {
         }
         Duration backoff = pauseAfter(e);
         lastFailure = e;
+        left = end - platform.clock().nanos();
         store.pause(backoff.toNanos() < left ? backoff : Duration.ofNanos(Math.max(1, left)));
       }
     }
