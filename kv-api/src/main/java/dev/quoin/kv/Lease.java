@@ -6,7 +6,8 @@ import java.time.Duration;
  * A lease that ties locks, semaphore permits, leaderships and entries to the life of this process.
  * It is obtained from {@link Kv#lease} and renewed in the background. Closing it releases
  * everything that it owns. If the process crashes or cannot reach the store, the store releases
- * everything within {@link #time}. A lease that has ended cannot be revived; create a new one.
+ * everything after {@link #time}, to which a cluster adds a margin for clock skew of 2.5 seconds by
+ * default. A lease that has ended cannot be revived; create a new one.
  *
  * <pre>{@code
  * try (Lease lease = kv.lease(Duration.ofSeconds(10));
@@ -82,7 +83,8 @@ public interface Lease extends AutoCloseable {
   /**
    * Ends this lease, releases its holds and deletes its entries. Calling this again has no effect.
    *
-   * @throws KvException if something could not be released; it then expires within {@link #time}
+   * @throws KvException if something could not be released within the store's timeout; the release
+   *     then continues in the background until the lease expires
    */
   @Override
   void close();

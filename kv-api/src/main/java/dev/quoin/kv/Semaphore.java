@@ -5,8 +5,8 @@ import java.util.Optional;
 
 /**
  * A distributed counting semaphore, obtained from {@link Lease#semaphore}. Waiters receive permits
- * in the order they queued. If a holder crashes, its permit becomes free within its {@linkplain
- * Lease#time lease time}. Instances are thread-safe.
+ * in the order they queued. If a holder crashes, its permit becomes free when its {@link Lease}
+ * expires. Instances are thread-safe.
  */
 public interface Semaphore {
   /** Returns the name of this semaphore. */

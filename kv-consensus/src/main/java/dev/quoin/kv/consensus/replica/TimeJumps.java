@@ -16,6 +16,13 @@ import java.util.concurrent.CompletableFuture;
 final class TimeJumps {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  /**
+   * The largest step to another group's time that extends no lease. A group that follows a faster
+   * clock stands still for up to a second between steps, so extending leases by those steps would
+   * keep them forever. Every lease has a larger margin for clock skew.
+   */
+  private static final long MAX_STEP = HybridLogicalClock.at(1_250);
+
   private final Proposals proposals;
   private final HybridLogicalClock hybridClock;
   private final Clock clock;
@@ -40,7 +47,7 @@ final class TimeJumps {
 
   /** Returns whether {@code time} is so far ahead that the jump must go through the log. */
   boolean isJump(long time) {
-    return isActive && time != 0 && HybridLogicalClock.isJump(hybridClock.now(), time);
+    return isActive && time != 0 && time - hybridClock.now() > MAX_STEP;
   }
 
   /** Submits the jump that a command would cause, so that it is applied before the command. */

@@ -94,7 +94,8 @@ public sealed interface Edit {
    *
    * @param action the operation
    * @param id the lease's id: a positive number that the client chooses at random
-   * @param millis how long the lease lasts from now; 0 ends it
+   * @param millis how long the lease lasts from now; 0 ends it. A cluster adds a margin for clock
+   *     skew
    */
   record Lease(Action action, long id, long millis) implements Edit {
     /** About 35 years, so that adding it to a time cannot overflow. */

@@ -35,12 +35,14 @@ public final class ClusterClock implements Clock {
   private static final System.Logger LOG = System.getLogger(ClusterClock.class.getName());
 
   /**
-   * The clock values in a node's heartbeat: its uncorrected system time, and how far the hybrid
-   * time of its replicas is ahead of the agreed time.
+   * The clock values in a node's heartbeat: its uncorrected system time, how far the hybrid time of
+   * its replicas is ahead of the agreed time, and how far the system time is. The last is null
+   * until the node knows the agreed time, and if its release does not report it.
    */
-  record Reading(long systemMillis, long leadMillis) {}
+  record Reading(long systemMillis, long leadMillis, @Nullable Long skewMillis) {}
 
-  private record Sample(long offsetMillis, long leadMillis, long atNanos) {}
+  private record Sample(
+      long offsetMillis, long leadMillis, @Nullable Long skewMillis, long atNanos) {}
 
   private final String node;
   private final Clock system;
@@ -53,11 +55,11 @@ public final class ClusterClock implements Clock {
 
   private volatile boolean isSettled;
   private volatile boolean isAlone;
+  private volatile boolean isConfirmed;
   private volatile long ownLeadMillis;
   private volatile long leadMillis;
 
   // Accessed only by the thread that calls update().
-  private boolean isConfirmed;
   private boolean hasWarned;
   private long lastInBoundNanos;
 
@@ -100,6 +102,14 @@ public final class ClusterClock implements Clock {
     return isAlone ? 0 : system.wallMillis() - agreedMillis();
   }
 
+  /**
+   * Returns how far apart two accepted clocks can be. Each may differ from the agreed time by the
+   * maximum skew, and its node knows that time only to within half a round trip.
+   */
+  public long maxSpreadMillis() {
+    return 2 * maxSkewMillis + millis(MAX_ROUND_TRIP_NANOS);
+  }
+
   /** Returns how far the latest hybrid time in the cluster is ahead of the agreed time. */
   public long leadMillis() {
     return leadMillis;
@@ -111,7 +121,8 @@ public final class ClusterClock implements Clock {
   }
 
   public Reading reading() {
-    return new Reading(system.wallMillis(), ownLeadMillis);
+    long own = system.wallMillis();
+    return new Reading(own, ownLeadMillis, isConfirmed ? own - agreedMillis() : null);
   }
 
   /** Records the reading that a node returned for a request sent at {@code sentNanos}. */
@@ -119,7 +130,7 @@ public final class ClusterClock implements Clock {
     long now = system.nanos();
     if (now - sentNanos <= MAX_ROUND_TRIP_NANOS) {
       long offset = reading.systemMillis() - millis(sentNanos + (now - sentNanos) / 2);
-      samples.put(other, new Sample(offset, reading.leadMillis(), now));
+      samples.put(other, new Sample(offset, reading.leadMillis(), reading.skewMillis(), now));
     }
   }
 
@@ -130,7 +141,7 @@ public final class ClusterClock implements Clock {
   public void update(Set<String> members, long hybridMillis) {
     long now = system.nanos();
     ownLeadMillis = Math.max(0, hybridMillis - wallMillis());
-    samples.put(node, new Sample(system.wallMillis() - millis(now), ownLeadMillis, now));
+    samples.put(node, new Sample(system.wallMillis() - millis(now), ownLeadMillis, null, now));
     samples.values().removeIf(sample -> now - sample.atNanos() > MAX_AGE_NANOS);
 
     long lead = ownLeadMillis;
@@ -140,6 +151,7 @@ public final class ClusterClock implements Clock {
       if (sample != null) {
         offsets.add(sample.offsetMillis());
         lead = Math.max(lead, sample.leadMillis());
+        adopt(sample);
       }
     }
     leadMillis = lead;
@@ -152,6 +164,18 @@ public final class ClusterClock implements Clock {
     logSkew(now);
   }
 
+  /**
+   * Starts from the time that another node has agreed on. Two clocks that differ cannot show which
+   * is right, and a leader that chose one far behind would grant leases that end early.
+   */
+  private void adopt(Sample sample) {
+    Long skew = sample.skewMillis();
+    if (!isConfirmed && skew != null) {
+      offsetMillis = sample.offsetMillis() - skew;
+      isConfirmed = true;
+    }
+  }
+
   private void agree(List<Long> offsets, int members) {
     if (offsets.isEmpty()) {
       return;
@@ -160,7 +184,7 @@ public final class ClusterClock implements Clock {
     long lower = offsets.get((offsets.size() - 1) / 2);
     long upper = offsets.get(offsets.size() / 2);
     // Of two middle values, take the one nearer to the confirmed offset. Without a confirmed offset
-    // take the earlier one, because only a clock that runs ahead does harm.
+    // take the earlier one, because only a clock that runs ahead does lasting harm.
     long median =
         isConfirmed && Math.abs(upper - offsetMillis) < Math.abs(lower - offsetMillis)
             ? upper

@@ -62,6 +62,8 @@ public record NodeHeartbeat(
   /** The first of the {@link Fullness#numbers}; the others follow downwards. */
   private static final long FULLNESS = -4;
 
+  private static final long SKEW_MILLIS = -47;
+
   /**
    * The first eight characters of a consensus other than the default; the others follow downwards.
    */
@@ -108,6 +110,9 @@ public record NodeHeartbeat(
     if (time != null) {
       fields.put(SYSTEM_MILLIS, time.systemMillis());
       fields.put(LEAD_MILLIS, time.leadMillis());
+      if (time.skewMillis() != null) {
+        fields.put(SKEW_MILLIS, time.skewMillis());
+      }
     }
     List<Long> numbers = fullness == null ? List.of() : fullness.numbers();
     for (int i = 0; i < numbers.size(); i++) {
@@ -149,8 +154,9 @@ public record NodeHeartbeat(
     int featureLevel = level == null ? Feature.FIRST_LEVEL : Math.toIntExact(level);
     Long system = catchingUp.remove(SYSTEM_MILLIS);
     Long lead = catchingUp.remove(LEAD_MILLIS);
+    Long skew = catchingUp.remove(SKEW_MILLIS);
     ClusterClock.Reading time =
-        system == null || lead == null ? null : new ClusterClock.Reading(system, lead);
+        system == null || lead == null ? null : new ClusterClock.Reading(system, lead, skew);
     List<Long> numbers = new ArrayList<>();
     for (long field = FULLNESS; catchingUp.containsKey(field); field--) {
       numbers.add(catchingUp.remove(field));

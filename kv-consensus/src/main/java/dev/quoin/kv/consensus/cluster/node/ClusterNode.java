@@ -369,7 +369,8 @@ public final class ClusterNode implements Cluster {
 
   @Override
   public ClusterTime time() {
-    return new ClusterTime(clock.wallMillis(), clock.skewMillis(), clock.leadMillis());
+    return new ClusterTime(
+        clock.wallMillis(), clock.skewMillis(), clock.leadMillis(), clock.maxSpreadMillis());
   }
 
   @Override

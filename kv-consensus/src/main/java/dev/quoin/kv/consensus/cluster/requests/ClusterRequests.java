@@ -326,10 +326,14 @@ public final class ClusterRequests implements RequestService {
                         : commit(routing, transact));
   }
 
-  private CompletableFuture<Answer> commit(RoutingContext routing, Request.Transact transact) {
+  private CompletableFuture<Answer> commit(RoutingContext routing, Request.Transact request) {
+    if (!request.needsLeases()) {
+      return submit(routing, request);
+    }
+    Request.Transact transact = new LeaseMargin(cluster.time().maxSpreadMillis()).addTo(request);
     // A client that gets UNSUPPORTED falls back to counter-based fencing tokens, which are smaller.
     // A stale copy of the catalog must not cause that.
-    return transact.needsLeases() && !shards.hasLevel(Feature.LEASES.level())
+    return !shards.hasLevel(Feature.LEASES.level())
         ? barrier.pass(routing.deadlineNanos()).thenCompose(current -> submit(routing, transact))
         : submit(routing, transact);
   }

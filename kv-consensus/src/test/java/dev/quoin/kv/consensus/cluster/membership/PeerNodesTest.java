@@ -69,7 +69,7 @@ class PeerNodesTest {
           2,
           Map.of(4L, 2),
           Map.of(5L, 600L),
-          new ClusterClock.Reading(7, 8),
+          new ClusterClock.Reading(7, 8, -9L),
           Map.of(),
           null,
           -9,

@@ -135,7 +135,7 @@ final class FakeCluster implements Cluster {
 
   @Override
   public ClusterTime time() {
-    return new ClusterTime(Platform.system().clock().wallMillis(), 0, 0);
+    return new ClusterTime(Platform.system().clock().wallMillis(), 0, 0, 0);
   }
 
   @Override
