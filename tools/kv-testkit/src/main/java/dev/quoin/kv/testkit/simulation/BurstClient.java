@@ -55,8 +55,10 @@ final class BurstClient extends ClientLoop {
 
   private CompletableFuture<Long> increment(int counter) {
     Bytes key = utf8("counter-" + counter);
-    return kv.keyspace(KEYSPACE)
-        .async()
+    return cluster
+        .world()
+        .deadlines()
+        .checked(kv.keyspace(KEYSPACE).async())
         .increment(key, 1)
         .whenComplete(
             (sum, failure) -> {

@@ -109,7 +109,7 @@ final class EventualPool {
   void begin() {
     for (int i = 0; i < CLIENTS; i++) {
       SplittableRandom random = cluster.world().random().split();
-      AsyncKeyspace keyspace = cluster.connect().keyspace(STRONG).async();
+      AsyncKeyspace keyspace = cluster.asyncKeyspace(STRONG);
       strong.add(new RandomCalls("s" + i, keyspace, keys(), random, around).strongly());
       fast.add(new FastWriter("f" + i, random.split()));
     }
@@ -146,7 +146,7 @@ final class EventualPool {
     if (!lostDisk) {
       sole.check();
     }
-    AsyncKeyspace keyspace = cluster.connect().keyspace(FAST).async();
+    AsyncKeyspace keyspace = cluster.asyncKeyspace(FAST);
     for (Bytes key : keys()) {
       Entry found =
           cluster.await(keyspace.get(key, ReadOptions.of(Consistency.QUORUM))).orElse(null);
@@ -166,7 +166,7 @@ final class EventualPool {
   private final class FastWriter {
     private final String name;
     private final SplittableRandom random;
-    private final AsyncKeyspace keyspace = cluster.connect().keyspace(FAST).async();
+    private final AsyncKeyspace keyspace = cluster.asyncKeyspace(FAST);
     private int calls;
     private boolean ending;
     private boolean ended;

@@ -1,6 +1,7 @@
 package dev.quoin.kv.testkit.simulation;
 
 import dev.quoin.kv.spi.message.ReplicaStatus;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,8 @@ final class Invariants {
    * @param term the term of the replica that first reported it as committed
    */
   private record Committed(long index, int term) {}
+
+  private final List<Runnable> eventChecks = new ArrayList<>();
 
   private @Nullable AssertionError violation;
 
@@ -101,8 +104,14 @@ final class Invariants {
     }
   }
 
+  /** Adds a check that reports its violations with {@link #broken}. */
+  void afterEveryEvent(Runnable check) {
+    eventChecks.add(check);
+  }
+
   /** Throws the first violation, if any. */
   void check() {
+    eventChecks.forEach(Runnable::run);
     if (violation != null) {
       throw violation;
     }

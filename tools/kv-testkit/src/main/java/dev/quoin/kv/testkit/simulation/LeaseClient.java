@@ -12,11 +12,6 @@ import java.util.Map;
 final class LeaseClient extends ClientLoop {
   private static final String KEYSPACE = "leased";
 
-  /** Each start gives a node another skew, and a store cannot detect a jump while it is stopped. */
-  private static final Duration MAX_JUMP = Duration.ofMillis(2 * SimulatedProcess.MAX_SKEW_MILLIS);
-
-  private final Duration time = MAX_JUMP.plusMillis(random.nextInt(2_000, 6_000));
-
   LeaseClient(VirtualCluster cluster, Scenario scenario) {
     super("lease", cluster, scenario);
   }
@@ -30,20 +25,44 @@ final class LeaseClient extends ClientLoop {
   void round(String id) {
     List<Bytes> keys = List.of(utf8(id + "-a"), utf8(id + "-b"));
     boolean isHealed = hasEnded();
-    try (Lease lease = kv.lease(time)) {
+    Duration time = Duration.ofMillis(isHealed ? 6_000 : random.nextInt(100, 6_000));
+    Renewals renewals = new Renewals(cluster);
+    Lease lease = kv.lease(time, renewals);
+    CallDeadlines deadlines = cluster.world().deadlines();
+    try {
       Bytes value = value(id);
-      keys.forEach(key -> lease.put(KEYSPACE, key, value));
-      // Some rounds outlast the lease's time, and so depend on its renewals.
-      cluster.run(random.nextInt(5) == 0 ? time : Duration.ofMillis(random.nextInt(200)));
       for (Bytes key : keys) {
-        Bytes found = valueOf(kv.keyspace(KEYSPACE).get(key));
-        if (lease.remaining().compareTo(MAX_JUMP) > 0) {
-          expect(key + " under a valid lease", found, value);
-        }
+        deadlines.run(
+            "a leased put",
+            scenario.timeout().plus(LockClient.CLEANUP_WAIT),
+            () -> lease.put(KEYSPACE, key, value));
       }
+      if (!isHealed && random.nextInt(5) == 0) {
+        renewals.stop();
+        while (lease.isValid()) {
+          checkEntries(lease, keys, value);
+          cluster.run(lease.remaining().dividedBy(2));
+        }
+      } else {
+        // Some rounds outlast the lease's time, and so depend on its renewals.
+        cluster.run(random.nextInt(5) == 0 ? time : Duration.ofMillis(random.nextInt(200)));
+        checkEntries(lease, keys, value);
+      }
+
+    } finally {
+      deadlines.run("close", scenario.timeout(), lease::close);
     }
     if (isHealed) {
       expect("the entries of a closed lease", kv.keyspace(KEYSPACE).getAll(keys), Map.of());
+    }
+  }
+
+  private void checkEntries(Lease lease, List<Bytes> keys, Bytes value) {
+    for (Bytes key : keys) {
+      Bytes found = valueOf(kv.keyspace(KEYSPACE).get(key));
+      if (lease.isValid()) {
+        expect(key + " under a valid lease", found, value);
+      }
     }
   }
 

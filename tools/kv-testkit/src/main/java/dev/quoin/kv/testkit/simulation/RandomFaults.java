@@ -22,7 +22,8 @@ final class RandomFaults {
     BIT_FLIP,
     CUT_LINK,
     CUT_CLIENTS,
-    CLOCK_STEP
+    CLOCK_STEP,
+    CLOCK_DRIFT
   }
 
   private static final int MAX_PAUSE_MILLIS = 900;
@@ -171,6 +172,19 @@ final class RandomFaults {
         after(durationMillis, cluster::heal);
       }
       case CLOCK_STEP -> stepClock(node, durationMillis);
+      case CLOCK_DRIFT -> {
+        long skew = node.randomSkewMillis();
+        world.trace().say("the skew of %s moves to %s ms".formatted(node.name, skew));
+        driftClock(node, skew, random.nextInt(1, 20));
+      }
+    }
+  }
+
+  /** Moves a clock to another accepted skew, in steps that may be too small to count as jumps. */
+  private void driftClock(SimulatedNode node, long skewMillis, int steps) {
+    if (steps > 0 && node.isRunning()) {
+      node.setSkew(node.skewMillis() + (skewMillis - node.skewMillis()) / steps);
+      after(100, () -> driftClock(node, skewMillis, steps - 1));
     }
   }
 

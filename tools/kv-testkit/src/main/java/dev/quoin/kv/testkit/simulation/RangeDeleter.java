@@ -44,7 +44,7 @@ final class RangeDeleter {
   RangeDeleter(VirtualCluster cluster, boolean hasLargeRange) {
     this.cluster = cluster;
     this.random = cluster.world().random().split();
-    this.keyspace = cluster.connect().keyspace(Kv.DEFAULT_KEYSPACE).async();
+    this.keyspace = cluster.asyncKeyspace(Kv.DEFAULT_KEYSPACE);
     this.largeRange = hasLargeRange ? random.nextInt(RANGES) : -1;
     if (hasLargeRange) {
       Batch.Builder extra = Batch.builder();
@@ -85,9 +85,13 @@ final class RangeDeleter {
     if (number % RANGES_PER_CLIENT == 0) {
       // A session that opens during a fault may be open on only some of the shards.
       keyspace =
-          (random.nextBoolean() ? cluster.connect() : cluster.connectWithoutSessions())
-              .keyspace(Kv.DEFAULT_KEYSPACE)
-              .async();
+          cluster
+              .world()
+              .deadlines()
+              .checked(
+                  (random.nextBoolean() ? cluster.connect() : cluster.connectWithoutSessions())
+                      .keyspace(Kv.DEFAULT_KEYSPACE)
+                      .async());
     }
     AsyncKeyspace client =
         keyspace.withTimeout(Duration.ofMillis(random.nextInt(50, MAX_TIMEOUT_MILLIS)));

@@ -56,11 +56,19 @@ record Scenario(
   static Scenario of(long seed, int minShards, int maxShards) {
     // Inverted, because the cluster draws from the seed itself.
     SplittableRandom random = new SplittableRandom(~seed);
+    int shards = minShards + random.split().nextInt(maxShards - minShards + 1);
+    NodeLimits limits = limits(random);
+    List<Workload> workloads = some(random, Workload.values(), oneOf(random, List.of(25, 50, 75)));
+    // Only leases need a majority of the clocks to stay within the accepted skew.
+    if (workloads.contains(Workload.LOCKS) || workloads.contains(Workload.LEASES)) {
+      limits =
+          limits.withClockSkew(Duration.ofMillis(oneOf(random, List.of(500, 1_000, 2_000, 5_000))));
+    }
     return new Scenario(
-        minShards + random.split().nextInt(maxShards - minShards + 1),
-        limits(random),
+        shards,
+        limits,
         MembershipChange.of(seed),
-        some(random, Workload.values(), oneOf(random, List.of(25, 50, 75))),
+        workloads,
         oneOf(random, List.of(0, 1, 2, 5)),
         oneOf(random, List.of(1, 2, 3)),
         random.nextInt(5),
@@ -86,7 +94,7 @@ record Scenario(
           default -> SessionOptions.defaults();
         };
     return new NodeLimits(
-        oneOf(random, List.of(64 << 10, 64 << 10, 1 << 20)), snapshotEvery, sessions);
+        oneOf(random, List.of(64 << 10, 64 << 10, 1 << 20)), snapshotEvery, sessions, null);
   }
 
   private static RequestFaults.Plan requestFaults(SplittableRandom random) {

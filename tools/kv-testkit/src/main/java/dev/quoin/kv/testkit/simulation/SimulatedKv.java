@@ -42,18 +42,20 @@ import org.jspecify.annotations.Nullable;
  * A client whose blocking calls advance the simulation until they complete. It may be used only by
  * the thread that drives the simulation and by simulated threads.
  */
-final class SimulatedKv implements Kv, BackupSource, TransactionalStore, WatchableStore {
+final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final KvClient client;
   private final VirtualCluster cluster;
   private final Platform platform;
+  private final CallDeadlines deadlines;
   private final Transactions transactions;
 
   SimulatedKv(KvClient client, VirtualCluster cluster) {
     this.client = client;
     this.cluster = cluster;
     World world = cluster.world();
+    this.deadlines = world.deadlines();
     SplittableRandom random = world.random().split();
     // A transaction function sees its own puts expire by this clock.
     Clock clock =
@@ -86,14 +88,16 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore, Watchab
 
   @Override
   public TransactionResult transact(TransactionRequest request) {
-    return transactions.run(request);
+    return deadlines.call("a transaction", TIMEOUT, () -> transactions.run(request));
   }
 
   @Override
   public <T extends @Nullable Object> T read(
       Set<String> keyspaces, Duration lifetime, Function<ReadView, T> work) {
     SnapshotView.Requests requests =
-        (request, time) -> cluster.await(client.snapshot(request, time));
+        (request, time) ->
+            cluster.await(
+                deadlines.track("a snapshot request", time, client.snapshot(request, time)));
     return SnapshotView.run(this, requests, TIMEOUT, keyspaces, lifetime, work);
   }
 
@@ -102,25 +106,20 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore, Watchab
     return Leases.begin(this, this, platform, time);
   }
 
+  Lease lease(Duration time, Renewals renewals) {
+    return Leases.begin(this, this, platform.withScheduler(renewals), time);
+  }
+
   @Override
   public Response.Transacted commit(Request.Transact request, long nanos) {
-    return cluster.await(client.commit(request, Duration.ofNanos(Math.max(1, nanos))));
+    return cluster.await(commitAsync(request, nanos, platform.scheduler()));
   }
 
   @Override
   public CompletableFuture<Response.Transacted> commitAsync(
       Request.Transact request, long nanos, Scheduler scheduler) {
-    return client.commit(request, Duration.ofNanos(Math.max(1, nanos)));
-  }
-
-  @Override
-  public CompletableFuture<Response.Changes> ask(Request.Watch request) {
-    return client.changes(request);
-  }
-
-  @Override
-  public Response.Changes await(CompletableFuture<Response.Changes> answer) {
-    return cluster.await(answer);
+    Duration timeout = Duration.ofNanos(Math.max(1, nanos));
+    return deadlines.track("a commit", timeout, client.commit(request, timeout));
   }
 
   @Override
@@ -166,6 +165,34 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore, Watchab
   @Override
   public void close() {}
 
+  /** Opens a watch within the timeout of its keyspace, as the real client does. */
+  private final class Polls implements WatchableStore {
+    private final RemoteKeyspace remote;
+    private final Duration timeout;
+
+    Polls(RemoteKeyspace remote, Duration timeout) {
+      this.remote = remote;
+      this.timeout = timeout;
+    }
+
+    @Override
+    public CompletableFuture<Response.Changes> ask(Request.Watch request) {
+      return request.token().isEmpty() && request.waitMillis() == 0
+          ? remote.send(request, timeout).thenApply(Response.Changes.class::cast)
+          : client.changes(request);
+    }
+
+    @Override
+    public Response.Changes await(CompletableFuture<Response.Changes> answer) {
+      return cluster.await(answer);
+    }
+
+    @Override
+    public void pause(Duration time) {
+      cluster.run(time);
+    }
+  }
+
   private final class Blocking extends BlockingKeyspace implements RemoteKeyspace {
     private final Keyspace real;
     private final RemoteKeyspace remote;
@@ -198,7 +225,7 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore, Watchab
 
     @Override
     protected <T> T await(CompletableFuture<T> call) {
-      return cluster.await(call);
+      return cluster.await(deadlines.track("a call to " + name(), timeout(), call));
     }
 
     @Override
@@ -213,7 +240,7 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore, Watchab
 
     @Override
     public Watch watch(KeyRange range, WatchOptions options) {
-      return StoreWatch.begin(SimulatedKv.this, platform, name(), range, options);
+      return StoreWatch.begin(new Polls(remote, timeout()), platform, name(), range, options);
     }
   }
 

@@ -152,6 +152,10 @@ final class SimulatedNode {
   private void startOnDisk() {
     SimulatedProcess process = new SimulatedProcess(world.time(), random.split(), world::defect);
     process.setClock(clockErrorAtStart);
+    if (limits.clockSkew() != null) {
+      process.setSkew(randomSkewMillis());
+      world.trace().say("the skew of %s is %s ms".formatted(name, process.skewMillis()));
+    }
     FaultyFiles files = new FaultyFiles(new SizedDisk(disk));
     SplittableRandom own = random.split();
     Platform platform = new Platform(process, process, own::nextLong, files);
@@ -200,7 +204,7 @@ final class SimulatedNode {
             options.heartbeat(),
             limits.bytes(),
             null,
-            ClusterOptions.DEFAULT_MAX_CLOCK_SKEW,
+            maxClockSkew(),
             upkeep.zone(),
             upkeep.repairDelay());
     StoreConfig store =
@@ -446,6 +450,27 @@ final class SimulatedNode {
 
   void resume() {
     running().process.resume();
+  }
+
+  private Duration maxClockSkew() {
+    return Objects.requireNonNullElse(limits.clockSkew(), ClusterOptions.DEFAULT_MAX_CLOCK_SKEW);
+  }
+
+  /** Returns a skew within the node's limit, most often zero or close to an extreme. */
+  long randomSkewMillis() {
+    long max = maxClockSkew().toMillis();
+    return random.nextInt(4) == 0
+        ? random.nextLong(-max, max + 1)
+        : random.nextInt(-1, 2) * (max - random.nextInt(20));
+  }
+
+  long skewMillis() {
+    return running().process.skewMillis();
+  }
+
+  /** Sets how far the wall clock is ahead of true time until a restart, apart from its error. */
+  void setSkew(long millis) {
+    running().process.setSkew(millis);
   }
 
   /** Offsets the wall clock by {@code error} until the next call or restart. */

@@ -21,7 +21,7 @@ final class SimulatedProcess implements Clock, Scheduler {
   private static final int MAX_LATENCY_NANOS = 40_000;
 
   /** The maximum deviation of the clock rate from simulated time. */
-  private static final double DRIFT = 0.02;
+  static final double DRIFT = 0.02;
 
   static final long MAX_SKEW_MILLIS = 2_000;
 
@@ -33,7 +33,7 @@ final class SimulatedProcess implements Clock, Scheduler {
   private final Consumer<Throwable> defects;
   private final long beganNanos;
   private final double rate;
-  private final long skewMillis;
+  private long skewMillis;
   private final List<Runnable> held = new ArrayList<>();
   private final List<SimulatedThread> threads = new ArrayList<>();
   private long errorMillis;
@@ -62,6 +62,14 @@ final class SimulatedProcess implements Clock, Scheduler {
   @Override
   public long wallMillis() {
     return EPOCH_MILLIS + skewMillis + errorMillis + time.nanos() / 1_000_000;
+  }
+
+  long skewMillis() {
+    return skewMillis;
+  }
+
+  void setSkew(long millis) {
+    skewMillis = millis;
   }
 
   /** Offsets the wall clock by {@code error}. Zero removes the offset. */

@@ -42,7 +42,6 @@ public final class Simulation {
 
   private static final int KEYS = 8;
   private static final String LISTS = "list-";
-  private static final int LOCKING = 2;
 
   /** A run lasts until each transaction client has made more successful calls than this. */
   private static final int MIN_CALLS = 26;
@@ -193,7 +192,6 @@ public final class Simulation {
             });
     TransactionHistory transactions = new TransactionHistory();
     List<RandomTransactions> others = transacting(transacting, cluster, ticks, transactions);
-    List<LockHolder> holders = scenario.has(Workload.LOCKS) ? holders(cluster) : List.of();
     EventualPool eventual =
         clients == 0 || !scenario.has(Workload.EVENTUAL_POOL)
             ? null
@@ -254,7 +252,6 @@ public final class Simulation {
       cluster.until("the clients of the eventual pool to stop", eventual::hasEnded);
     }
     cluster.until("the range deletions to end", () -> deleter == null || deleter.hasEnded());
-    holders.forEach(LockHolder::end);
     if (watcher != null) {
       watcher.end();
     }
@@ -320,18 +317,6 @@ public final class Simulation {
     return watcher;
   }
 
-  private static List<LockHolder> holders(VirtualCluster cluster) {
-    LockHolder.Register register = new LockHolder.Register();
-    List<LockHolder> all = new ArrayList<>();
-    for (int i = 0; i < LOCKING; i++) {
-      LockHolder holder =
-          new LockHolder(cluster, register, cluster.world().random().split(), Integer.MAX_VALUE);
-      cluster.thread("l" + i, holder);
-      all.add(holder);
-    }
-    return all;
-  }
-
   /** Creates the clients that have keyspaces of their own. */
   private static List<ClientLoop> loops(VirtualCluster cluster, Scenario scenario) {
     List<ClientLoop> loops = new ArrayList<>();
@@ -349,6 +334,12 @@ public final class Simulation {
     }
     if (scenario.transactionClients() > 0 && scenario.has(Workload.GUARDS)) {
       loops.addAll(GuardedClient.team(cluster, scenario));
+    }
+    if (scenario.transactionClients() > 0 && scenario.has(Workload.WATCH)) {
+      loops.addAll(OutboxClient.team(cluster, scenario));
+    }
+    if (scenario.has(Workload.LOCKS)) {
+      loops.addAll(LockClient.rivals(cluster, scenario));
     }
     if (scenario.plainClients() > 0) {
       if (scenario.has(Workload.RENEWALS)) {
@@ -408,7 +399,7 @@ public final class Simulation {
     }
     List<RandomCalls> all = new ArrayList<>();
     for (int i = 0; i < scenario.plainClients(); i++) {
-      AsyncKeyspace keyspace = cluster.connect().keyspace(Kv.DEFAULT_KEYSPACE).async();
+      AsyncKeyspace keyspace = cluster.asyncKeyspace(Kv.DEFAULT_KEYSPACE);
       all.add(new RandomCalls("c" + i, keyspace, keys, world.random().split(), around));
     }
     return all;

@@ -37,7 +37,7 @@ final class SoleWriter {
 
   SoleWriter(VirtualCluster cluster, String keyspace) {
     this.cluster = cluster;
-    this.keyspace = cluster.connect().keyspace(keyspace).async();
+    this.keyspace = cluster.asyncKeyspace(keyspace);
     this.random = cluster.world().random().split();
   }
 

@@ -1,5 +1,6 @@
 package dev.quoin.kv.testkit.simulation;
 
+import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
@@ -208,6 +209,11 @@ public final class VirtualCluster implements AutoCloseable {
   /** Returns a new client with its own session. Its blocking calls advance simulated time. */
   public Kv client() {
     return new SimulatedKv(connect(), this);
+  }
+
+  /** Returns a keyspace of a new client, whose calls are checked against their deadlines. */
+  AsyncKeyspace asyncKeyspace(String name) {
+    return world.deadlines().checked(connect().keyspace(name).async());
   }
 
   /** Returns a client for asynchronous calls only. Blocking calls would never return. */

@@ -107,6 +107,10 @@ final class World {
     };
   }
 
+  CallDeadlines deadlines() {
+    return new CallDeadlines(this);
+  }
+
   Invariants invariants() {
     return invariants;
   }

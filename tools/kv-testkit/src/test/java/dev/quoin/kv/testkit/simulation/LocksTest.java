@@ -2,12 +2,13 @@ package dev.quoin.kv.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.Random;
@@ -20,53 +21,57 @@ class LocksTest {
   private static final int CLIENTS = 5;
   private static final int TIMES = 6;
 
-  /** A scheduler that never runs its tasks, as in a paused process. */
-  private static final Scheduler PAUSED =
-      new Scheduler() {
-        @Override
-        public void execute(Runnable task) {}
-
-        @Override
-        public Cancellable schedule(Runnable task, Duration delay) {
-          return () -> {};
-        }
-      };
+  private static final Duration LEASE = Duration.ofSeconds(12);
 
   private static Platform pausedPlatform(VirtualCluster cluster) {
     World world = cluster.world();
+    Renewals paused = new Renewals(cluster);
+    paused.stop();
     return new Platform(
-        world.time(), PAUSED, world.random().split()::nextLong, Platform.system().files());
+        world.time(), paused, world.random().split()::nextLong, Platform.system().files());
   }
 
-  /** Acquires the lock, pauses beyond its lease, and then writes with the stale token. */
-  private static void writeWithExpiredLock(
-      VirtualCluster cluster, Kv kv, LockHolder.Register register) {
+  /** Acquires the lock, and pauses beyond its lease. */
+  private static void outliveLease(VirtualCluster cluster, Kv kv, Holders holders) {
     Hold hold =
-        Leases.begin(kv, pausedPlatform(cluster), cluster::run, LockHolder.LEASE)
+        Leases.begin(kv, pausedPlatform(cluster), cluster::run, LEASE)
             .lock("register")
             .lock(Duration.ofMinutes(10));
-    register.got(hold.token());
-    cluster.run(LockHolder.LEASE.multipliedBy(2));
+    // A lease that the client manages has no margin for skew, so only its token is checked.
+    holders.addToken(hold.token());
+    cluster.run(LEASE.multipliedBy(2));
     assertThat(hold.isValid()).isFalse();
-    register.write(hold.token());
   }
 
-  private static LockHolder.Register check(long seed, boolean withEarlierClient) {
+  private static void lockRepeatedly(
+      VirtualCluster cluster, Holders holders, SplittableRandom random) {
+    Kv kv = cluster.client();
+    for (int i = 0; i < TIMES; i++) {
+      try (Lease lease = kv.lease(LEASE);
+          Hold hold = lease.lock("register").lock(Duration.ofMinutes(10))) {
+        holders.add(hold);
+        cluster.run(Duration.ofMillis(random.nextInt(2_500)));
+      } catch (KvException e) {
+        assertThat(e.code()).isNotEqualTo(ErrorCode.INTERNAL);
+      }
+    }
+  }
+
+  private static void check(long seed, boolean withEarlierClient) {
     Random random = new Random(seed);
     VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), seed);
-    LockHolder.Register register = new LockHolder.Register();
+    Holders holders = new Holders(cluster.world(), "the lock", 1);
     if (withEarlierClient) {
       Kv slow = cluster.client();
       // Tokens of both protocols are ordered from the first time an earlier client takes the lock.
-      try (Lease first =
-          Leases.begin(slow, pausedPlatform(cluster), cluster::run, LockHolder.LEASE)) {
+      try (Lease first = Leases.begin(slow, pausedPlatform(cluster), cluster::run, LEASE)) {
         first.lock("register").lock(Duration.ofMinutes(10)).close();
       }
-      cluster.thread("slow client", () -> writeWithExpiredLock(cluster, slow, register));
+      cluster.thread("slow client", () -> outliveLease(cluster, slow, holders));
     }
     for (int client = 0; client < CLIENTS; client++) {
       SplittableRandom holderRandom = new SplittableRandom(random.nextLong());
-      cluster.thread("client " + client, new LockHolder(cluster, register, holderRandom, TIMES));
+      cluster.thread("client " + client, () -> lockRepeatedly(cluster, holders, holderRandom));
     }
     for (int i = 0; i < 8; i++) {
       String node = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
@@ -82,19 +87,16 @@ class LocksTest {
       cluster.run(Duration.ofMillis(500 + random.nextInt(3_000)));
     }
     cluster.join();
-    assertThat(register.holders()).as("seed %s", seed).isGreaterThan(CLIENTS * TIMES / 2);
-    return register;
+    assertThat(holders.grants()).as("seed %s", seed).isGreaterThan(CLIENTS * TIMES / 2);
   }
 
   @Test
   @Tag("integration")
   void fencingTokensIncreaseAcrossLockHoldersUnderNodeFaults() {
     long seed = Seeds.next("locks");
-    int refused = 0;
     for (int i = 0; i < Seeds.rounds(3); i++) {
       check(seed + i, false);
-      refused += check(seed + i, true).refused();
+      check(seed + i, true);
     }
-    assertThat(refused).isPositive();
   }
 }

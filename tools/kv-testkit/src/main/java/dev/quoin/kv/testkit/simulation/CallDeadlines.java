@@ -1,0 +1,75 @@
+package dev.quoin.kv.testkit.simulation;
+
+import dev.quoin.kv.AsyncKeyspace;
+import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Reports a violation as soon as a client's call outlasts its timeout. */
+record CallDeadlines(World world) {
+  /** The client promises to end a call at most this long after its deadline. */
+  private static final Duration MAX_DELAY = Duration.ofMillis(200);
+
+  /** Checks a blocking call. */
+  <T> T call(String what, Duration timeout, Supplier<T> call) {
+    Scheduler.Cancellable alarm = alarm(what, timeout);
+    try {
+      return call.get();
+    } finally {
+      alarm.cancel();
+    }
+  }
+
+  /** Checks a blocking call that has no result. */
+  void run(String what, Duration timeout, Runnable call) {
+    Scheduler.Cancellable alarm = alarm(what, timeout);
+    try {
+      call.run();
+    } finally {
+      alarm.cancel();
+    }
+  }
+
+  /** Checks a call that has just begun, and returns it. */
+  <T> CompletableFuture<T> track(String what, Duration timeout, CompletableFuture<T> call) {
+    Scheduler.Cancellable alarm = alarm(what, timeout);
+    var unused = call.whenComplete((result, failure) -> alarm.cancel());
+    return call;
+  }
+
+  /** Returns a view that checks every call. */
+  AsyncKeyspace checked(AsyncKeyspace keyspace) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          Object result;
+          try {
+            result = method.invoke(keyspace, arguments);
+          } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+          }
+          if (result instanceof CompletableFuture<?> call) {
+            var unused = track(method.getName(), keyspace.timeout(), call);
+          }
+          return result instanceof AsyncKeyspace view ? checked(view) : result;
+        };
+    Class<?>[] types = {AsyncKeyspace.class};
+    return (AsyncKeyspace) Proxy.newProxyInstance(types[0].getClassLoader(), types, handler);
+  }
+
+  private Scheduler.Cancellable alarm(String what, Duration timeout) {
+    long slowestTimerNanos = (long) (Arguments.nanos(timeout) / (1 - SimulatedProcess.DRIFT));
+    return world
+        .time()
+        .schedule(
+            () ->
+                world
+                    .invariants()
+                    .broken("%s has not ended within %s".formatted(what, timeout), null),
+            MAX_DELAY.plusNanos(slowestTimerNanos));
+  }
+}
