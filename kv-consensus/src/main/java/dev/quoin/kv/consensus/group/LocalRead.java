@@ -42,8 +42,19 @@ record LocalRead(
   /** Stands for the time of the last applied log entry. */
   private static final long LOG_TIME = 0;
 
-  /** A result, which is final unless it has a {@link Reading#unloggedMillis}. */
-  private record Tentative(ReadResult result, long unloggedMillis) {}
+  /**
+   * Ends a read that has a {@link Reading#unloggedMillis}, so that other reads need no extra stage.
+   */
+  private static final class UnloggedExpiry extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    final long millis;
+
+    UnloggedExpiry(long millis) {
+      super(null, null, false, false);
+      this.millis = millis;
+    }
+  }
 
   /** Ignores locks, and trusts this node's clock. */
   CompletableFuture<ReadResult> eventual(CompletableFuture<Long> ready) {
@@ -55,21 +66,29 @@ record LocalRead(
    * Fails with CONFLICT if a key is locked. Without a leader, it misses expiries like other writes.
    */
   CompletableFuture<ReadResult> sequential(CompletableFuture<Long> ready) {
-    return read(ready, ANY_INDEX, millis -> time.tryToReach(millis, deadlineNanos));
+    return read(ready, ANY_INDEX)
+        .exceptionallyCompose(
+            failure ->
+                repeat(failure, ANY_INDEX, millis -> time.tryToReach(millis, deadlineNanos)));
   }
 
   /** Waits briefly for locked keys. {@code ready} must come from {@link Replica#linearizable}. */
   CompletableFuture<ReadResult> linearizable(CompletableFuture<Long> ready) {
-    return read(ready, ANY_INDEX, time::reach)
+    return read(ready, ANY_INDEX)
         .exceptionallyCompose(
-            failure -> {
-              if (!isLockConflict(failure)) {
-                return CompletableFuture.failedFuture(failure);
-              }
-              long now = clock.nanos();
-              long timeout = Math.min(LOCK_TIMEOUT_NANOS, (deadlineNanos - now) / 2);
-              return retry(ready.join(), ready.join(), now + timeout);
-            });
+            failure ->
+                repeat(failure, ANY_INDEX, time::reach)
+                    .exceptionallyCompose(again -> awaitLocks(again, ready)));
+  }
+
+  private CompletableFuture<ReadResult> awaitLocks(
+      Throwable failure, CompletableFuture<Long> ready) {
+    if (!isLockConflict(failure)) {
+      return CompletableFuture.failedFuture(failure);
+    }
+    long now = clock.nanos();
+    long timeout = Math.min(LOCK_TIMEOUT_NANOS, (deadlineNanos - now) / 2);
+    return retry(ready.join(), ready.join(), now + timeout);
   }
 
   /**
@@ -78,7 +97,8 @@ record LocalRead(
    */
   private CompletableFuture<ReadResult> retry(long began, long tried, long endNanos) {
     CompletableFuture<Long> next = replica.sequential(tried + 1, endNanos);
-    return read(next, began, time::reach)
+    return read(next, began)
+        .exceptionallyCompose(failure -> repeat(failure, began, time::reach))
         .exceptionallyCompose(
             failure -> {
               if (next.isCompletedExceptionally()) {
@@ -90,18 +110,20 @@ record LocalRead(
             });
   }
 
-  private CompletableFuture<ReadResult> read(
-      CompletableFuture<Long> ready, long index, LongFunction<CompletableFuture<Long>> logTime) {
-    return replica
-        .readWhen(ready, executor, machine -> unlessLockedBy(index, machine, replica.now()))
-        .thenCompose(
-            first ->
-                first.unloggedMillis() == 0
-                    ? CompletableFuture.completedFuture(first.result())
-                    : replica.readWhen(
-                        logTime.apply(first.unloggedMillis()),
-                        executor,
-                        machine -> uncached(unlessLockedBy(index, machine, LOG_TIME).result())));
+  private CompletableFuture<ReadResult> read(CompletableFuture<Long> ready, long index) {
+    return replica.readWhen(
+        ready, executor, machine -> unlessLockedBy(index, machine, replica.now()));
+  }
+
+  /** Reads as of the log after an {@link UnloggedExpiry}, and passes on any other failure. */
+  private CompletableFuture<ReadResult> repeat(
+      Throwable failure, long index, LongFunction<CompletableFuture<Long>> logTime) {
+    return Futures.unwrap(failure) instanceof UnloggedExpiry expiry
+        ? replica.readWhen(
+            logTime.apply(expiry.millis),
+            executor,
+            machine -> uncached(unlessLockedBy(index, machine, LOG_TIME)))
+        : CompletableFuture.failedFuture(failure);
   }
 
   /** The log's time may be old, so it cannot say how long a near cache may keep an entry. */
@@ -112,13 +134,16 @@ record LocalRead(
   }
 
   /** Reads unless a key was locked by an entry up to {@code index}, or before the newest one. */
-  private Tentative unlessLockedBy(long index, KeyspaceStateMachine machine, long now) {
+  private ReadResult unlessLockedBy(long index, KeyspaceStateMachine machine, long now) {
     long lockedAt = machine.lockedAt(query);
     if (lockedAt > index) {
       Reading reading = execute(machine, now);
       ReadResult result = result(reading, machine);
       if (lockedAt >= result.index() && !reading.isLocked()) {
-        return new Tentative(result, reading.unloggedMillis());
+        if (reading.unloggedMillis() != 0 && now != LOG_TIME) {
+          throw new UnloggedExpiry(reading.unloggedMillis());
+        }
+        return result;
       }
     }
     throw replica.lockConflict();
