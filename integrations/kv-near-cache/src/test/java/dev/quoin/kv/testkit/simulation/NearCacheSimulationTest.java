@@ -27,7 +27,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -152,9 +151,7 @@ class NearCacheSimulationTest {
       cluster.run(TIME_TO_LIVE);
       if (kv.keyspace(KEYSPACE).get(utf8(key)).isEmpty()) {
         cluster.run(BOUND);
-        // Only a hit completes at once. A new leader with a slower clock may return the entry
-        // again.
-        assertThat(near.getAsync(key).getNow(Optional.empty())).as("stale %s", key).isEmpty();
+        assertThat(near.get(key)).as("stale %s", key).isEmpty();
       }
     }
   }

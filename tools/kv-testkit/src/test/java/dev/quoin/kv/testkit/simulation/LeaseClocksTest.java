@@ -14,10 +14,10 @@ import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A lease that the slowest accepted clock has started survives a move to the fastest one. */
 class LeaseClocksTest {
@@ -95,8 +95,8 @@ class LeaseClocksTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {400, 800})
-  void leaseEndsOnTimeWhileTransactionsBringInAFasterClock(int aheadMillis) {
+  @CsvSource({"400, false", "800, false", "800, true"})
+  void leaseEndsOnTimeWhileOtherCallsBringInAFasterClock(int aheadMillis, boolean takesSnapshots) {
     NodeLimits limits = NodeLimits.TIGHT.withClockSkew(Duration.ofSeconds(1));
     try (VirtualCluster cluster =
         VirtualCluster.start(
@@ -112,13 +112,17 @@ class LeaseClocksTest {
       Hold hold = unrenewedLease(cluster, kv, 3_000).lock("job").tryLock().orElseThrow();
       for (int i = 0; rival.lock("job").tryLock().isEmpty(); i++) {
         assertThat(i).as("rounds until the lock is free").isLessThan(25);
-        kv.transact(
-            tx -> {
-              for (int key = 0; key < 20; key++) {
-                tx.put(Kv.DEFAULT_KEYSPACE, utf8("key" + key), utf8("v"));
-              }
-              return true;
-            });
+        if (takesSnapshots) {
+          kv.read(Set.of(Kv.DEFAULT_KEYSPACE), view -> true);
+        } else {
+          kv.transact(
+              tx -> {
+                for (int key = 0; key < 20; key++) {
+                  tx.put(Kv.DEFAULT_KEYSPACE, utf8("key" + key), utf8("v"));
+                }
+                return true;
+              });
+        }
         cluster.run(Duration.ofMillis(300));
       }
       assertThat(hold.isValid()).isFalse();
