@@ -187,7 +187,13 @@ class HungDiskTest {
   void replicaWhoseGetHangsSendsLaterReadsElsewhere() throws Exception {
     start(3, 1);
     hangEngine("n2", 1, "get");
-    var unused = read("n2", 1, new Query.Get(1, Bytes.utf8("k")));
+    // A node that has just started may still forward the read.
+    Awaits.until(
+        "a get to hang",
+        () -> {
+          var unused = read("n2", 1, new Query.Get(1, Bytes.utf8("k")));
+          return hungThreads.get() > 0;
+        });
 
     Awaits.until(() -> node("n2").replicaHealth().get(1L) == ReplicaHealth.STALLED);
 
