@@ -36,7 +36,6 @@ final class Commit {
   /** The session record of an operation that puts no entry. */
   private record Deferrable(Receipt receipt, Result result) {}
 
-  private final EmbeddedStore store;
   private final StagedChanges changes;
   private final LockedView view;
 
@@ -46,7 +45,7 @@ final class Commit {
   private boolean wroteAllButPuts;
 
   private Commit(EmbeddedStore store, BitSet stripes, Deadline deadline) {
-    this.store = store;
+
     this.changes = new StagedChanges(store);
     this.view = new LockedView(store, changes, stripes, deadline);
   }

@@ -135,9 +135,9 @@ public final class ReadWriteSet {
    * writes.
    */
   public boolean conflictsWith(ReadWriteSet other) {
-    return excludesReaders || other.excludesReaders
+    return (excludesReaders || other.excludesReaders)
         ? overlaps(other)
-        : writes(other) || other.writes(this);
+        : (writes(other) || other.writes(this));
   }
 
   private boolean writes(ReadWriteSet other) {
