@@ -10,36 +10,43 @@ import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
+import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
+import java.util.Set;
 
 /**
- * Increments counters unless a guard exists. The counters hold text only while it does, so an
+ * Increments a counter unless a guard exists. The counter holds text only while it does, so an
  * increment that fails has mixed two states of the store.
  */
 final class GuardedClient extends ClientLoop {
   private static final String KEYSPACE = "guarded";
   private static final Bytes TEXT = utf8("frozen");
-  private static final int CALLS_PER_ROUND = 4;
+  private static final int CALLS_PER_ROUND = 8;
 
-  private final Bytes guard;
-  private final List<Bytes> counters;
+  /** Comparisons on other shards make an increment slow enough for a reset to overtake it. */
+  private static final int OTHER_COMPARISONS = 12;
 
-  private GuardedClient(String name, Bytes guard, VirtualCluster cluster, Scenario scenario) {
+  /** The team moves on to new keys, whose shards are prepared in another order. */
+  private static final long NANOS_PER_GUARD = Duration.ofMillis(300).toNanos();
+
+  private final boolean increments;
+  private final Set<Bytes> guards = new LinkedHashSet<>();
+
+  private GuardedClient(
+      String name, boolean increments, VirtualCluster cluster, Scenario scenario) {
     super(name, cluster, scenario);
-    this.guard = guard;
-    this.counters = IntStream.range(0, 3).mapToObj(i -> guard.concat(utf8("/" + i))).toList();
+    this.increments = increments;
   }
 
   static List<ClientLoop> team(VirtualCluster cluster, Scenario scenario) {
     String pool = cluster.shardMap().keyspace(Kv.DEFAULT_KEYSPACE).pool();
     cluster.setUp(new Request.CreateKeyspace(KEYSPACE, pool, RouteRule.whole()));
-    // The name decides the order in which the shards are prepared.
-    Bytes guard = utf8("guard-" + cluster.world().random().nextInt(1_000));
     return List.of(
-        new GuardedClient("guarded0", guard, cluster, scenario),
-        new GuardedClient("guarded1", guard, cluster, scenario));
+        new GuardedClient("guarding", false, cluster, scenario),
+        new GuardedClient("guarded0", true, cluster, scenario),
+        new GuardedClient("guarded1", true, cluster, scenario));
   }
 
   @Override
@@ -49,27 +56,36 @@ final class GuardedClient extends ClientLoop {
 
   @Override
   void round(String id) {
-    boolean increments = random.nextBoolean();
+
     for (int i = 0; i < CALLS_PER_ROUND; i++) {
+      Bytes guard = utf8("guard-" + cluster.world().time().nanos() / NANOS_PER_GUARD);
+      guards.add(guard);
       if (increments) {
-        increment(id);
+        increment(id, guard);
       } else {
-        reset(i % 2 == 0);
+        reset(guard, i % 2 == 0);
       }
     }
   }
 
-  private void reset(boolean freezes) {
+  private static Bytes counter(Bytes guard) {
+    return guard.concat(utf8("/counter"));
+  }
+
+  private void reset(Bytes guard, boolean freezes) {
     TransactionRequest.Builder request = TransactionRequest.builder();
     request.then(
         freezes ? Operation.put(KEYSPACE, guard, TEXT) : Operation.delete(KEYSPACE, guard));
-    counters.forEach(key -> request.then(Operation.put(KEYSPACE, key, freezes ? TEXT : utf8("0"))));
+    request.then(Operation.put(KEYSPACE, counter(guard), freezes ? TEXT : utf8("0")));
     kv.transact(request.build());
   }
 
-  private void increment(String id) {
+  private void increment(String id, Bytes guard) {
     TransactionRequest.Builder request = TransactionRequest.builder().ifAbsent(KEYSPACE, guard);
-    counters.forEach(key -> request.then(Operation.increment(KEYSPACE, key, 1)));
+    for (int i = 0; i < OTHER_COMPARISONS; i++) {
+      request.ifAbsent(KEYSPACE, utf8("absent-" + i));
+    }
+    request.then(Operation.increment(KEYSPACE, counter(guard), 1));
     try {
       kv.transact(request.build());
     } catch (KvException e) {
@@ -81,7 +97,11 @@ final class GuardedClient extends ClientLoop {
   @Override
   void check() {
     Map<Bytes, Bytes> contents = cluster.contents(KEYSPACE);
-    Bytes expected = contents.containsKey(guard) ? TEXT : contents.get(counters.get(0));
-    counters.forEach(key -> expect("the final value of " + key, contents.get(key), expected));
+    for (Bytes guard : guards) {
+      expect(
+          "the counter of " + guard + " holds text",
+          TEXT.equals(contents.get(counter(guard))),
+          contents.containsKey(guard));
+    }
   }
 }
