@@ -51,7 +51,10 @@ class UnreadableFileTest {
   }
 
   private MmapEngine filled() {
-    MmapEngine engine = MmapEngine.open(MmapOptions.builder(home()).segmentBytes(64 << 10).build());
+    // The scans below would start a compaction, which replaces the files while they are truncated.
+    MmapEngine engine =
+        MmapEngine.open(
+            MmapOptions.builder(home()).segmentBytes(64 << 10).compactInBackground(false).build());
     Table table = engine.table("t");
     for (int i = 0; i < KEYS; i++) {
       engine.put(table, key(i), value(i), Durability.BUFFERED);
