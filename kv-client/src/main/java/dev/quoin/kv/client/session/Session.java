@@ -223,7 +223,10 @@ final class Session implements Interceptor {
 
     @Override
     public void failed(KvException failure) {
-      boolean expired = failure.code() == ErrorCode.SESSION_EXPIRED;
+      // A node rejects the stamp of a write to a keyspace that the map lacks with the same code.
+      // That write comes back without a stamp, and only then shows whether the session is alive.
+      boolean expired =
+          failure.code() == ErrorCode.SESSION_EXPIRED && context.stamp() == RequestContext.NO_STAMP;
       if (expired) {
         state.set(State.CLOSED);
         sessions.forget(Session.this, true);

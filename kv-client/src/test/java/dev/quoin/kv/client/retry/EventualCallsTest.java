@@ -96,6 +96,34 @@ class EventualCallsTest {
   }
 
   @Test
+  void firstWriteToANewKeyspaceReportsNoExpiredSession() {
+    ClusterFixture raft = new ClusterFixture();
+    var listener = new ClientFixture.RecordingListener();
+    raft.builder.listener(listener);
+    raft.started();
+    for (String name : raft.members) {
+      raft.node(name).behaviour =
+          call -> {
+            if (call.context.stamp() == WriteClock.EXPIRED) {
+              raft.keyspace = "carts";
+              raft.epoch++;
+              raft.publish();
+              call.fail(ErrorCode.SESSION_EXPIRED, Outcome.NOT_APPLIED);
+            } else {
+              raft.answer(name, call);
+            }
+          };
+    }
+
+    CompletableFuture<?> put = raft.client().keyspace("carts").async().put(VALUE, VALUE);
+    raft.advanceMillis(200);
+
+    ClientFixture.assertAnswered(put);
+    assertThat(raft.keyspace).isEqualTo("carts");
+    assertThat(listener.count("session expired")).isZero();
+  }
+
+  @Test
   void clientWithAStaleShardMapResendsAnEventuallyConsistentWriteWithAValidTimestamp() {
     List<Long> accepted = new ArrayList<>();
     Consumer<ScriptedCall> eventual =
