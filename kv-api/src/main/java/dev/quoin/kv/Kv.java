@@ -176,8 +176,9 @@ public interface Kv extends AutoCloseable {
   }
 
   /**
-   * Closes this store. Later calls fail with {@link ErrorCode#CLOSED}, as may calls still in
-   * flight. By default this also closes the engine or transport that the store was created with.
+   * Closes this store. It first waits, up to a timeout, for the asynchronous calls that have
+   * already been made. Those that remain then fail with {@link ErrorCode#CLOSED}, as do later
+   * calls. By default this also closes the engine or transport that the store was created with.
    * Calling this again has no effect.
    */
   @Override

@@ -3,15 +3,21 @@ package dev.quoin.kv.client;
 /**
  * Limits on the number of concurrent calls of a client. Immutable.
  *
- * <p>Before a call is rejected, calls to shards that have had no leader for 500 ms fail with {@code
- * UNAVAILABLE}, to make room for calls to other shards.
+ * <p>By default, any number of calls may wait. An asynchronous call then fails with {@code
+ * OVERLOADED} only while the unfinished calls hold half of the {@linkplain
+ * dev.quoin.kv.spi.runtime.ProcessMemory memory budget}. Leases and watches go ahead of the queue,
+ * and calls to shards without a leader have further slots.
+ *
+ * <p>With any lower {@code maxWaiting}, only these numbers count. Before a call is rejected, calls
+ * to shards that have had no leader for 500 ms fail with {@code UNAVAILABLE}, to make room for
+ * calls to other shards.
  *
  * @param maxCalls the maximum number of calls in flight; 4,096 by default
  * @param maxWaiting how many further calls may wait for a free slot, each until its deadline; calls
- *     beyond that fail immediately with {@code OVERLOADED}; 0 by default
+ *     beyond that fail immediately with {@code OVERLOADED}; {@link Integer#MAX_VALUE} by default
  */
 public record BulkheadOptions(int maxCalls, int maxWaiting) {
-  private static final BulkheadOptions DEFAULTS = new BulkheadOptions(4096, 0);
+  private static final BulkheadOptions DEFAULTS = new BulkheadOptions(4096, Integer.MAX_VALUE);
 
   /**
    * Validates the options.

@@ -19,13 +19,13 @@ import dev.quoin.kv.client.keyspace.ClientTransactions;
 import dev.quoin.kv.client.keyspace.ClientWatches;
 import dev.quoin.kv.client.pool.Nodes;
 import dev.quoin.kv.spi.backup.BackupSource;
+import dev.quoin.kv.spi.internal.AcceptedCalls;
 import dev.quoin.kv.spi.internal.SnapshotView;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.Callbacks;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -76,7 +76,7 @@ public final class KvClient implements Kv, BackupSource {
   private final Duration closeTimeout;
   private final Platform platform;
   private final Scheduler scheduler;
-  private final Callbacks callbacks;
+  private final AcceptedCalls accepted;
   private final ClientListener listener;
   private final boolean ownsTransport;
   private final ClientTransactions blocking;
@@ -103,7 +103,7 @@ public final class KvClient implements Kv, BackupSource {
     this.closeTimeout = builder.closeTimeout;
     this.platform = builder.platform;
     this.scheduler = builder.platform.scheduler();
-    this.callbacks = new Callbacks(builder.platform);
+    this.accepted = calls.accepted();
     this.listener = listener;
     this.ownsTransport = builder.ownsTransport;
     this.blocking = new ClientTransactions(calls, this::keyspace, scheduler);
@@ -118,28 +118,28 @@ public final class KvClient implements Kv, BackupSource {
   @Override
   public Keyspace keyspace(String name) {
     Arguments.checkKeyspace(name);
-    bulkhead.checkOpen();
+    accepted.checkOpen();
     return new ClientKeyspace(
         new ClientAsyncKeyspace(calls, name, timeout),
-        new ClientAsyncKeyspace(calls.withCallbacks(callbacks), name, timeout),
+        new ClientAsyncKeyspace(calls.async(), name, timeout),
         platform);
   }
 
   @Override
   public <T extends @Nullable Object> T transact(Function<Transaction, T> work) {
-    bulkhead.checkOpen();
+    accepted.checkOpen();
     return transactions.run(work);
   }
 
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> transactAsync(
       Function<Transaction, T> work) {
-    return CompletableFuture.supplyAsync(() -> transact(work), scheduler::execute);
+    return accepted.transactAsync(timeout, () -> transact(work));
   }
 
   @Override
   public TransactionResult transact(TransactionRequest request) {
-    bulkhead.checkOpen();
+    accepted.checkOpen();
     return transactions.run(request);
   }
 
@@ -153,7 +153,7 @@ public final class KvClient implements Kv, BackupSource {
 
   @Override
   public Lease lease(Duration time) {
-    bulkhead.checkOpen();
+    accepted.checkOpen();
     return Leases.begin(this, blocking, platform, time);
   }
 
@@ -187,7 +187,7 @@ public final class KvClient implements Kv, BackupSource {
    */
   public CompletableFuture<Response.Transacted> commit(Request.Transact request, Duration time) {
     return calls
-        .withCallbacks(callbacks)
+        .async()
         .call(Arguments.nanos(time), request, Response.Transacted.class, done -> done);
   }
 
@@ -201,7 +201,7 @@ public final class KvClient implements Kv, BackupSource {
     if (!Feature.SNAPSHOTS.isNeededBy(request)) {
       throw new IllegalArgumentException("not a request for a snapshot: " + request);
     }
-    return calls.withCallbacks(callbacks).call(Arguments.nanos(time), request, Function.identity());
+    return calls.async().call(Arguments.nanos(time), request, Function.identity());
   }
 
   /**
@@ -209,8 +209,7 @@ public final class KvClient implements Kv, BackupSource {
    * their own waiting; most applications should use {@link Keyspace#watch}.
    */
   public CompletableFuture<Response.Changes> changes(Request.Watch request) {
-    return new ClientWatches(calls.withCallbacks(callbacks), scheduler, Arguments.nanos(timeout))
-        .ask(request);
+    return new ClientWatches(calls.async(), scheduler, Arguments.nanos(timeout)).ask(request);
   }
 
   /**
@@ -255,9 +254,9 @@ public final class KvClient implements Kv, BackupSource {
 
   /**
    * Closes the client. Rejects new calls, waits up to {@link KvClientBuilder#closeTimeout} for
-   * in-flight calls, and fails the remaining ones with {@code CLOSED}. Then closes the connections
-   * and, if the client owns it, the transport. An interrupt ends the wait early, and the interrupt
-   * status is preserved.
+   * those that it has accepted, including waiting calls and asynchronous transactions, and fails
+   * the remaining ones with {@code CLOSED}. Then closes the connections and, if the client owns it,
+   * the transport. An interrupt ends the wait early, and the interrupt status is preserved.
    */
   @Override
   public void close() {
@@ -274,14 +273,8 @@ public final class KvClient implements Kv, BackupSource {
   }
 
   private void end() {
-    CompletableFuture<Boolean> drained = bulkhead.close();
-    Scheduler.Cancellable timer =
-        drained.isDone()
-            ? () -> {}
-            : scheduler.schedule(() -> drained.complete(false), closeTimeout);
-    await(drained);
-    timer.cancel();
-    bulkhead.evict();
+    accepted.close(closeTimeout);
+    bulkhead.close();
     nodes.close();
     if (ownsTransport) {
       transport.close();

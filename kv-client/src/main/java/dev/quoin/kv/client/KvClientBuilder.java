@@ -19,6 +19,7 @@ import dev.quoin.kv.client.retry.Retry;
 import dev.quoin.kv.client.routing.Router;
 import dev.quoin.kv.client.session.ReadTokens;
 import dev.quoin.kv.client.session.Sessions;
+import dev.quoin.kv.spi.internal.AcceptedCalls;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.trace.Tracer;
@@ -175,7 +176,7 @@ public final class KvClientBuilder {
     return this;
   }
 
-  /** Sets how long {@link KvClient#close} waits for in-flight calls. The default is 5 seconds. */
+  /** Sets how long {@link KvClient#close} waits for unfinished calls. The default is 5 seconds. */
   public KvClientBuilder closeTimeout(Duration maxWait) {
     Settings.atLeast("closeTimeout", maxWait.toNanos(), 0);
     closeTimeout = maxWait;
@@ -281,10 +282,12 @@ public final class KvClientBuilder {
             : new CallTimer(admission, platform.clock(), listener);
     FirstUse firstUse = new FirstUse(timed);
     Calls calls =
-        new Calls(
+        Calls.of(
             new SharedWatches(firstUse, platform),
             platform.clock(),
-            new CallTracer(tracer == Tracer.NONE ? platform.tracer() : tracer));
+            new CallTracer(tracer == Tracer.NONE ? platform.tracer() : tracer),
+            new AcceptedCalls("client", Bulkhead.queuesAll(bulkhead), platform),
+            listener);
     KvClient client = new KvClient(this, effective, calls, firstUse, admission, nodes, listener);
     listener.opened(client);
     return client;

@@ -105,6 +105,7 @@ class LifecycleTest {
     assertFailed(late, ErrorCode.CLOSED, Outcome.NOT_APPLIED);
     assertThat(fixture.transport.closed).isFalse();
     fixture.node.take().answer(Response.Found.NOTHING);
+    fixture.advanceMillis(1);
     closer.join(10_000);
     assertThat(closer.isAlive()).isFalse();
     assertAnswered(read);

@@ -4,20 +4,22 @@ import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.ResultPage;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.internal.AcceptedCalls;
 import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.internal.ResponseSize;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,90 +65,111 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
 
   @Override
   public CompletableFuture<Optional<Entry>> get(Bytes key, ReadOptions options) {
-    return call(keyspace -> keyspace.get(key, options));
+    return call(bytes(key), keyspace -> keyspace.get(key, options));
   }
 
   @Override
   public CompletableFuture<Map<Bytes, Entry>> getAll(Collection<Bytes> keys, ReadOptions options) {
     List<Bytes> copy = List.copyOf(keys);
-    return call(keyspace -> keyspace.getAll(copy, options));
+    return call(
+        AcceptedCalls.bytesOf(new Request.GetAll(name(), copy, options)),
+        keyspace -> keyspace.getAll(copy, options));
   }
 
   @Override
   public CompletableFuture<Version> put(Bytes key, Bytes value, PutOptions options) {
-    return write(keyspace -> keyspace.put(key, value, options));
+    return write(bytes(key) + value.length(), keyspace -> keyspace.put(key, value, options));
   }
 
   @Override
   public CompletableFuture<Optional<Version>> putIfAbsent(Bytes key, Bytes value) {
-    return write(keyspace -> keyspace.putIfAbsent(key, value));
+    return write(bytes(key) + value.length(), keyspace -> keyspace.putIfAbsent(key, value));
   }
 
   @Override
   public CompletableFuture<Optional<Version>> compareAndSet(
       Bytes key, Version expected, Bytes value) {
-    return write(keyspace -> keyspace.compareAndSet(key, expected, value));
+    return write(
+        bytes(key) + value.length(), keyspace -> keyspace.compareAndSet(key, expected, value));
   }
 
   @Override
   public CompletableFuture<Optional<Instant>> expiry(Bytes key) {
-    return call(keyspace -> keyspace.expiry(key));
+    return call(bytes(key), keyspace -> keyspace.expiry(key));
   }
 
   @Override
   public <T> CompletableFuture<T> update(
       Bytes key, Edit edit, Function<Response.Updated, T> result) {
-    return write(keyspace -> result.apply(keyspace.update(key, edit)));
+    return write(
+        AcceptedCalls.bytesOf(new Request.Update(name(), key, edit)),
+        keyspace -> result.apply(keyspace.update(key, edit)));
   }
 
   @Override
   public CompletableFuture<Boolean> delete(Bytes key, DeleteOptions options) {
-    return write(keyspace -> keyspace.delete(key, options));
+    return write(bytes(key), keyspace -> keyspace.delete(key, options));
   }
 
   @Override
   public CompletableFuture<Long> deleteRange(KeyRange range) {
-    return write(keyspace -> keyspace.deleteRange(range));
+    return write(AcceptedCalls.CALL_BYTES, keyspace -> keyspace.deleteRange(range));
   }
 
   @Override
   public CompletableFuture<Version> batch(Batch batch) {
-    return write(keyspace -> keyspace.batch(batch));
+    return write(
+        AcceptedCalls.bytesOf(new Request.Batch(name(), batch)), keyspace -> keyspace.batch(batch));
   }
 
   @Override
   public CompletableFuture<Page> scan(Scan scan) {
-    return call(keyspace -> keyspace.scan(scan));
+    return call(AcceptedCalls.CALL_BYTES, keyspace -> keyspace.scan(scan));
   }
 
   @Override
   public CompletableFuture<Long> count(KeyRange range) {
-    return call(keyspace -> keyspace.count(range));
+    return call(AcceptedCalls.CALL_BYTES, keyspace -> keyspace.count(range));
   }
 
-  private <T> CompletableFuture<T> write(Function<EmbeddedKeyspace, T> operation) {
+  @Override
+  public CompletableFuture<ResultPage<Entry>> page(Scan scan, int size, @Nullable String token) {
+    return call(AcceptedCalls.CALL_BYTES, keyspace -> keyspace.page(scan, size, token));
+  }
+
+  private static long bytes(Bytes key) {
+    return (long) AcceptedCalls.CALL_BYTES + key.length();
+  }
+
+  private <T> CompletableFuture<T> write(long bytes, Function<EmbeddedKeyspace, T> operation) {
     EscapedWrites.checkWrite(name());
-    return call(operation);
+    return call(bytes, operation);
   }
 
-  private <T> CompletableFuture<T> call(Function<EmbeddedKeyspace, T> operation) {
+  private <T> CompletableFuture<T> call(long bytes, Function<EmbeddedKeyspace, T> operation) {
     CompletableFuture<T> future = new CompletableFuture<>();
     Deadline deadline = new Deadline(store.clock, timeout());
-    KvException noRoom = checkRoom();
-    if (noRoom != null) {
-      future.completeExceptionally(noRoom);
-    } else if (!store.execute(() -> run(operation, deadline, future))) {
-      future.completeExceptionally(
-          KvException.notApplied(
-              ErrorCode.OVERLOADED,
-              "more than %s asynchronous calls are queued".formatted(store.options.asyncQueue())));
+    KvException refusal = checkRoom();
+    if (refusal == null) {
+      refusal =
+          store.execute(
+              isForLeases() ? AcceptedCalls.EXEMPT : bytes, () -> run(operation, deadline, future));
+    }
+    if (refusal != null) {
+      future.completeExceptionally(refusal);
     }
     return future;
   }
 
-  /** Exempts the small reads with which a lease checks its locks, or it would be lost. */
+  /**
+   * The small reads with which a lease checks its locks are never rejected, or it would be lost.
+   */
+  private boolean isForLeases() {
+    return name().equals(Leases.KEYSPACE);
+  }
+
   private @Nullable KvException checkRoom() {
-    return name().equals(Leases.KEYSPACE) ? null : store.callbacks.checkRoom();
+    return isForLeases() ? null : store.callbacks.checkRoom();
   }
 
   private <T> void run(
@@ -180,6 +203,8 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
       return ResponseSize.heapBytes(List.of(entry));
     } else if (result instanceof Page page) {
       return ResponseSize.heapBytes(page.entries());
+    } else if (result instanceof ResultPage<?> page) {
+      return page.entries().stream().mapToLong(EmbeddedAsyncKeyspace::heapBytes).sum();
     } else if (result instanceof Map<?, ?> entries) {
       return entries.values().stream().mapToLong(EmbeddedAsyncKeyspace::heapBytes).sum();
     }

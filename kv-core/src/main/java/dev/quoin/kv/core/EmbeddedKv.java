@@ -97,8 +97,7 @@ public final class EmbeddedKv implements Kv {
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> transactAsync(
       Function<Transaction, T> work) {
-    return CompletableFuture.supplyAsync(
-        () -> transact(work), store.options.platform().scheduler()::execute);
+    return store.accepted.transactAsync(store.options.timeout(), () -> transact(work));
   }
 
   @Override
@@ -181,6 +180,9 @@ public final class EmbeddedKv implements Kv {
     return new Verification(store, listener).run();
   }
 
+  /**
+   * Waits up to {@link EmbeddedOptions#timeout()} for the asynchronous calls, and closes the store.
+   */
   @Override
   public void close() {
     store.close();

@@ -16,7 +16,8 @@ import java.time.Duration;
  *     CROSS_SHARD errors before an application moves to a cluster
  * @param asyncParallelism the maximum number of asynchronous calls that run at once; 64 by default
  * @param asyncQueue the maximum number of queued asynchronous calls, beyond which calls fail with
- *     OVERLOADED; 65,536 by default
+ *     OVERLOADED; by default {@link Integer#MAX_VALUE}, which limits them to half of the memory
+ *     budget instead
  * @param closesEngine whether closing the store closes its engine; true by default
  * @param platform the source of time, threads and randomness; the system's by default
  */
@@ -39,7 +40,7 @@ public record EmbeddedOptions(
           1 << 20,
           RouteRule.single(),
           64,
-          1 << 16,
+          Integer.MAX_VALUE,
           true,
           Platform.system());
 

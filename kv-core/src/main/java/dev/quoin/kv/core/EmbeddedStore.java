@@ -6,6 +6,7 @@ import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.core.state.HeldSnapshots;
+import dev.quoin.kv.spi.internal.AcceptedCalls;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.runtime.Callbacks;
@@ -14,6 +15,7 @@ import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** The state that all keyspaces of one embedded store share. */
 final class EmbeddedStore {
@@ -34,6 +36,7 @@ final class EmbeddedStore {
   final BatchPool batches;
   final WriteFeed feed;
   final HeldSnapshots snapshots;
+  final AcceptedCalls accepted;
   private final BoundedExecutor executor;
   private final long maxAsyncCalls;
   private final AtomicLong asyncCalls = new AtomicLong();
@@ -72,16 +75,24 @@ final class EmbeddedStore {
     this.executor =
         new BoundedExecutor(options.platform().scheduler()::execute, options.asyncParallelism());
     this.maxAsyncCalls = (long) options.asyncParallelism() + options.asyncQueue();
-    this.callbacks = new Callbacks(options.platform());
+    this.accepted =
+        new AcceptedCalls("store", options.asyncQueue() == Integer.MAX_VALUE, options.platform());
+    this.callbacks = accepted.callbacks();
     expiries.start();
     evictions.start();
   }
 
-  /** Submits an asynchronous call, which must not throw. Returns false if the queue is full. */
-  boolean execute(Runnable call) {
+  /** Submits an asynchronous call, which must not throw, and returns null. Or returns why not. */
+  @Nullable KvException execute(long bytes, Runnable call) {
+    KvException refusal = accepted.accept(bytes);
+    if (refusal != null) {
+      return refusal;
+    }
     if (asyncCalls.incrementAndGet() > maxAsyncCalls) {
-      asyncCalls.decrementAndGet();
-      return false;
+      finish(bytes);
+      return KvException.notApplied(
+          ErrorCode.OVERLOADED,
+          "more than %s asynchronous calls are queued".formatted(options.asyncQueue()));
     }
     try {
       executor.execute(
@@ -89,14 +100,19 @@ final class EmbeddedStore {
             try {
               call.run();
             } finally {
-              asyncCalls.decrementAndGet();
+              finish(bytes);
             }
           });
     } catch (RuntimeException | Error e) {
-      asyncCalls.decrementAndGet();
+      finish(bytes);
       throw e;
     }
-    return true;
+    return null;
+  }
+
+  private void finish(long bytes) {
+    asyncCalls.decrementAndGet();
+    accepted.finish(bytes);
   }
 
   void checkOpen() {
@@ -106,6 +122,7 @@ final class EmbeddedStore {
   }
 
   void close() {
+    accepted.close(options.timeout());
     snapshots.close();
     evictions.close();
     expiries.close();

@@ -3,6 +3,7 @@ package dev.quoin.kv.nearcache;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.TypedEntry;
 import dev.quoin.kv.TypedKeyspace;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -120,10 +121,8 @@ public final class NearCache<K, V> implements AutoCloseable {
       return keyspace.async().get(key);
     }
     Load load = new Load(remote, bytes);
-    return remote
-        .keyspace()
-        .send(load.request(), keyspace.keyspace().timeout())
-        .thenApply(load::end);
+    return Futures.unwrapping(
+        remote.keyspace().send(load.request(), keyspace.keyspace().timeout()).thenApply(load::end));
   }
 
   private Slots.@Nullable Slot count(Slots.@Nullable Slot slot) {

@@ -1,29 +1,30 @@
 package dev.quoin.kv.client.call;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.BulkheadOptions;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
+import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.SerialTask;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of in-flight calls, and rejects new calls once the client is closing.
+ * Limits the number of in-flight calls. Further calls wait in order.
  *
- * <p>Calls to a shard without a leader hold their slots until their deadlines. Some of them fail
- * early when a call to another shard would otherwise be rejected.
+ * <p>Calls to a shard without a leader last until their deadlines, and must not keep the calls to
+ * other shards out. They therefore move to slots of their own. If the application has limited the
+ * number of waiting calls, no call exceeds its limits, and some fail early instead.
  *
  * <p>It also enforces deadlines as a last resort. A transport times out a call on the I/O thread
  * that delivers its response. If that thread is blocked, this class fails the call shortly after
@@ -40,11 +41,11 @@ public final class Bulkhead implements Interceptor {
   private final BulkheadOptions options;
   private final Predicate<Request> lacksLeader;
   private final Platform platform;
-  private final WaitingCalls waiting;
-  private final AtomicInteger inFlight = new AtomicInteger();
+  private final boolean queuesAll;
+  private final Slots common;
+  private final Slots leaderless;
   private final Set<Admitted> calls = ConcurrentHashMap.newKeySet();
-  private final SerialTask admit = new SerialTask(this::admitWaiting);
-  private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
+
   private final AtomicBoolean checkScheduled = new AtomicBoolean();
   private volatile boolean closing;
 
@@ -60,7 +61,29 @@ public final class Bulkhead implements Interceptor {
     this.next = next;
     this.options = options;
     this.platform = platform;
-    this.waiting = new WaitingCalls(platform, "a free slot (too many calls are in flight)");
+    this.queuesAll = queuesAll(options);
+    this.common =
+        new Slots(
+            options.maxCalls(),
+            "a free slot (too many calls are in flight)",
+            this::dispatchCommon,
+            platform);
+    this.leaderless =
+        new Slots(options.maxCalls(), "a leader of its shard", this::dispatchLeaderless, platform);
+  }
+
+  /** Returns whether only their memory limits the waiting calls. */
+  public static boolean queuesAll(BulkheadOptions options) {
+    return options.maxWaiting() == Integer.MAX_VALUE;
+  }
+
+  /**
+   * Returns whether a request keeps a lease or a near cache valid, which a burst must not prevent.
+   */
+  static boolean isUpkeep(Request request) {
+    return request.needsLeases()
+        || Leases.KEYSPACE.equals(request.keyspace())
+        || RequestType.of(request) == RequestType.REVALIDATE;
   }
 
   @Override
@@ -69,24 +92,23 @@ public final class Bulkhead implements Interceptor {
       reply.failed(closed());
       return Pending.ENDED;
     }
-    int ahead = waiting.size();
-    if (ahead == 0 && tryAcquire()) {
-      return dispatch(context, request, reply);
+    if (common.tryTake()) {
+      return dispatchCommon(context, request, reply);
     }
+    if (queuesAll && (isUpkeep(request) || RequestType.of(request).isLongPoll())) {
+      common.take();
+      return dispatch(common, next, context, request, reply);
+    }
+    int ahead = common.waiting();
     if (ahead >= options.maxWaiting() && !shedFor(request)) {
       reply.failed(
           KvException.notApplied(
               ErrorCode.OVERLOADED,
               "too many calls: %s in flight (limit %s) and %s waiting (limit %s); see BulkheadOptions"
-                  .formatted(inFlight.get(), options.maxCalls(), ahead, options.maxWaiting())));
+                  .formatted(inFlight(), options.maxCalls(), ahead, options.maxWaiting())));
       return Pending.ENDED;
     }
-    Pending pending = waiting.add(context, request, reply);
-    if (closing) {
-      waiting.failAll(closed());
-    }
-    admit.run();
-    return pending;
+    return common.await(context, request, reply);
   }
 
   /** Fails calls that lack a leader, in favor of one that does not. Returns whether it did. */
@@ -112,76 +134,53 @@ public final class Bulkhead implements Interceptor {
   /** Returns an interceptor that sends calls straight to {@code node}, regardless of the limit. */
   public Interceptor to(Interceptor node) {
     return (context, request, reply) -> {
-      if (closing) {
-        reply.failed(closed());
-        return Pending.ENDED;
-      }
-      inFlight.incrementAndGet();
-      return dispatch(node, context, request, reply);
+      common.take();
+      return dispatch(common, node, context, request, reply);
     };
   }
 
   public int inFlight() {
-    return inFlight.get();
+    return common.taken() + leaderless.taken();
   }
 
   public int waiting() {
-    return waiting.size();
+    return common.waiting() + leaderless.waiting();
   }
 
-  /** Throws {@code CLOSED} if the client is closing or closed. */
-  public void checkOpen() {
-    if (closing) {
-      throw closed();
-    }
-  }
-
-  /** Stops admitting calls. The future completes with true when no call is in flight. */
-  public CompletableFuture<Boolean> close() {
+  /** Fails all calls, and any later one, with {@code CLOSED}. */
+  public void close() {
     closing = true;
-    waiting.failAll(closed());
-    for (Admitted call : calls) {
-      // A long poll would otherwise stay open until the next change.
-      if (RequestType.of(call.request).isLongPoll()) {
-        call.evict();
-      }
-    }
-    if (inFlight.get() == 0) {
-      drained.complete(true);
-    }
-    return drained;
-  }
-
-  /** Fails the calls that are still in flight with {@code CLOSED}. */
-  public void evict() {
+    common.failWaiting(closed());
+    leaderless.failWaiting(closed());
     calls.forEach(Admitted::evict);
   }
 
-  private boolean tryAcquire() {
-    int count = inFlight.get();
-    while (count < options.maxCalls()) {
-      if (inFlight.compareAndSet(count, count + 1)) {
-        return true;
-      }
-      count = inFlight.get();
+  private Pending dispatchCommon(RequestContext context, Request request, Reply reply) {
+    if (leaderless.taken() > 0 && lacksLeader.test(request)) {
+      common.release();
+      return leaderless.await(context, request, reply);
     }
-    return false;
+    return dispatch(common, next, context, request, reply);
   }
 
-  private Pending dispatch(RequestContext context, Request request, Reply reply) {
-    return dispatch(next, context, request, reply);
+  private Pending dispatchLeaderless(RequestContext context, Request request, Reply reply) {
+    return dispatch(leaderless, next, context, request, reply);
   }
 
+  /** Starts a call that has taken one of the slots. */
   private Pending dispatch(
-      Interceptor chain, RequestContext context, Request request, Reply reply) {
-    Admitted call = new Admitted(context, request, reply);
+      Slots slots, Interceptor chain, RequestContext context, Request request, Reply reply) {
+    Admitted call = new Admitted(slots, context, request, reply);
     calls.add(call);
+    if (closing) {
+      call.failed(closed());
+      return Pending.ENDED;
+    }
     scheduleCheck();
     call.attach(call.nextStage(), chain.call(context, request, call));
     if (RequestType.of(request).isLongPoll()) {
       // A long poll is idle most of the time, so it does not count against the limit.
-      release();
-      admit.run();
+      call.releaseSlot();
     }
     return call;
   }
@@ -205,24 +204,12 @@ public final class Bulkhead implements Interceptor {
     for (Admitted call : calls) {
       if (call.context.remainingNanos(now) < -GRACE_NANOS) {
         platform.scheduler().execute(call::expire);
+      } else if (queuesAll && common.waiting() > 0 && lacksLeader.test(call.request)) {
+        call.moveToLeaderless();
       }
     }
     if (!calls.isEmpty()) {
       scheduleCheck();
-    }
-  }
-
-  private void admitWaiting() {
-    while (waiting.size() > 0 && tryAcquire()) {
-      if (!waiting.startFirst(this::dispatch)) {
-        release();
-      }
-    }
-  }
-
-  private void release() {
-    if (inFlight.decrementAndGet() == 0 && closing) {
-      drained.complete(true);
     }
   }
 
@@ -238,7 +225,11 @@ public final class Bulkhead implements Interceptor {
     private volatile boolean evicted;
     private volatile boolean shed;
 
-    Admitted(RequestContext context, Request request, Reply reply) {
+    @GuardedBy("this")
+    private @Nullable Slots slots;
+
+    Admitted(Slots slots, RequestContext context, Request request, Reply reply) {
+      this.slots = slots;
       this.context = context;
       this.request = request;
       this.reply = reply;
@@ -253,6 +244,28 @@ public final class Bulkhead implements Interceptor {
               "the deadline passed and the transport did not time out the call;"
                   + " the process is overloaded, or a listener or tracer blocks an I/O thread"));
       cancel();
+    }
+
+    void moveToLeaderless() {
+      synchronized (this) {
+        if (slots != common) {
+          return;
+        }
+        slots = leaderless;
+        leaderless.take();
+      }
+      common.release();
+    }
+
+    void releaseSlot() {
+      Slots held;
+      synchronized (this) {
+        held = slots;
+        slots = null;
+      }
+      if (held != null) {
+        held.release();
+      }
     }
 
     void shed() {
@@ -303,12 +316,7 @@ public final class Bulkhead implements Interceptor {
         return false;
       }
       calls.remove(this);
-      if (!RequestType.of(request).isLongPoll()) {
-        release();
-        if (waiting.size() > 0) {
-          admit.run();
-        }
-      }
+      releaseSlot();
       return true;
     }
   }

@@ -3,10 +3,12 @@ package dev.quoin.kv.client.call;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.AcceptedCalls;
 import dev.quoin.kv.spi.internal.ResponseSize;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Callbacks;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -44,6 +46,11 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   private boolean isRead;
   private boolean isOfLease;
 
+  /** Set while the client counts this call as unfinished. */
+  private @Nullable AcceptedCalls accepted;
+
+  private long acceptedBytes;
+
   /**
    * Creates the future of a call that has not started.
    *
@@ -68,18 +75,50 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     return refused;
   }
 
+  /** Counts the call until it ends and returns null, or returns why it must not start. */
+  @Nullable KvException admit(AcceptedCalls calls, Request request) {
+    long bytes =
+        callbacks == Calls.DIRECT || Bulkhead.isUpkeep(request)
+            ? AcceptedCalls.EXEMPT
+            : AcceptedCalls.bytesOf(request);
+    KvException refusal = checkRoom();
+    refusal = refusal != null ? refusal : calls.accept(bytes);
+    if (refusal == null) {
+      accepted = calls;
+      acceptedBytes = bytes;
+    }
+    if (RequestType.of(request).isLongPoll()) {
+      // Closing the client must not wait for the next change.
+      finish();
+    }
+    return refusal;
+  }
+
+  private void finish() {
+    AcceptedCalls calls;
+    synchronized (call) {
+      calls = accepted;
+      accepted = null;
+    }
+    if (calls != null) {
+      calls.finish(acceptedBytes);
+    }
+  }
+
   /**
    * Starts the call; must be called only once. A blocking call fails with {@code CANCELLED} without
    * being sent if the thread is already interrupted.
    */
   public CallFuture<T> start(Function<Reply, Pending> sender) {
-    KvException noRoom = checkRoom();
-    if (noRoom != null) {
-      failed(noRoom);
-    } else if (callbacks == Calls.DIRECT && Thread.currentThread().isInterrupted()) {
+    if (callbacks == Calls.DIRECT && Thread.currentThread().isInterrupted()) {
       failed(KvException.notApplied(ErrorCode.CANCELLED, "the call was not sent"));
     } else {
-      call.attach(call.nextStage(), sender.apply(this));
+      try {
+        call.attach(call.nextStage(), sender.apply(this));
+      } catch (RuntimeException | Error e) {
+        finish();
+        throw e;
+      }
     }
     startingThread = null;
     return this;
@@ -125,6 +164,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     } else {
       callbacks.execute(completion);
     }
+    finish();
   }
 
   /** Lets the thread that waits for this call enforce its deadline. */
@@ -147,6 +187,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
             Outcomes.ifUnknown(!isRead),
             "the deadline passed and the client did not end the call;"
                 + " the process is overloaded, or its heap was full"));
+    finish();
     call.cancel();
   }
 

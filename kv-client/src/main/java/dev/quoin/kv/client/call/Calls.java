@@ -2,6 +2,8 @@ package dev.quoin.kv.client.call;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.ClientListener;
+import dev.quoin.kv.spi.internal.AcceptedCalls;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -29,9 +31,19 @@ public final class Calls {
   private final Clock clock;
   private final CallTracer callTracer;
   private final Executor callbacks;
+  private final AcceptedCalls accepted;
+  private final ClientListener listener;
 
   private Calls(
-      Interceptor first, OwnWrites writes, Clock clock, CallTracer callTracer, Executor callbacks) {
+      Interceptor first,
+      OwnWrites writes,
+      Clock clock,
+      CallTracer callTracer,
+      Executor callbacks,
+      AcceptedCalls accepted,
+      ClientListener listener) {
+    this.accepted = accepted;
+    this.listener = listener;
     this.writes = writes;
     this.first = first;
     this.clock = clock;
@@ -39,13 +51,19 @@ public final class Calls {
     this.callbacks = callbacks;
   }
 
-  /** Creates an instance for blocking calls. */
-  public Calls(Interceptor first, Clock clock, CallTracer callTracer) {
-    this(new OwnWrites(first), clock, callTracer);
+  /** Returns an instance for blocking calls. The listener learns of the calls that it rejects. */
+  public static Calls of(
+      Interceptor first,
+      Clock clock,
+      CallTracer callTracer,
+      AcceptedCalls accepted,
+      ClientListener listener) {
+    OwnWrites writes = new OwnWrites(first);
+    return new Calls(writes, writes, clock, callTracer, DIRECT, accepted, listener);
   }
 
-  private Calls(OwnWrites first, Clock clock, CallTracer callTracer) {
-    this(first, first, clock, callTracer, DIRECT);
+  public AcceptedCalls accepted() {
+    return accepted;
   }
 
   /** Implements {@link dev.quoin.kv.spi.internal.cache.RemoteKeyspace#onWrite}. */
@@ -53,9 +71,9 @@ public final class Calls {
     return writes.add(listener);
   }
 
-  /** Returns a copy for asynchronous calls, whose futures are completed on {@code executor}. */
-  public Calls withCallbacks(Executor executor) {
-    return new Calls(first, writes, clock, callTracer, executor);
+  /** Returns a copy for asynchronous calls. */
+  public Calls async() {
+    return new Calls(first, writes, clock, callTracer, accepted.callbacks(), accepted, listener);
   }
 
   /** Returns a future for a call that has not started. */
@@ -65,7 +83,7 @@ public final class Calls {
 
   /** Returns a copy for blocking calls that go through {@code chain} instead. */
   public Calls via(Interceptor chain) {
-    return new Calls(chain, writes, clock, callTracer, DIRECT);
+    return new Calls(chain, writes, clock, callTracer, DIRECT, accepted, listener);
   }
 
   /** Starts a call whose response must be an instance of {@code kind}. */
@@ -85,6 +103,11 @@ public final class Calls {
     RequestContext context = RequestContext.until(clock.nanos() + timeoutNanos);
     CallFuture<T> future = future(decoder);
     future.setDeadline(clock, context.deadlineNanos(), request);
+    KvException refusal = future.admit(accepted, request);
+    if (refusal != null) {
+      listener.called(Verbs.of(request), refusal.code(), 0);
+      return CallFuture.refused(refusal);
+    }
     return future.start(reply -> callTracer.call(chain, context, request, reply));
   }
 

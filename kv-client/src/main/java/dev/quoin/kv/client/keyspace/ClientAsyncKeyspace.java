@@ -9,12 +9,15 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.ResultPage;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.client.call.Calls;
+import dev.quoin.kv.spi.internal.AcceptedCalls;
 import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.internal.EscapedWrites;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
@@ -29,12 +32,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The asynchronous API of a remote keyspace. Translates operations into requests and responses into
- * results. Every future that it returns is a {@link CallFuture}.
+ * results. The future of every single operation is a {@link CallFuture}.
  */
 public final class ClientAsyncKeyspace implements Edits.Async {
   final Calls calls;
@@ -42,7 +46,15 @@ public final class ClientAsyncKeyspace implements Edits.Async {
   private final Duration timeout;
   private final long timeoutNanos;
 
+  /** Whether this view makes the scans of an accepted {@link #page} call. */
+  private final boolean isPaging;
+
   public ClientAsyncKeyspace(Calls calls, String name, Duration timeout) {
+    this(calls, name, timeout, false);
+  }
+
+  private ClientAsyncKeyspace(Calls calls, String name, Duration timeout, boolean isPaging) {
+    this.isPaging = isPaging;
     Arguments.checkTimeout(timeout);
     this.calls = calls;
     this.name = name;
@@ -203,10 +215,33 @@ public final class ClientAsyncKeyspace implements Edits.Async {
   @Override
   public CallFuture<Page> scan(Scan scan) {
     Request request = new Request.Scan(name, Objects.requireNonNull(scan, "scan"), 1);
-    return calls.call(timeoutNanos, request, Response.Page.class, page -> page(scan, page));
+    return isPaging
+        ? calls.accepted().continueWith(() -> send(scan, request))
+        : send(scan, request);
   }
 
-  private static Page page(Scan scan, Response.Page page) {
+  private CallFuture<Page> send(Scan scan, Request request) {
+    return calls.call(timeoutNanos, request, Response.Page.class, page -> toPage(scan, page));
+  }
+
+  /** Counts the scans as one call, so that closing the client waits for the last of them. */
+  @Override
+  public CompletableFuture<ResultPage<Entry>> page(Scan scan, int size, @Nullable String token) {
+    if (isPaging) {
+      return Edits.Async.super.page(scan, size, token);
+    }
+    Objects.requireNonNull(scan, "scan");
+    KvException refusal = calls.accepted().accept(AcceptedCalls.CALL_BYTES);
+    if (refusal != null) {
+      return CallFuture.refused(refusal);
+    }
+    CompletableFuture<ResultPage<Entry>> scans =
+        new ClientAsyncKeyspace(calls, name, timeout, true).page(scan, size, token);
+    return Futures.unwrapping(
+        scans.whenComplete((page, failure) -> calls.accepted().finish(AcceptedCalls.CALL_BYTES)));
+  }
+
+  private static Page toPage(Scan scan, Response.Page page) {
     List<Entry> entries = page.entries();
     int last = entries.size() - 1;
     @Nullable Scan next =

@@ -6,17 +6,22 @@ import static dev.quoin.kv.client.ClientFixture.assertFailed;
 import static dev.quoin.kv.client.ClientFixture.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.AsyncKeyspace;
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.BulkheadOptions;
 import dev.quoin.kv.client.ClientFixture;
 import dev.quoin.kv.client.RetryOptions;
 import dev.quoin.kv.client.ScriptedCall;
+import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BulkheadTest {
@@ -55,6 +60,54 @@ class BulkheadTest {
       assertThat(each).isCompleted();
       assertThat(each.join()).isBetween(Duration.ZERO, Duration.ofMillis(200));
     }
+  }
+
+  @Test
+  void byDefaultABurstWaitsAndIsSentInOrder() {
+    fixture.answerAllCalls();
+    List<Bytes> keys = IntStream.range(0, 10_000).mapToObj(i -> Bytes.utf8("k" + i)).toList();
+    var writes = keys.stream().map(key -> fixture.keyspace().put(key, key)).toList();
+    assertThat(fixture.client().status().callsWaiting()).isEqualTo(10_000 - 4096);
+    fixture.advanceMillis(1_000);
+    writes.forEach(ClientFixture::assertAnswered);
+    assertThat(fixture.node.calls.stream().map(call -> call.request.key()).toList())
+        .isEqualTo(keys);
+  }
+
+  /** Starts puts of 1 MiB that together fill the memory budget, and returns the last. */
+  private static CompletableFuture<?> putMoreThanFits(AsyncKeyspace keyspace) {
+    Bytes value = Bytes.copyOf(new byte[1 << 20]);
+    for (long bytes = 0; bytes < ProcessMemory.limitBytes(); bytes += value.length()) {
+      ClientFixture.ignore(keyspace.put(KEY, value));
+    }
+    return keyspace.put(KEY, value);
+  }
+
+  @Test
+  void byDefaultOnlyAsynchronousCallsAreLimitedInBytes() {
+    AsyncKeyspace async = fixture.client().keyspace("users").async();
+    assertFailed(putMoreThanFits(async), ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
+    assertThat(fixture.keyspace().get(KEY)).as("a blocking call").isNotDone();
+    fixture.answerAllCalls();
+    fixture.advanceMillis(1_000);
+    assertThat(async.get(KEY)).isNotDone();
+  }
+
+  @Test
+  void explicitLimitsCountOnlyCalls() {
+    fixture.builder.bulkhead(new BulkheadOptions(1, 1_000_000));
+    assertThat(putMoreThanFits(fixture.client().keyspace("users").async())).isNotDone();
+  }
+
+  @Test
+  void callsOfLeasesGoAheadOfTheQueue() {
+    fixture.builder.bulkhead(new BulkheadOptions(1, Integer.MAX_VALUE));
+    gets(5);
+    ClientFixture.ignore(fixture.client().keyspace(Leases.KEYSPACE).async().get(KEY));
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.calls)
+        .extracting(call -> call.request.keyspace())
+        .containsExactly("users", Leases.KEYSPACE);
   }
 
   @Test

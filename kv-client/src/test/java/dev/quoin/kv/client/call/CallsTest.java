@@ -8,6 +8,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.client.ClientListener;
+import dev.quoin.kv.spi.internal.AcceptedCalls;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.trace.Tracer;
@@ -25,7 +27,13 @@ class CallsTest {
   void blockingCallEndsEvenIfItsResultIsLost() {
     AtomicBoolean cancelled = new AtomicBoolean();
     Interceptor silent = (context, request, reply) -> () -> cancelled.set(true);
-    Calls calls = new Calls(silent, Platform.system().clock(), new CallTracer(Tracer.NONE));
+    Calls calls =
+        Calls.of(
+            silent,
+            Platform.system().clock(),
+            new CallTracer(Tracer.NONE),
+            new AcceptedCalls("client", true, Platform.system()),
+            ClientListener.NONE);
     Request write = new Request.DeleteRange("users", KeyRange.prefix(KEY));
 
     KvException failure =

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.BulkheadOptions;
 import dev.quoin.kv.client.ClusterFixture;
 import dev.quoin.kv.spi.message.Request;
@@ -55,6 +56,39 @@ class LostShardTest {
                 + cluster.node("n2").sessions.size()
                 + cluster.node("n3").sessions.size())
         .isEqualTo(2);
+  }
+
+  /** Makes every node reject the calls for the lost key until its group has a leader again. */
+  private void loseTheLeader() {
+    cluster.started();
+    cluster.leaders.remove(1L);
+    cluster.publish();
+    for (String name : cluster.members) {
+      cluster.node(name).behaviour =
+          call -> {
+            if (lost.equals(call.request.key()) && !cluster.leaders.containsKey(1L)) {
+              call.fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
+            } else {
+              cluster.answer(name, call);
+            }
+          };
+    }
+  }
+
+  @Test
+  void aBurstForAShardWithoutALeaderDelaysNoOtherShardAndRidesOutTheElection() {
+    cluster.builder.bulkhead(new BulkheadOptions(4, Integer.MAX_VALUE));
+    loseTheLeader();
+    var burst = Stream.generate(() -> cluster.keyspace().put(lost, VALUE)).limit(100).toList();
+    CompletableFuture<?> other = cluster.keyspace().put(healthy, VALUE);
+    cluster.advanceMillis(1_000);
+    assertAnswered(other);
+    assertThat(cluster.client().status().callsInFlight()).isEqualTo(4);
+    cluster.leaders.put(1L, "n3");
+    cluster.publish();
+    cluster.advanceMillis(2_000);
+    burst.forEach(write -> assertAnswered(write));
+    assertThat(cluster.client().status().callsInFlight()).isZero();
   }
 
   @Test

@@ -4,6 +4,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Removes the {@link CompletionException}s in which dependent futures wrap a failure. */
 public final class Futures {
@@ -13,6 +14,22 @@ public final class Futures {
   public static Throwable unwrap(Throwable failure) {
     Throwable cause = failure.getCause();
     return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;
+  }
+
+  /** Returns a future with the same result, whose callbacks receive the original exception. */
+  public static <T extends @Nullable Object> CompletableFuture<T> unwrapping(
+      CompletableFuture<T> future) {
+    CompletableFuture<T> plain = new CompletableFuture<>();
+    var unused =
+        future.whenComplete(
+            (result, failure) -> {
+              if (failure == null) {
+                plain.complete(result);
+              } else {
+                plain.completeExceptionally(unwrap(failure));
+              }
+            });
+    return plain;
   }
 
   /** Waits for a future and throws its original exception, if that is unchecked. */

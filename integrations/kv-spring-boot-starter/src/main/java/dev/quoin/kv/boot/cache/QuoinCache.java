@@ -8,6 +8,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.boot.cache.CacheEntries.Found;
 import dev.quoin.kv.spi.codec.ObjectKeys;
+import dev.quoin.kv.spi.internal.Futures;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -263,7 +264,8 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     if (id == null) {
       return CompletableFuture.completedFuture(toValueWrapper(count(null)));
     }
-    return entries.readAsync(id).thenApply(entry -> toValueWrapper(count(decode(entry))));
+    return Futures.<@Nullable ValueWrapper>unwrapping(
+        entries.readAsync(id).thenApply(entry -> toValueWrapper(count(decode(entry)))));
   }
 
   @Override
@@ -276,7 +278,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     }
     Load own = new Load(new CompletableFuture<>(), null);
     // Only a miss may share a result: a read that began earlier could be stale.
-    return (CompletableFuture<T>)
+    CompletableFuture<@Nullable Object> retrieved =
         entries
             .readAsync(id)
             .<@Nullable Object>thenCompose(
@@ -302,6 +304,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
                               });
                   return own.result();
                 });
+    return (CompletableFuture<T>) Futures.unwrapping(retrieved);
   }
 
   private <T> CompletableFuture<@Nullable Object> loadAsync(

@@ -17,6 +17,7 @@ import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.spi.backup.BackupSource;
 import dev.quoin.kv.spi.internal.BlockingKeyspace;
 import dev.quoin.kv.spi.internal.Edits;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.internal.SnapshotView;
 import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.lease.Leases;
@@ -82,8 +83,9 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> transactAsync(
       Function<Transaction, T> work) {
-    return CompletableFuture.supplyAsync(
-        () -> transact(work), task -> cluster.thread("transaction", task));
+    return Futures.unwrapping(
+        CompletableFuture.supplyAsync(
+            () -> transact(work), task -> cluster.thread("transaction", task)));
   }
 
   @Override

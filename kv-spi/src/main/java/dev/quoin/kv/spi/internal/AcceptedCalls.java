@@ -1,0 +1,196 @@
+package dev.quoin.kv.spi.internal;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.runtime.BoundedExecutor;
+import dev.quoin.kv.spi.runtime.Callbacks;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls that a client or an embedded store has accepted and not finished. It bounds the memory
+ * that they hold, and lets {@code close} wait for them. Thread-safe.
+ */
+public final class AcceptedCalls {
+  /** The size of a call that is never rejected for its memory, such as one that blocks a thread. */
+  public static final long EXEMPT = 1;
+
+  /** The approximate size of a waiting call with its future and timer, without keys and values. */
+  public static final int CALL_BYTES = 640;
+
+  /** The approximate size of the objects around each key of a batch. */
+  private static final int KEY_BYTES = 96;
+
+  private static final int SHARE_OF_BUDGET = 2;
+
+  /** High, because a transaction function may block until another has run. */
+  private static final int MAX_TRANSACTION_THREADS = 1024;
+
+  private final String owner;
+  private final boolean limitsBytes;
+  private final Platform platform;
+  private final Callbacks callbacks;
+  private final Executor transactions;
+
+  /** Zero exactly if no call is unfinished, because every call has a positive size. */
+  private final AtomicLong heldBytes = new AtomicLong();
+
+  private final CountDownLatch finished = new CountDownLatch(1);
+
+  @SuppressWarnings("ThreadLocalUsage") // Each store has its own, and a value lives for one call.
+  private final ThreadLocal<Boolean> inAcceptedCall = new ThreadLocal<>();
+
+  private volatile boolean closing;
+
+  /**
+   * Creates an instance without calls.
+   *
+   * @param owner "client" or "store", for error messages
+   * @param limitsBytes false if the application has limited the number of calls instead
+   */
+  public AcceptedCalls(String owner, boolean limitsBytes, Platform platform) {
+    this.owner = owner;
+    this.limitsBytes = limitsBytes;
+    this.platform = platform;
+    this.callbacks = new Callbacks(platform);
+    this.transactions = new BoundedExecutor(platform.scheduler()::execute, MAX_TRANSACTION_THREADS);
+  }
+
+  /** Returns the heap that a call holds while it waits. */
+  public static long bytesOf(Request request) {
+    return CALL_BYTES + request.bytes() + (long) KEY_BYTES * RequestKeys.count(request);
+  }
+
+  /** Returns the executor that completes the futures of asynchronous calls. */
+  public Callbacks callbacks() {
+    return callbacks;
+  }
+
+  /** Accepts a call and returns null, or returns why not. Follow with {@link #finish}. */
+  public @Nullable KvException accept(long bytes) {
+    long before = heldBytes.getAndAdd(bytes);
+    if (isClosed()) {
+      finish(bytes);
+      return closed();
+    }
+    long limit = ProcessMemory.limitBytes() / SHARE_OF_BUDGET;
+    if (limitsBytes && bytes != EXEMPT && before >= limit) {
+      finish(bytes);
+      return KvException.notApplied(
+          ErrorCode.OVERLOADED,
+          "unfinished asynchronous calls hold "
+              + limit
+              + " bytes; wait for some to complete before starting more");
+    }
+    return null;
+  }
+
+  /** Ends a call, before its continuations run. */
+  public void finish(long bytes) {
+    if (heldBytes.addAndGet(-bytes) == 0 && closing) {
+      // Behind the results, so that their futures complete first.
+      callbacks.execute(finished::countDown);
+    }
+  }
+
+  /** Throws {@code CLOSED} if this thread may start no more calls. */
+  public void checkOpen() {
+    if (isClosed()) {
+      throw closed();
+    }
+  }
+
+  private boolean isClosed() {
+    return closing && inAcceptedCall.get() == null;
+  }
+
+  private KvException closed() {
+    return KvException.notApplied(ErrorCode.CLOSED, "the " + owner + " is closed");
+  }
+
+  /** Runs a step of an accepted call, which may start calls even while the owner closes. */
+  public <T extends @Nullable Object> T continueWith(Supplier<T> step) {
+    if (inAcceptedCall.get() != null) {
+      return step.get();
+    }
+    inAcceptedCall.set(true);
+    try {
+      return step.get();
+    } finally {
+      inAcceptedCall.remove();
+    }
+  }
+
+  /** Runs a transaction on a background thread, unless it waits longer than the timeout for one. */
+  public <T extends @Nullable Object> CompletableFuture<T> transactAsync(
+      Duration timeout, Supplier<T> transaction) {
+    KvException refusal = callbacks.checkRoom();
+    refusal = refusal != null ? refusal : accept(CALL_BYTES);
+    if (refusal != null) {
+      return CompletableFuture.failedFuture(refusal);
+    }
+    CompletableFuture<T> future = new CompletableFuture<>();
+    long deadlineNanos = platform.clock().nanos() + Arguments.nanos(timeout);
+    try {
+      transactions.execute(() -> run(transaction, deadlineNanos, future));
+    } catch (RuntimeException | Error noThread) {
+      finish(CALL_BYTES);
+      throw noThread;
+    }
+    return future;
+  }
+
+  private <T extends @Nullable Object> void run(
+      Supplier<T> transaction, long deadlineNanos, CompletableFuture<T> future) {
+    try {
+      if (platform.clock().nanos() - deadlineNanos >= 0) {
+        throw KvException.notApplied(
+            ErrorCode.DEADLINE_EXCEEDED,
+            "the deadline passed while the transaction was waiting for a thread");
+      }
+      if (!future.isDone()) {
+        T result = continueWith(transaction);
+        callbacks.execute(() -> future.complete(result));
+      }
+    } catch (Throwable e) {
+      // Other JVM languages throw checked exceptions without declaring them.
+      callbacks.execute(() -> future.completeExceptionally(e));
+    } finally {
+      finish(CALL_BYTES);
+    }
+  }
+
+  /**
+   * Rejects new calls, and waits for the accepted ones. An interrupt ends the wait early, and the
+   * interrupt status is preserved.
+   */
+  public void close(Duration timeout) {
+    closing = true;
+    // A transaction function that closes its store would wait for itself.
+    if (heldBytes.get() == 0 || inAcceptedCall.get() != null) {
+      return;
+    }
+    long nanos = Arguments.nanos(timeout);
+    Scheduler.Cancellable timer =
+        platform.scheduler().schedule(finished::countDown, Duration.ofNanos(nanos));
+    try {
+      // Also in real time, because this thread may be the one that drives a simulated scheduler.
+      boolean unused = finished.await(nanos, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      timer.cancel();
+    }
+  }
+}
