@@ -17,6 +17,7 @@ import dev.quoin.kv.client.keyspace.ClientKeyspace;
 import dev.quoin.kv.client.keyspace.ClientSnapshot;
 import dev.quoin.kv.client.keyspace.ClientTransactions;
 import dev.quoin.kv.client.keyspace.ClientWatches;
+import dev.quoin.kv.client.pool.Breakers;
 import dev.quoin.kv.client.pool.Nodes;
 import dev.quoin.kv.spi.backup.BackupSource;
 import dev.quoin.kv.spi.internal.AcceptedCalls;
@@ -54,7 +55,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The client is thread-safe; create one and share it. It connects on first use and reconnects
  * automatically. Failed calls are retried until their deadline when that is safe. Writes belong to
- * a session, so a write that is sent twice is applied only once.
+ * a session, so a write that is sent twice is applied only once. Once an outage has outlasted a
+ * call's timeout, further calls fail at once with {@code UNAVAILABLE} until it ends.
  *
  * <p>Blocking methods may be called on virtual threads. An interrupt cancels the call, which fails
  * with {@code CANCELLED}; the exception's outcome says whether a write may have been applied.
@@ -71,6 +73,7 @@ public final class KvClient implements Kv, BackupSource {
   private final FirstUse firstUse;
   private final Bulkhead bulkhead;
   private final Nodes nodes;
+  private final Breakers breakers;
   private final ClientTransport transport;
   private final Duration timeout;
   private final Duration closeTimeout;
@@ -92,12 +95,14 @@ public final class KvClient implements Kv, BackupSource {
       FirstUse firstUse,
       Bulkhead bulkhead,
       Nodes nodes,
+      Breakers breakers,
       ClientListener listener) {
     this.calls = calls;
     this.firstUse = firstUse;
     builder.closeActions.forEach(closeActions::add);
     this.bulkhead = bulkhead;
     this.nodes = nodes;
+    this.breakers = breakers;
     this.transport = transport;
     this.timeout = builder.timeout;
     this.closeTimeout = builder.closeTimeout;
@@ -247,6 +252,10 @@ public final class KvClient implements Kv, BackupSource {
         calls, firstUse, bulkhead, nodes, transport.name(), Arguments.nanos(timeout));
   }
 
+  String name() {
+    return breakers.client();
+  }
+
   /** Returns a snapshot of the client's calls and connections. Also works after {@link #close}. */
   public ClientStatus status() {
     return new ClientStatus(bulkhead.inFlight(), bulkhead.waiting(), nodes.status());
@@ -276,6 +285,7 @@ public final class KvClient implements Kv, BackupSource {
     accepted.close(closeTimeout);
     bulkhead.close();
     nodes.close();
+    breakers.close();
     if (ownsTransport) {
       transport.close();
     }

@@ -7,10 +7,12 @@ import dev.quoin.kv.client.call.CallTimer;
 import dev.quoin.kv.client.call.CallTracer;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.client.call.ClientEvents;
+import dev.quoin.kv.client.call.FailFast;
 import dev.quoin.kv.client.call.FirstUse;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.keyspace.SharedWatches;
 import dev.quoin.kv.client.pool.AuthenticatingTransport;
+import dev.quoin.kv.client.pool.Breakers;
 import dev.quoin.kv.client.pool.Node;
 import dev.quoin.kv.client.pool.Nodes;
 import dev.quoin.kv.client.retry.EventualCalls;
@@ -26,6 +28,7 @@ import dev.quoin.kv.spi.trace.Tracer;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Endpoint;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -47,6 +50,8 @@ public final class KvClientBuilder {
   Platform platform = Platform.system();
   boolean ownsTransport = true;
   final List<Runnable> closeActions = new ArrayList<>();
+  private String name = "default";
+  private @Nullable CircuitBreakerRegistry breakerRegistry;
   private ClientListener givenListener = ClientListener.NONE;
   private PoolOptions pool = PoolOptions.defaults();
   private BreakerOptions breaker = BreakerOptions.defaults();
@@ -134,6 +139,34 @@ public final class KvClientBuilder {
   /** Sets the options of each node's circuit breaker. */
   public KvClientBuilder breaker(BreakerOptions options) {
     breaker = Objects.requireNonNull(options, "breaker");
+    return this;
+  }
+
+  /**
+   * Keeps the circuit breakers in the application's registry, as {@code quoin-NAME-HOST:PORT}, so
+   * that they appear in its events and metrics. They leave it with their node or the client.
+   *
+   * <p>{@link #breaker} configures them, not the registry's defaults. They record no durations.
+   * Forcing one open keeps this client's calls away from its node. Event consumers run on I/O
+   * threads, and must not block.
+   */
+  public KvClientBuilder breakerRegistry(CircuitBreakerRegistry registry) {
+    breakerRegistry = Objects.requireNonNull(registry, "registry");
+    return this;
+  }
+
+  /**
+   * Names the client in its log messages, meters and circuit breakers. The default is {@code
+   * default}. If an open client has that name in the same registry, this one gets a suffix there,
+   * as in {@code default-2}.
+   *
+   * @throws KvException {@code INVALID_ARGUMENT} if the name is blank
+   */
+  public KvClientBuilder name(String clientName) {
+    if (clientName.isBlank()) {
+      throw Settings.invalid("name", "\"" + clientName + "\"", "not blank");
+    }
+    name = clientName;
     return this;
   }
 
@@ -256,8 +289,11 @@ public final class KvClientBuilder {
     ClientListener listener =
         givenListener == ClientListener.NONE
             ? givenListener
-            : new ClientEvents(givenListener, platform);
+            : new ClientEvents(
+                givenListener instanceof KvClientMetrics metrics ? metrics.copy() : givenListener,
+                platform);
     ReadTokens tokens = new ReadTokens();
+    Breakers breakers = new Breakers(name, breaker, breakerRegistry);
     Nodes nodes =
         new Nodes(
             endpoints,
@@ -266,7 +302,7 @@ public final class KvClientBuilder {
                     endpoint,
                     effective,
                     pool,
-                    breaker,
+                    breakers,
                     batching,
                     platform,
                     tokens,
@@ -276,10 +312,12 @@ public final class KvClientBuilder {
     Router router = new Router(nodes, effective.name(), tokens, platform);
     Bulkhead admission =
         new Bulkhead(chain(router, listener), bulkhead, router::lacksLeader, platform);
+    Interceptor guarded =
+        new FailFast(admission, router, Arguments.nanos(retry.longestPause()), platform.clock());
     Interceptor timed =
         listener == ClientListener.NONE
-            ? admission
-            : new CallTimer(admission, platform.clock(), listener);
+            ? guarded
+            : new CallTimer(guarded, platform.clock(), listener);
     FirstUse firstUse = new FirstUse(timed);
     Calls calls =
         Calls.of(
@@ -288,7 +326,8 @@ public final class KvClientBuilder {
             new CallTracer(tracer == Tracer.NONE ? platform.tracer() : tracer),
             new AcceptedCalls("client", Bulkhead.queuesAll(bulkhead), platform),
             listener);
-    KvClient client = new KvClient(this, effective, calls, firstUse, admission, nodes, listener);
+    KvClient client =
+        new KvClient(this, effective, calls, firstUse, admission, nodes, breakers, listener);
     listener.opened(client);
     return client;
   }

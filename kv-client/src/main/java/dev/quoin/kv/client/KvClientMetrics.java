@@ -2,18 +2,19 @@ package dev.quoin.kv.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.call.ClientNames;
 import dev.quoin.kv.spi.transport.Endpoint;
 import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Records a client's metrics in a Micrometer registry. Install it with {@code
  * KvClient.builder().listener(KvClientMetrics.in(registry))}.
  *
- * <p>An instance serves one client at a time. Gauges describe the most recently opened client and
- * are removed when it closes. Counters and timers remain and keep counting for the next client.
+ * <p>Clients may share a registry. Every meter has the tag {@code client}, with the {@linkplain
+ * KvClientBuilder#name name} of its client. Gauges are removed when the client closes. Counters and
+ * timers remain, and keep counting for the next client of that name. A listener that delegates to
+ * this one needs an instance for each client.
  *
  * <ul>
  *   <li>{@code quoin.client.calls}: call latency by {@code verb} and {@code outcome}, which is
@@ -42,12 +45,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KvClientMetrics implements ClientListener {
   private static final String PREFIX = "quoin.client.";
+  private static final String CLIENT = "client";
 
   private final MeterRegistry registry;
   private final ConcurrentHashMap<TimerKey, Timer> timers = new ConcurrentHashMap<>();
-  private final Set<Endpoint> nodesWithGauges = ConcurrentHashMap.newKeySet();
-  private final Queue<Gauge> gauges = new ConcurrentLinkedQueue<>();
+  private final Set<Endpoint> nodesWithGauges = new HashSet<>();
+  private final List<Gauge> gauges = new ArrayList<>();
   private volatile @Nullable KvClient client;
+  private volatile String clientName = "default";
 
   private record TimerKey(Verb verb, @Nullable ErrorCode failure) {}
 
@@ -60,9 +65,19 @@ public final class KvClientMetrics implements ClientListener {
     return new KvClientMetrics(registry);
   }
 
+  /** Returns a listener for one client, because most events do not say whose they are. */
+  ClientListener copy() {
+    return new KvClientMetrics(registry);
+  }
+
   @Override
-  public void opened(KvClient opened) {
-    removeGauges();
+  public synchronized void opened(KvClient opened) {
+    KvClient previous = client;
+    if (previous != null) {
+      closed(previous);
+    }
+    clientName = ClientNames.claim(registry, opened.name());
+    timers.clear();
     client = opened;
     gauge(opened, "calls.active", Tags.empty(), it -> it.status().callsInFlight());
     gauge(opened, "calls.waiting", Tags.empty(), it -> it.status().callsWaiting());
@@ -70,28 +85,18 @@ public final class KvClientMetrics implements ClientListener {
   }
 
   @Override
-  public void closed(KvClient closed) {
+  public synchronized void closed(KvClient closed) {
     if (client == closed) {
       client = null;
-      removeGauges();
+      nodesWithGauges.clear();
+      gauges.forEach(registry::remove);
+      gauges.clear();
+      ClientNames.release(registry, clientName);
     }
   }
 
-  /** Removes this listener's gauges, except those that another client has since replaced. */
-  private void removeGauges() {
-    nodesWithGauges.clear();
-    for (Gauge gauge = gauges.poll(); gauge != null; gauge = gauges.poll()) {
-      Gauge own = gauge;
-      Meter.Id id = gauge.getId();
-      if (registry.find(id.getName()).tags(id.getTags()).gauges().stream()
-          .anyMatch(registered -> registered == own)) {
-        registry.remove(gauge);
-      }
-    }
-  }
-
-  private void registerNodeGauges(KvClient owner, Endpoint endpoint) {
-    if (!nodesWithGauges.add(endpoint)) {
+  private synchronized void registerNodeGauges(KvClient owner, Endpoint endpoint) {
+    if (client != owner || !nodesWithGauges.add(endpoint)) {
       return;
     }
     gauge(owner, endpoint, "pool.connections", Tags.empty(), NodeStatus::connections);
@@ -117,10 +122,13 @@ public final class KvClientMetrics implements ClientListener {
     gauge(owner, name, node(endpoint).and(tags), it -> valueOf(it, endpoint, value));
   }
 
-  /** Registers a gauge, first removing any earlier one, which the registry would keep. */
   private void gauge(KvClient owner, String name, Tags tags, ToDoubleFunction<KvClient> value) {
-    registry.removeByPreFilterId(new Meter.Id(PREFIX + name, tags, null, null, Meter.Type.GAUGE));
-    gauges.add(Gauge.builder(PREFIX + name, owner, value).tags(tags).register(registry));
+
+    gauges.add(
+        Gauge.builder(PREFIX + name, owner, value)
+            .tags(tags)
+            .tag(CLIENT, clientName)
+            .register(registry));
   }
 
   /** Returns 0 for a node that has left the cluster. */
@@ -143,6 +151,7 @@ public final class KvClientMetrics implements ClientListener {
   private Timer timer(TimerKey call) {
     ErrorCode failure = call.failure();
     return Timer.builder(PREFIX + "calls")
+        .tag(CLIENT, clientName)
         .tag("verb", lowerCase(call.verb()))
         .tag("outcome", failure == null ? "ok" : lowerCase(failure))
         .register(registry);
@@ -187,9 +196,10 @@ public final class KvClientMetrics implements ClientListener {
     count("sessions.expired", Tags.empty());
   }
 
-  /** Takes an {@code Iterable}, because Micrometer 1.15 lacks the overload for {@code Tags}. */
-  private void count(String name, Iterable<Tag> tags) {
-    registry.counter(PREFIX + name, tags).increment();
+  private void count(String name, Tags tags) {
+    // Micrometer 1.15 lacks the overload for Tags.
+    Iterable<Tag> all = tags.and(CLIENT, clientName);
+    registry.counter(PREFIX + name, all).increment();
   }
 
   private static Tags node(Endpoint endpoint) {

@@ -109,6 +109,21 @@ class IntegrationTest {
   }
 
   @Test
+  void clientsThatShareARegistryAndAListenerHaveTheirOwnMeters() {
+    KvClientMetrics metrics = KvClientMetrics.in(registry);
+    ClientFixture lasting = connected(metrics);
+    ClientFixture brief = connected(metrics);
+    assertThat(gauge("pool.connections", "client", "default-2")).isEqualTo(1);
+    brief.client().close();
+    lasting.node.breakConnections();
+    lasting.advanceMillis(10);
+    assertThat(gauge("pool.connections", "client", "default")).isEqualTo(1);
+    assertThat(count("reconnects", "client", "default")).isEqualTo(1);
+    assertThat(count("connects", "client", "default-2")).isEqualTo(1);
+    assertThat(registry.find("quoin.client.calls.active").gauges()).hasSize(1);
+  }
+
+  @Test
   void clientMetricsCountExpiredSessionsAndTheResultingFailedCall() {
     fixture.builder.listener(KvClientMetrics.in(registry));
     CompletableFuture<?> write = fixture.keyspace().put(KEY, VALUE);

@@ -6,14 +6,12 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.opener.Capacities;
 import dev.quoin.kv.opener.CapacityRestorer;
-import dev.quoin.kv.opener.OutageGuard;
 import dev.quoin.kv.spi.lease.SharedLease;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,8 +49,6 @@ public final class QuoinCacheManager implements CacheManager {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** One for each keyspace, shared by its caches. */
-  private final Map<String, OutageGuard> guards = new HashMap<>();
-
   QuoinCacheManager(QuoinCachingProvider provider, Settings settings) {
     this.provider = provider;
     this.settings = settings;
@@ -151,11 +147,10 @@ public final class QuoinCacheManager implements CacheManager {
       String name, Class<K> keyType, Class<V> valueType) {
     String where = bounded.contains(name) ? bounded.keyspace() : settings.keyspace();
     Keyspace keyspace = StoredEntries.call(() -> store.kv().keyspace(where));
-    OutageGuard guard = guards.computeIfAbsent(where, absent -> new OutageGuard(keyspace));
+
     return new StoredEntries<>(
         keyspace,
         near.reader(name, keyspace),
-        guard,
         settings.namespace(),
         name,
         settings.codec(keyType, valueType, !bounded.contains(name)),

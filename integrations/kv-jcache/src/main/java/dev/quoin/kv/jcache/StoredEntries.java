@@ -12,7 +12,6 @@ import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
-import dev.quoin.kv.opener.OutageGuard;
 import dev.quoin.kv.opener.Prefixes;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -116,7 +115,7 @@ final class StoredEntries<K, V> {
 
   private final Keyspace keyspace;
   private final @Nullable Function<Bytes, Optional<Entry>> near;
-  private final OutageGuard guard;
+
   private final String name;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
   private final Bytes prefix;
@@ -129,7 +128,6 @@ final class StoredEntries<K, V> {
   StoredEntries(
       Keyspace keyspace,
       @Nullable Function<Bytes, Optional<Entry>> near,
-      OutageGuard guard,
       String namespace,
       String name,
       SerializationCodec codec,
@@ -137,7 +135,7 @@ final class StoredEntries<K, V> {
       Class<V> valueType) {
     this.keyspace = keyspace;
     this.near = near;
-    this.guard = guard;
+
     this.name = name;
     this.codec = codec;
     this.keyType = keyType;
@@ -185,16 +183,12 @@ final class StoredEntries<K, V> {
     return stored.origin() == origin;
   }
 
-  private <T> T request(Supplier<T> call) {
-    return call(() -> guard.call(call));
-  }
-
   Found<V> read(List<Bytes> ids) {
     if (ids.size() > 1) {
       return readAll(List.of(ids)).get(0);
     }
     Bytes id = ids.get(0);
-    return found(id, List.of(), request(() -> keyspace.get(id)).orElse(null));
+    return found(id, List.of(), call(() -> keyspace.get(id)).orElse(null));
   }
 
   /** Like {@link #read}, but possibly from the near cache, so no write may depend on the result. */
@@ -204,7 +198,7 @@ final class StoredEntries<K, V> {
       return read(ids);
     }
     Map<Bytes, Entry> entries = new HashMap<>();
-    ids.forEach(id -> request(() -> reader.apply(id)).ifPresent(entry -> entries.put(id, entry)));
+    ids.forEach(id -> call(() -> reader.apply(id)).ifPresent(entry -> entries.put(id, entry)));
     Found<V> found = found(ids, entries);
     V value = found.decoded();
     // Hibernate decides whether it may write from an absent key, or from the version or lock that
@@ -217,7 +211,7 @@ final class StoredEntries<K, V> {
   /** Returns the state of each key, in the same order. */
   List<Found<V>> readAll(List<List<Bytes>> keys) {
     List<Bytes> all = keys.stream().flatMap(List::stream).toList();
-    Map<Bytes, Entry> entries = request(() -> keyspace.getAll(all));
+    Map<Bytes, Entry> entries = call(() -> keyspace.getAll(all));
     return keys.stream().map(ids -> found(ids, entries)).toList();
   }
 
@@ -270,7 +264,7 @@ final class StoredEntries<K, V> {
   /** Writes the value of a key that has only one ID. */
   void put(Bytes id, Bytes key, Bytes value, Expiry expiry) {
     Bytes stored = new Stored(origin, sequence.incrementAndGet(), key, value).encode();
-    request(() -> keyspace.put(id, stored, PutOptions.ALWAYS.expires(expiry)));
+    call(() -> keyspace.put(id, stored, PutOptions.ALWAYS.expires(expiry)));
   }
 
   /**
@@ -285,27 +279,26 @@ final class StoredEntries<K, V> {
     expected.hidden().forEach(this::delete);
     Bytes id = expected.id();
     Version version = expected.version();
-    return request(
-            () ->
-                version == null
-                    ? keyspace.putIfAbsent(id, stored, effective)
-                    : keyspace.compareAndSet(id, version, stored, effective))
+    return call(() ->
+            version == null
+                ? keyspace.putIfAbsent(id, stored, effective)
+                : keyspace.compareAndSet(id, version, stored, effective))
         .isPresent();
   }
 
   /** Changes the expiry of an entry that has just been read. */
   void expire(Bytes id, Expiry expiry) {
     if (!expiry.equals(Expiry.KEPT)) {
-      request(() -> keyspace.expire(id, expiry));
+      call(() -> keyspace.expire(id, expiry));
     }
   }
 
   void delete(Bytes id) {
-    request(() -> keyspace.delete(id));
+    call(() -> keyspace.delete(id));
   }
 
   void clear() {
-    request(() -> Prefixes.delete(keyspace, prefix));
+    call(() -> Prefixes.delete(keyspace, prefix));
   }
 
   /** An entry that an iterator has found. */

@@ -32,6 +32,7 @@ final class ExtraProperties extends AbstractBindHandler {
 
   private static final List<String> NAMES =
       List.of(
+          QuoinBreakers.PROPERTY,
           "quoin.token-file",
           "quoin.password-file",
           "quoin.tls.ca",

@@ -71,6 +71,7 @@ public final class QuoinAutoConfiguration {
               member,
               ExtraProperties.opener(properties, context.getEnvironment()),
               observer.getIfAvailable(() -> StoreObserver.NONE),
+              QuoinBreakers.option(context),
               bundles.getIfAvailable(),
               context.getClassLoader())
           .open(replacement);

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
@@ -26,6 +27,7 @@ record StoreFactory(
     MemberProperties member,
     StoreOpener opener,
     StoreObserver observer,
+    Consumer<KvClientBuilder> breakers,
     @Nullable SslBundles bundles,
     @Nullable ClassLoader loader) {
   private static final String MEMBER_CLASS = "dev.quoin.kv.member.KvMember";
@@ -104,9 +106,18 @@ record StoreFactory(
         member,
         client -> {
           opener.configure(client);
-          observer.configure(client);
+          configure(client);
         },
         observer);
+  }
+
+  /**
+   * Names the client after its bean, because its meters reach the application's registry only
+   * later, when a client of the application may have the default name.
+   */
+  private void configure(KvClientBuilder client) {
+    observer.configure(client.name("kv"));
+    breakers.accept(client);
   }
 
   private static void rejectWithMember(boolean isSet, String property, String action) {
@@ -126,7 +137,7 @@ record StoreFactory(
           "Check quoin.endpoints (host:port,host:port, without a scheme), and any files in quoin.token-file, quoin.password-file and quoin.tls.",
           e);
     }
-    observer.configure(builder);
+    configure(builder);
     KvClient client = builder.build();
     try {
       if (properties.connectAtStartup()) {

@@ -17,6 +17,7 @@ import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.testkit.TestCluster;
 import dev.quoin.kv.testkit.TestKv;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -318,6 +319,33 @@ final class AutoConfigurationTest {
                     .anyMatch(timer -> timer.count() > 0);
               });
     }
+  }
+
+  @Test
+  void theClientUsesTheBreakerRegistryOnlyIfAPropertyAsksForIt() {
+    CircuitBreakerRegistry registry = CircuitBreakerRegistry.ofDefaults();
+    String endpoint = "127.0.0.1:" + FreePorts.next(1);
+    String property = "quoin.register-circuit-breakers=true";
+    var client =
+        runner.withPropertyValues("quoin.endpoints=" + endpoint, "quoin.connect-at-startup=false");
+    var withBean = client.withBean(CircuitBreakerRegistry.class, () -> registry);
+
+    withBean.run(
+        context -> {
+          assertThat(context).hasSingleBean(KvClient.class);
+          assertThat(registry.getAllCircuitBreakers()).isEmpty();
+        });
+    withBean
+        .withPropertyValues(property)
+        .run(context -> assertThat(registry.find("quoin-kv-" + endpoint)).isPresent());
+    assertThat(registry.getAllCircuitBreakers()).isEmpty();
+    client
+        .withPropertyValues(property)
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining("no unique CircuitBreakerRegistry"));
   }
 
   @Test

@@ -46,9 +46,9 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   private boolean isRead;
   private boolean isOfLease;
 
-  /** Set while the client counts this call as unfinished. */
   private @Nullable AcceptedCalls accepted;
 
+  /** Positive while the client counts this call as unfinished. */
   private long acceptedBytes;
 
   /**
@@ -95,13 +95,13 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   }
 
   private void finish() {
-    AcceptedCalls calls;
+    long bytes;
     synchronized (call) {
-      calls = accepted;
-      accepted = null;
+      bytes = acceptedBytes;
+      acceptedBytes = 0;
     }
-    if (calls != null) {
-      calls.finish(acceptedBytes);
+    if (accepted != null && bytes > 0) {
+      accepted.finish(bytes);
     }
   }
 
@@ -153,7 +153,16 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
 
   @Override
   public void failed(KvException failure) {
-    end(() -> completeExceptionally(failure), SMALL_BYTES);
+    AcceptedCalls calls = accepted;
+    if (calls != null
+        && callbacks != Calls.DIRECT
+        && Thread.currentThread() == startingThread
+        && failure.code() == ErrorCode.UNAVAILABLE) {
+      // A continuation that retries during an outage would otherwise overflow the stack.
+      calls.defer(() -> failed(failure));
+    } else {
+      end(() -> completeExceptionally(failure), SMALL_BYTES);
+    }
   }
 
   private void end(Runnable completion, long bytes) {

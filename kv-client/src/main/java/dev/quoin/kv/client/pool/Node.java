@@ -3,7 +3,6 @@ package dev.quoin.kv.client.pool;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.BatcherOptions;
-import dev.quoin.kv.client.BreakerOptions;
 import dev.quoin.kv.client.BreakerState;
 import dev.quoin.kv.client.ClientListener;
 import dev.quoin.kv.client.NodeStatus;
@@ -11,6 +10,7 @@ import dev.quoin.kv.client.PoolOptions;
 import dev.quoin.kv.client.batching.Batcher;
 import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Interceptor;
+import dev.quoin.kv.client.call.Outage;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.session.ReadTokens;
@@ -64,7 +64,7 @@ public final class Node implements Interceptor {
       Endpoint endpoint,
       ClientTransport transport,
       PoolOptions pool,
-      BreakerOptions breaker,
+      Breakers breakers,
       @Nullable BatcherOptions batching,
       Platform platform,
       ReadTokens tokens,
@@ -72,11 +72,11 @@ public final class Node implements Interceptor {
       BooleanSupplier hasAlternative,
       boolean retries) {
     this.endpoint = endpoint;
-    this.breaker = new NodeBreaker(endpoint, breaker, platform.clock(), listener);
+    this.breaker = new NodeBreaker(endpoint, breakers, platform.clock(), listener);
     this.pool =
         new Pool(
             endpoint, transport, pool, platform, this.breaker, listener, hasAlternative, retries);
-    this.probes = breaker.probes();
+    this.probes = breakers.options.probes();
     this.tokens = tokens;
     this.clock = platform.clock();
     this.suspectUntilNanos = clock.nanos();
@@ -119,6 +119,15 @@ public final class Node implements Interceptor {
   /** Returns whether the node may be unreachable, regardless of its circuit breaker. */
   boolean isSuspect() {
     return !pool.isReady() || suspectUntilNanos - clock.nanos() > 0;
+  }
+
+  /** Returns the outage of a node that has not responded since it was last silent, or null. */
+  public @Nullable Outage outage() {
+    return breaker.outage();
+  }
+
+  NodeBreaker breaker() {
+    return breaker;
   }
 
   /** Returns whether the breaker is open or the pool cannot connect. */

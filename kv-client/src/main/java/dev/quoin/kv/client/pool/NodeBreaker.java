@@ -2,16 +2,13 @@ package dev.quoin.kv.client.pool;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.client.BreakerOptions;
 import dev.quoin.kv.client.BreakerState;
 import dev.quoin.kv.client.ClientListener;
+import dev.quoin.kv.client.call.Outage;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.Endpoint;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowType;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -28,50 +25,58 @@ import org.jspecify.annotations.Nullable;
  * Resilience4j 2.2, which Spring Cloud selects, cannot be configured with the platform's clock.
  */
 final class NodeBreaker {
-  private static final Duration NEVER = Duration.ofDays(365);
 
   private final Endpoint endpoint;
   private final Clock clock;
   private final long openForNanos;
   private final ClientListener listener;
+  private final Breakers breakers;
   private final CircuitBreaker breaker;
+  private final Reachability reachability;
   private volatile BreakerState state = BreakerState.CLOSED;
   private volatile @Nullable KvException lastFailure;
   private volatile long openedNanos;
 
-  NodeBreaker(Endpoint endpoint, BreakerOptions options, Clock clock, ClientListener listener) {
+  NodeBreaker(Endpoint endpoint, Breakers breakers, Clock clock, ClientListener listener) {
     this.endpoint = endpoint;
     this.clock = clock;
-    this.openForNanos = Arguments.nanos(options.openFor());
+    this.openForNanos = Arguments.nanos(breakers.options.openFor());
     this.listener = listener;
-    CircuitBreakerConfig config =
-        CircuitBreakerConfig.custom()
-            // Not the lock-free window, which links a new node for each call. Once one node is in
-            // the old generation, every later one survives, and the application's GC pauses grow.
-            .slidingWindow(options.window(), options.minimumCalls(), SlidingWindowType.COUNT_BASED)
-            .failureRateThreshold(options.failurePercent())
-            .slowCallDurationThreshold(NEVER)
-            .waitDurationInOpenState(NEVER)
-            .permittedNumberOfCallsInHalfOpenState(options.probes())
-            .writableStackTraceEnabled(false)
-            .build();
-    this.breaker = CircuitBreaker.of(endpoint.toString(), config);
+    this.breakers = breakers;
+    this.breaker = breakers.create(endpoint);
+    this.reachability = new Reachability(breakers.client(), endpoint);
   }
 
+  /** Returns the state, which the application may have changed through its registry. */
   BreakerState state() {
+    if (stateOf(breaker) != state) {
+      publishState();
+    }
     return state;
+  }
+
+  /** Returns the node's outage, or null unless it is lost. */
+  @Nullable Outage outage() {
+    return reachability.outage();
   }
 
   /** Returns whether the breaker is open and not yet ready for probes. */
   boolean isRejecting() {
-    return state == BreakerState.OPEN && clock.nanos() - openedNanos <= openForNanos;
+    return state() == BreakerState.OPEN && isRejectingAt(clock.nanos());
+  }
+
+  /** Returns whether the breaker is open, and will not be ready for probes at a time. */
+  boolean isRejectingAt(long nanos) {
+    return state() == BreakerState.OPEN
+        && (nanos - openedNanos <= openForNanos
+            || breaker.getState() == CircuitBreaker.State.FORCED_OPEN);
   }
 
   /** Returns the state, after moving to half-open if the breaker has been open for long enough. */
   BreakerState advance() {
-    if (state == BreakerState.OPEN && !isRejecting()) {
+    if (state() == BreakerState.OPEN && !isRejecting()) {
       synchronized (this) {
-        if (state == BreakerState.OPEN && !isRejecting()) {
+        if (!isRejecting() && breaker.getState() == CircuitBreaker.State.OPEN) {
           breaker.transitionToHalfOpenState();
           publishState();
         }
@@ -80,26 +85,42 @@ final class NodeBreaker {
     return state;
   }
 
+  void close() {
+    breakers.remove(breaker);
+  }
+
+  /** Records a failed handshake, which proves that the node is there. */
+  void recordRejection() {
+    reachability.recordResponse();
+  }
+
   /** Records a response. Reports no duration, because the breaker never treats a call as slow. */
   void recordResponse() {
+    reachability.recordResponse();
+    BreakerState before = state();
     breaker.onSuccess(0, TimeUnit.NANOSECONDS);
-    if (stateOf(breaker) != state) {
+    if (stateOf(breaker) != before) {
       onChangeByResponse();
     }
   }
 
   private synchronized void onChangeByResponse() {
     // Resilience4j also opens on a success that completes the minimum number of results.
-    if (state == BreakerState.CLOSED && stateOf(breaker) == BreakerState.OPEN) {
+    if (state == BreakerState.CLOSED && breaker.getState() == CircuitBreaker.State.OPEN) {
       breaker.transitionToClosedState();
     }
     publishState();
   }
 
-  /** Records a failure that the node's silence caused. */
-  synchronized void recordSilence(KvException failure) {
+  /** Records a failure that the node's silence caused, and for how long that has lasted. */
+  void recordSilence(KvException failure, long silentNanos) {
+    reachability.recordSilence(clock.nanos() - silentNanos, failure);
+    recordFailure(failure);
+  }
+
+  private synchronized void recordFailure(KvException failure) {
     lastFailure = failure;
-    if (state == BreakerState.HALF_OPEN) {
+    if (state() == BreakerState.HALF_OPEN) {
       breaker.transitionToOpenState();
     } else {
       breaker.onError(0, TimeUnit.NANOSECONDS, failure);
@@ -109,6 +130,10 @@ final class NodeBreaker {
 
   /** Returns the failure for a call that the breaker rejects, with the last cause. */
   KvException refusal() {
+    if (state == BreakerState.OPEN) {
+      // Lets Resilience4j count and publish the rejection.
+      boolean unused = breaker.tryAcquirePermission();
+    }
     String message = "the circuit breaker for " + endpoint + " is open after repeated failures";
     KvException last = lastFailure;
     return last == null

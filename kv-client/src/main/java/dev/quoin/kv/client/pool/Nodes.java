@@ -1,8 +1,10 @@
 package dev.quoin.kv.client.pool;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.NodeStatus;
 import dev.quoin.kv.client.call.Interceptor;
+import dev.quoin.kv.client.call.Outage;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.spi.message.Request;
@@ -42,8 +44,7 @@ public final class Nodes implements Interceptor {
 
   private volatile List<Node> members;
 
-  @GuardedBy("this")
-  private boolean closed;
+  private volatile boolean closed;
 
   /** Creates the seed nodes. The factory also receives a test for whether any is worth trying. */
   public Nodes(
@@ -99,6 +100,41 @@ public final class Nodes implements Interceptor {
     }
     reachable.addAll(suspect);
     return reachable;
+  }
+
+  /** Returns the outages of the nodes if all are lost, and otherwise an empty list. */
+  public List<Outage> outages() {
+    if (members.get(0).outage() == null) {
+      return List.of();
+    }
+    List<Outage> outages = new ArrayList<>();
+    for (Node node : candidates()) {
+      Outage outage = node.outage();
+      if (outage == null) {
+        return List.of();
+      }
+      outages.add(outage);
+    }
+    return outages;
+  }
+
+  /** Returns a failure if every circuit breaker stays open beyond a deadline, otherwise null. */
+  public @Nullable KvException refusalUntil(long deadlineNanos) {
+    NodeBreaker first = members.get(0).breaker();
+    return first.isRejectingAt(deadlineNanos)
+            && candidates().stream().allMatch(node -> node.breaker().isRejectingAt(deadlineNanos))
+        ? first.refusal()
+        : null;
+  }
+
+  private List<Node> candidates() {
+    List<Node> all = new ArrayList<>(members);
+    all.addAll(seeds);
+    return all;
+  }
+
+  public boolean isClosed() {
+    return closed;
   }
 
   private boolean hasAlternative() {

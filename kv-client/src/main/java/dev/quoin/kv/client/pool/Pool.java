@@ -170,18 +170,19 @@ final class Pool implements Interceptor {
    * if no connection is left, or if the node then ignores a ping and sends nothing else.
    *
    * @param used the connection on which the failure occurred, or null if it is gone
+   * @param waitedNanos for how long a ping or connection attempt got no response, or 0
    */
-  void unanswered(@Nullable PooledConnection used, KvException failure) {
+  void unanswered(@Nullable PooledConnection used, KvException failure, long waitedNanos) {
     PooledConnection witness = used == null ? anyUsable() : used;
     if (witness == null) {
-      breaker.recordSilence(failure);
+      recordSilence(failure, waitedNanos);
       return;
     }
     Runnable judge =
         () -> {
           if (witness.pingAgeNanos() >= silenceNanos()
               && open.stream().allMatch(each -> each.silentNanos() >= silenceNanos())) {
-            breaker.recordSilence(failure);
+            recordSilence(failure, witness.pingAgeNanos());
           }
         };
     long remaining = silenceNanos() - witness.pingAgeNanos();
@@ -193,15 +194,25 @@ final class Pool implements Interceptor {
     }
   }
 
+  private void recordSilence(KvException failure, long silentNanos) {
+    synchronized (this) {
+      if (terminalFailure != null) {
+        return;
+      }
+    }
+    breaker.recordSilence(failure, silentNanos);
+  }
+
   /** Returns for how long a pinged node must send nothing to be considered silent. */
   long silenceNanos() {
     return Math.max(1, Arguments.nanos(options.pingTimeout()) / 4);
   }
 
-  /** Pings the node if its breaker is due for probes, so that recovery depends on no call. */
+  /** Pings a node that is lost or due for probes, so that recovery depends on no call. */
   void probe() {
-    PooledConnection connection = breaker.state() == BreakerState.CLOSED ? null : anyUsable();
-    if (connection != null && breaker.advance() == BreakerState.HALF_OPEN) {
+    boolean isHealthy = breaker.state() == BreakerState.CLOSED && breaker.outage() == null;
+    PooledConnection connection = isHealthy ? null : anyUsable();
+    if (connection != null && breaker.advance() != BreakerState.OPEN) {
       ping(connection);
     }
   }
@@ -233,6 +244,7 @@ final class Pool implements Interceptor {
     }
     waiting.failAll(reason);
     open.forEach(action);
+    breaker.close();
   }
 
   /**
@@ -320,10 +332,10 @@ final class Pool implements Interceptor {
   }
 
   private void keepMinimum() {
+    // Calls to a lost node may fail at once, so they would never reconnect.
+    int minimum = Math.max(options.minConnections(), breaker.outage() == null ? 0 : 1);
     synchronized (this) {
-      if (terminalFailure != null
-          || backingOff
-          || open.size() + connecting >= options.minConnections()) {
+      if (terminalFailure != null || backingOff || open.size() + connecting >= minimum) {
         return;
       }
       connecting++;
@@ -332,6 +344,7 @@ final class Pool implements Interceptor {
   }
 
   private void connect() {
+    long startNanos = platform.clock().nanos();
     // Composing turns anything that the transport throws into a failed attempt.
     CompletableFuture<Connection> attempt =
         CompletableFuture.completedFuture(endpoint)
@@ -350,7 +363,7 @@ final class Pool implements Interceptor {
               if (failure == null) {
                 connected(connection);
               } else {
-                connectFailed(asKvException(failure));
+                connectFailed(asKvException(failure), platform.clock().nanos() - startNanos);
               }
             });
   }
@@ -418,9 +431,11 @@ final class Pool implements Interceptor {
     keepMinimum();
   }
 
-  private void connectFailed(KvException failure) {
+  private void connectFailed(KvException failure, long waitedNanos) {
     if (mayBeSilence(failure.code())) {
-      unanswered(null, failure);
+      unanswered(null, failure, waitedNanos);
+    } else if (failure.code() != ErrorCode.CLOSED) {
+      breaker.recordRejection();
     }
     listener.connectFailed(endpoint, failure);
     backOff(failure, 1);

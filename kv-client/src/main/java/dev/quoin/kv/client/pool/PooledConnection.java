@@ -186,7 +186,7 @@ final class PooledConnection {
     if (Pool.mayBeSilence(code) && !isOnlyLate) {
       pingFailed = true;
       retired = true;
-      pool.unanswered(null, failure);
+      pool.unanswered(null, failure, pingAgeNanos());
       close();
       return;
     }
@@ -203,10 +203,10 @@ final class PooledConnection {
   private void recordFailure(KvException failure) {
     switch (failure.code()) {
       case UNAVAILABLE, DEADLINE_EXCEEDED ->
-          pool.unanswered(connection.isOpen() ? this : null, failure);
+          pool.unanswered(connection.isOpen() ? this : null, failure, 0);
       case CLOSED -> {
         if (pingFailed) {
-          pool.unanswered(null, translate(failure));
+          pool.unanswered(null, translate(failure), 0);
         }
       }
       // The client or its transport can cause these without the node.

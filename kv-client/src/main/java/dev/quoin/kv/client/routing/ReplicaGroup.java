@@ -1,5 +1,8 @@
 package dev.quoin.kv.client.routing;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.call.Outage;
 import dev.quoin.kv.client.call.WaitingCalls;
 import dev.quoin.kv.client.pool.Node;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -24,6 +27,7 @@ final class ReplicaGroup {
   private volatile boolean doubted;
   private volatile boolean lost;
   private volatile long lostNanos;
+  private volatile @Nullable Outage outage;
 
   ReplicaGroup(long number, Platform platform) {
     this.number = number;
@@ -47,6 +51,36 @@ final class ReplicaGroup {
     if (hint != null && (leader == null || !hint.isUnavailable())) {
       setLeader(hint);
     }
+  }
+
+  /** Records whether a shard map names a leader, or that a leader has served a call. */
+  void reportLeader(boolean exists) {
+    if (exists != (outage == null)) {
+      outage =
+          exists
+              ? null
+              : new Outage(
+                  clock.nanos(),
+                  KvException.notApplied(
+                      ErrorCode.UNAVAILABLE, "group " + number + " has no leader"));
+    }
+  }
+
+  /**
+   * Returns the group's outage, or null. Only a replica is sure to learn of a new leader, so there
+   * is none while the client reaches no replica.
+   */
+  @Nullable Outage outage() {
+    Outage current = outage;
+    return current != null && replicas.stream().anyMatch(node -> node.outage() == null)
+        ? current
+        : null;
+  }
+
+  /** Returns whether calls fail at once until a shard map names a leader. */
+  boolean needsProbes() {
+    Outage current = outage;
+    return current != null && current.failsCalls();
   }
 
   void setLeader(Node node) {

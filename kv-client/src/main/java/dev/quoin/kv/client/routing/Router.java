@@ -3,7 +3,9 @@ package dev.quoin.kv.client.routing;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.call.FailFast;
 import dev.quoin.kv.client.call.Interceptor;
+import dev.quoin.kv.client.call.Outage;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * every 20 to 100 ms, and after 500 ms the calls go through other nodes, which may reach the
  * leader. A standalone node is asked for a map every 10 seconds, in case it has become a cluster.
  */
-public final class Router implements Interceptor {
+public final class Router implements Interceptor, FailFast.Targets {
   /** The number of redirects that a call follows before it waits for a new shard map. */
   private static final int MAX_REDIRECTS = 3;
 
@@ -101,6 +103,27 @@ public final class Router implements Interceptor {
   public @Nullable Node choose(Request request, @Nullable Node avoid) {
     ReplicaGroup group = groupOf(request);
     return group == null ? nodes.choose(avoid) : choose(group, request, avoid);
+  }
+
+  @Override
+  public List<Outage> outagesOf(Request request) {
+    List<Outage> ofNodes = nodes.outages();
+    RoutingTable table = maps.table();
+    return !ofNodes.isEmpty() || table == null || isForAnyReplica(request)
+        ? ofNodes
+        : table.outagesOf(request);
+  }
+
+  @Override
+  public @Nullable KvException refusalUntil(long deadlineNanos) {
+    return nodes.refusalUntil(deadlineNanos);
+  }
+
+  @Override
+  public void probe() {
+    if (maps.table() != null) {
+      maps.refresh(null);
+    }
   }
 
   public ShardMaps maps() {
@@ -277,6 +300,9 @@ public final class Router implements Interceptor {
       if (response instanceof Response.Moved moved) {
         redirect(moved);
         return;
+      }
+      if (request.isWrite() || (request.key() != null && !isForAnyReplica(request))) {
+        group.reportLeader(true);
       }
       if (!isForwarded && response instanceof Response.Written written) {
         tokens.advance(history, group.number, written.version().index());

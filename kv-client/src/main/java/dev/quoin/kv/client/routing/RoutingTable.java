@@ -2,6 +2,7 @@ package dev.quoin.kv.client.routing;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.client.call.Outage;
 import dev.quoin.kv.client.pool.Node;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
@@ -9,6 +10,7 @@ import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +24,7 @@ final class RoutingTable {
   private final String clusterId;
   private final long history;
   private final long epoch;
+  private final boolean lacksLeaders;
   private final Map<String, Node> nodes;
   private final Map<Long, ReplicaGroup> groups = new HashMap<>();
   private final Map<String, Route> keyspaces = new HashMap<>();
@@ -59,6 +62,10 @@ final class RoutingTable {
     this.clusterId = map.clusterId();
     this.history = ReadToken.historyOf(clusterId);
     this.epoch = map.epoch();
+    this.lacksLeaders =
+        map.pools().values().stream()
+            .flatMap(pool -> pool.shards().stream())
+            .anyMatch(shard -> shard.leader() == null);
     this.nodes = Map.copyOf(nodes);
     Map<String, List<ReplicaGroup>> pools = new HashMap<>();
     map.pools()
@@ -82,6 +89,7 @@ final class RoutingTable {
     List<Node> replicas =
         shard.replicas().stream().filter(nodes::containsKey).map(nodes::get).toList();
     group.update(replicas, shard.leader() == null ? null : nodes.get(shard.leader()));
+    group.reportLeader(shard.leader() != null);
     groups.put(group.number, group);
     return group;
   }
@@ -102,6 +110,24 @@ final class RoutingTable {
     return route == null
         ? groups.keySet()
         : route.shards().stream().map(group -> group.number).toList();
+  }
+
+  /** Returns the outages of the Raft groups that may serve a request, if each has one. */
+  List<Outage> outagesOf(Request request) {
+    Route route = lacksLeaders ? keyspaces.get(request.keyspace()) : null;
+    if (route == null || route.isEventual()) {
+      return List.of();
+    }
+    ReplicaGroup only = groupOf(request);
+    List<Outage> outages = new ArrayList<>();
+    for (ReplicaGroup group : only == null ? route.shards() : List.of(only)) {
+      Outage outage = group.outage();
+      if (outage == null) {
+        return List.of();
+      }
+      outages.add(outage);
+    }
+    return outages;
   }
 
   long epoch() {

@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the shard map up to date. The map is fetched on first use, when a response reports a newer
- * epoch, and repeatedly while calls wait for a leader. Each fetched map also sets the {@link
- * WriteClock}. At most one fetch runs at a time, shared by all callers. Thread-safe.
+ * epoch, and repeatedly while calls wait for a leader or fail at once for lack of one. Each fetched
+ * map also sets the {@link WriteClock}. At most one fetch runs at a time, shared by all callers.
+ * Thread-safe.
  */
 public final class ShardMaps {
   /** The time that a node has to return the map. A healthy node responds much sooner. */
@@ -60,6 +61,9 @@ public final class ShardMaps {
 
   /** Every group seen so far. Accessed only by the running fetch. */
   private final Map<Long, ReplicaGroup> groups = new HashMap<>();
+
+  /** Accessed only by the running fetch. */
+  private int probes;
 
   private volatile @Nullable RoutingTable table;
   private volatile boolean standalone;
@@ -173,7 +177,27 @@ public final class ShardMaps {
   }
 
   private void fetchAfter(long nanos) {
-    platform.scheduler().schedule(() -> fetch(nodes.choose(null)), Duration.ofNanos(nanos));
+    platform.scheduler().schedule(() -> fetch(nextSource()), Duration.ofNanos(nanos));
+  }
+
+  /** Asks the probed replicas in turn, because one of them may be cut off from the new leader. */
+  private Node nextSource() {
+    List<Node> probed = probedReplicas();
+    return probed.isEmpty()
+        ? nodes.choose(null)
+        : probed.get(Math.floorMod(probes++, probed.size()));
+  }
+
+  /** Returns the replicas of the groups whose calls fail at once. */
+  private List<Node> probedReplicas() {
+    RoutingTable known = table;
+    return known == null || nodes.isClosed()
+        ? List.of()
+        : known.groups().values().stream()
+            .filter(ReplicaGroup::needsProbes)
+            .flatMap(group -> group.replicas().stream())
+            .distinct()
+            .toList();
   }
 
   private void fetch(Node node) {
@@ -257,6 +281,7 @@ public final class ShardMaps {
     synchronized (this) {
       boolean hasWaiters =
           waiting.size() > 0
+              || !probedReplicas().isEmpty()
               || groups.values().stream().anyMatch(group -> group.waiting.size() > 0);
       fruitlessFetches = hasWaiters || table == null ? fruitlessFetches + 1 : 0;
       pause =

@@ -6,11 +6,14 @@ import static dev.quoin.kv.client.ClusterFixture.VALUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.client.BulkheadOptions;
 import dev.quoin.kv.client.ClusterFixture;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.routing.ShardMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -83,12 +86,43 @@ class LostShardTest {
     CompletableFuture<?> other = cluster.keyspace().put(healthy, VALUE);
     cluster.advanceMillis(1_000);
     assertAnswered(other);
-    assertThat(cluster.client().status().callsInFlight()).isEqualTo(4);
+    assertThat(cluster.client().status().callsInFlight())
+        .as("the common slots and as many again")
+        .isBetween(4, 8);
     cluster.leaders.put(1L, "n3");
     cluster.publish();
     cluster.advanceMillis(2_000);
     burst.forEach(write -> assertAnswered(write));
     assertThat(cluster.client().status().callsInFlight()).isZero();
+  }
+
+  @Test
+  void afterATimeoutOnlyCallsThatNeedTheMissingLeaderFailAtOnce() {
+    loseTheLeader();
+    CompletableFuture<?> first = cluster.keyspace().put(lost, VALUE);
+    cluster.advanceMillis(10_000);
+    assertThat(first).isCompletedExceptionally();
+
+    CompletableFuture<?> refused = cluster.keyspace().get(lost);
+    cluster.advanceMillis(1);
+    assertThat(failure(refused)).hasMessageContaining("group 1 has no leader");
+    CompletableFuture<?> other = cluster.keyspace().get(healthy);
+    CompletableFuture<?> weak = cluster.keyspace().get(lost, ReadOptions.of(Consistency.EVENTUAL));
+    cluster.advanceMillis(20);
+    assertAnswered(other);
+    assertThat(weak.cancel(false)).as("still being retried").isTrue();
+
+    cluster.advanceMillis(60_000);
+    // n1 and n2 never hear of the new leader.
+    ShardMap without = cluster.node("n1").map;
+    cluster.leaders.put(1L, "n3");
+    cluster.publish();
+    cluster.node("n1").map = without;
+    cluster.node("n2").map = without;
+    cluster.advanceMillis(500);
+    CompletableFuture<?> later = cluster.keyspace().put(lost, VALUE);
+    cluster.advanceMillis(50);
+    assertAnswered(later);
   }
 
   @Test

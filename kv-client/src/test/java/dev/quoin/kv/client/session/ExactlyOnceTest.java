@@ -48,7 +48,7 @@ class ExactlyOnceTest {
     int inDoubt;
 
     Worker(int number, Duration timeout) {
-      this.keyspace = fixture.withTimeout(timeout);
+      this.keyspace = fixture.client().keyspace("users").async().withTimeout(timeout);
       this.key = Bytes.utf8("counter-" + number);
     }
 

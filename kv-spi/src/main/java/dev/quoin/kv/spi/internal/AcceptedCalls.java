@@ -10,10 +10,13 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +54,8 @@ public final class AcceptedCalls {
   @SuppressWarnings("ThreadLocalUsage") // Each store has its own, and a value lives for one call.
   private final ThreadLocal<Boolean> inAcceptedCall = new ThreadLocal<>();
 
+  private final Queue<Runnable> deferred = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean isDeferring = new AtomicBoolean();
   private volatile boolean closing;
 
   /**
@@ -101,6 +106,29 @@ public final class AcceptedCalls {
     if (heldBytes.addAndGet(-bytes) == 0 && closing) {
       // Behind the results, so that their futures complete first.
       callbacks.execute(finished::countDown);
+    }
+  }
+
+  /** Runs a short task after at most a millisecond. Any number of tasks share one timer. */
+  public void defer(Runnable task) {
+    deferred.add(task);
+    if (isDeferring.compareAndSet(false, true)) {
+      try {
+        platform.scheduler().schedule(this::runDeferred, Duration.ofMillis(1));
+      } catch (OutOfMemoryError e) {
+        isDeferring.set(false);
+        throw e;
+      }
+    }
+  }
+
+  private void runDeferred() {
+    isDeferring.set(false);
+    for (int left = deferred.size(); left > 0; left--) {
+      Runnable task = deferred.poll();
+      if (task != null) {
+        task.run();
+      }
     }
   }
 

@@ -56,6 +56,8 @@ final class Rules {
   /** Packages outside the owning module that may also use a library. */
   private static final Map<String, List<String>> SHARERS =
       Map.of(
+          "io.github.resilience4j..",
+          List.of("dev.quoin.kv.boot"),
           "io.netty..",
           List.of("dev.quoin.kv.resp..", "dev.quoin.kv.transport.netty..", "dev.quoin.kv.http.."));
 

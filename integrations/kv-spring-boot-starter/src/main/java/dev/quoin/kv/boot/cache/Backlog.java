@@ -65,6 +65,7 @@ final class Backlog {
   private long valueBytes;
   private long clearsRequested;
   private long clearsApplied;
+  private long failedRounds;
 
   /** Whether the background task is running or scheduled. If not, there is nothing to apply. */
   private volatile boolean isActive;
@@ -122,6 +123,10 @@ final class Backlog {
     return changes.isEmpty() && clearsApplied == clearsRequested;
   }
 
+  synchronized long failedRounds() {
+    return failedRounds;
+  }
+
   /** Waits for a condition on this backlog. Returns false after the timeout or an interrupt. */
   synchronized boolean await(BooleanSupplier condition, Duration timeout) {
     long start = platform.clock().nanos();
@@ -155,7 +160,7 @@ final class Backlog {
         }
       }
     } catch (RuntimeException | Error e) {
-      dropValues();
+      recordFailure();
       if (!(e instanceof KvException known && known.code() == ErrorCode.CLOSED)) {
         platform.scheduler().schedule(this::drain, RETRY_PAUSE);
         failures.report("cannot update the store, and evicts the affected entries when it can", e);
@@ -204,7 +209,9 @@ final class Backlog {
     }
   }
 
-  private synchronized void dropValues() {
+  private synchronized void recordFailure() {
+    failedRounds++;
+    notifyAll();
     if (valueBytes > 0) {
       changes.replaceAll((id, change) -> new Change(id, null));
       valueBytes = 0;

@@ -8,7 +8,6 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.opener.OutageGuard;
 import dev.quoin.kv.opener.Prefixes;
 import dev.quoin.kv.spi.internal.Futures;
 import java.util.Optional;
@@ -30,8 +29,7 @@ final class CacheEntries {
    *
    * @param limited the same keyspace, with the short timeout for reading or writing one entry
    */
-  record Store(
-      Keyspace keyspace, Keyspace limited, Reads reads, OutageGuard guard, boolean fallback) {}
+  record Store(Keyspace keyspace, Keyspace limited, Reads reads, boolean fallback) {}
 
   /** The reads that a near cache may serve. */
   interface Reads {
@@ -76,7 +74,7 @@ final class CacheEntries {
 
   private final Store store;
   private final Keyspace keyspace;
-  private final OutageGuard guard;
+
   private final Bytes prefix;
   private final Expiry expiry;
   private final Failures failures;
@@ -85,7 +83,7 @@ final class CacheEntries {
   CacheEntries(Store store, Bytes prefix, Expiry expiry, Failures failures) {
     this.store = store;
     this.keyspace = store.limited();
-    this.guard = store.guard();
+
     this.prefix = prefix;
     this.expiry = expiry;
     this.failures = failures;
@@ -98,7 +96,7 @@ final class CacheEntries {
       return new Found(pending.value, null, false);
     }
     try {
-      return Found.of(guard.call(() -> store.reads().get(id)));
+      return Found.of(store.reads().get(id));
     } catch (KvException e) {
       fallBack(e);
       return Found.UNKNOWN;
@@ -110,8 +108,9 @@ final class CacheEntries {
     if (pending != null) {
       return CompletableFuture.completedFuture(new Found(pending.value, null, false));
     }
-    return guard
-        .callAsync(() -> store.reads().getAsync(id))
+    return store
+        .reads()
+        .getAsync(id)
         .handleAsync(
             (entry, failure) -> {
               if (failure == null) {
@@ -132,9 +131,9 @@ final class CacheEntries {
     backlog.supersede(id, value);
     try {
       if (value == null) {
-        return guard.call(() -> keyspace.delete(id));
+        return keyspace.delete(id);
       }
-      guard.call(() -> keyspace.put(id, value, PutOptions.ALWAYS.expires(expiry)));
+      keyspace.put(id, value, PutOptions.ALWAYS.expires(expiry));
       return true;
     } catch (KvException e) {
       if (value != null && doesNotFit(e)) {
@@ -164,17 +163,15 @@ final class CacheEntries {
       return CompletableFuture.completedFuture(false);
     }
     Version version = read.version();
-    return guard
-        .callAsync(
-            () ->
-                version == null
-                    ? keyspace.async().putIfAbsent(id, value, expiry)
-                    : keyspace.async().compareAndSet(id, version, value, expiry))
-        .exceptionally(
-            failure -> {
-              fillFailed(unwrap(failure));
-              return Optional.empty();
-            });
+    CompletableFuture<Optional<Version>> write =
+        version == null
+            ? keyspace.async().putIfAbsent(id, value, expiry)
+            : keyspace.async().compareAndSet(id, version, value, expiry);
+    return write.exceptionally(
+        failure -> {
+          fillFailed(unwrap(failure));
+          return Optional.empty();
+        });
   }
 
   private void fillFailed(KvException failure) {
@@ -190,12 +187,16 @@ final class CacheEntries {
    * returned. There is no fallback, because the caller relies on the result.
    */
   @Nullable Object writeIfAbsent(Bytes id, Bytes value, Function<Found, @Nullable Object> decoder) {
-    if (!backlog.await(() -> guard.isDown() || backlog.find(id) == null, keyspace.timeout())) {
+    if (backlog.find(id) != null) {
+      // Fails at once during an outage, instead of waiting for the backlog.
+      var unused = keyspace.get(id);
+    }
+    if (!backlog.await(() -> backlog.find(id) == null, keyspace.timeout())) {
       throw KvException.notApplied(
           ErrorCode.DEADLINE_EXCEEDED, "an earlier change of the key has not reached the store");
     }
     while (true) {
-      Found found = Found.of(guard.call(() -> keyspace.get(id)));
+      Found found = Found.of(keyspace.get(id));
       Object existing = decoder.apply(found);
       if (existing != null || replace(id, found, value)) {
         return existing;
@@ -205,13 +206,11 @@ final class CacheEntries {
 
   private boolean replace(Bytes id, Found read, Bytes value) {
     Version version = read.version();
-    return guard
-        .call(
-            () ->
-                version == null
-                    ? keyspace.putIfAbsent(id, value, expiry)
-                    : keyspace.compareAndSet(id, version, value, expiry))
-        .isPresent();
+    Optional<Version> written =
+        version == null
+            ? keyspace.putIfAbsent(id, value, expiry)
+            : keyspace.compareAndSet(id, version, value, expiry);
+    return written.isPresent();
   }
 
   /** Deletes all entries, and returns whether there are known to have been any. */
@@ -232,13 +231,17 @@ final class CacheEntries {
 
   private boolean deleteAll() {
     // Notices an outage within the short timeout.
-    guard.call(() -> keyspace.get(prefix));
+    var unused = keyspace.get(prefix);
     return Prefixes.delete(store.keyspace(), prefix) > 0;
   }
 
-  /** Waits a while for the backlog, and returns whether the store has all changes. */
+  /**
+   * Waits until the backlog is empty or has failed once more, and returns whether the store has all
+   * changes.
+   */
   boolean flush() {
-    backlog.await(() -> guard.isDown() || backlog.isEmpty(), keyspace.timeout());
+    long before = backlog.failedRounds();
+    backlog.await(() -> backlog.failedRounds() > before || backlog.isEmpty(), keyspace.timeout());
     return backlog.isEmpty();
   }
 
@@ -267,8 +270,9 @@ final class CacheEntries {
       if (value == null) {
         return delete(id);
       }
-      return guard
-          .callAsync(() -> keyspace.async().put(id, value, PutOptions.ALWAYS.expires(expiry)))
+      return keyspace
+          .async()
+          .put(id, value, PutOptions.ALWAYS.expires(expiry))
           .thenApply(version -> true)
           .exceptionallyCompose(
               failure -> {
@@ -281,7 +285,7 @@ final class CacheEntries {
     }
 
     private CompletableFuture<Boolean> delete(Bytes id) {
-      return guard.callAsync(() -> keyspace.async().delete(id));
+      return keyspace.async().delete(id);
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.quoin.kv.boot.cache;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.opener.OutageGuard;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -56,9 +55,7 @@ public final class QuoinCacheManager implements CacheManager, DisposableBean {
         options.near == null
             ? new CacheEntries.DirectReads(limited)
             : NearReads.open(limited, options.near.maxEntries(), options.near.maxStaleness());
-    CacheEntries.Store store =
-        new CacheEntries.Store(
-            keyspace, limited, reads, new OutageGuard(limited), options.fallback);
+    CacheEntries.Store store = new CacheEntries.Store(keyspace, limited, reads, options.fallback);
     this.factory =
         name -> {
           QuoinCache cache =

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.cache.Cache;
 
 @Tag("integration")
@@ -79,21 +81,27 @@ final class CacheOutageTest {
     CompletableFuture.runAsync(task, run -> new FastThreadLocalThread(run).start()).join();
   }
 
-  @Test
-  void afterOneTimeoutAllCachesFailAtOnceUntilTheStoreIsBack() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void afterOneTimeoutAllCachesFailAtOnceUntilTheStoreIsBack(boolean isNear) throws Exception {
     // An outage needs half a timeout of silence, and the client gives up as much as one retry pause
     // (500 ms) before the deadline.
-    QuoinCacheManager manager = manager(PATIENT.timeout(Duration.ofSeconds(1)));
+    CacheOptions options = PATIENT.timeout(Duration.ofSeconds(2));
+    QuoinCacheManager manager =
+        manager(isNear ? options.near(100, Duration.ofMinutes(10)) : options);
+    assertThat(manager.getCache("c").get("put")).isNotNull();
     node.close();
     assertThatThrownBy(() -> manager.getCache("other").get("a")).isInstanceOf(KvException.class);
     Cache cache = manager.getCache("c");
-    // With a timeout each, these would take 50 minutes.
+    // With a timeout each, these would take 100 minutes.
     for (int i = 0; i < 3_000; i++) {
       assertThatThrownBy(() -> cache.get("kept"))
           .hasMessageContaining("fail at once")
           .isInstanceOfSatisfying(
               KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
     }
+    assertThat(cache.retrieve("kept").handle((value, failure) -> failure).join())
+        .isInstanceOf(KvException.class);
     startNode();
     Awaits.until(() -> cache.retrieve("kept").handle((value, failure) -> value != null).join());
   }

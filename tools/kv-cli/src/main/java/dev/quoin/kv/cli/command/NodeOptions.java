@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -28,6 +30,17 @@ public final class NodeOptions {
 
   /** Limits retries to about half a second in total, because a user is waiting for the result. */
   private static final int ATTEMPTS = 6;
+
+  /** In its own class, so that commands without a client do not start the logging system. */
+  private static final class LostNodes {
+    /** A field, because the logging system holds its loggers weakly. */
+    private static final Logger LOG = Logger.getLogger("dev.quoin.kv.client.pool.Reachability");
+
+    /** A command reports an unreachable node in its own output, if that matters. */
+    static void silence() {
+      LOG.setLevel(Level.OFF);
+    }
+  }
 
   @Option(
       names = "--endpoints",
@@ -120,6 +133,7 @@ public final class NodeOptions {
 
   /** Returns a builder for a client that keeps retrying until a request times out. */
   KvClientBuilder builder() {
+    LostNodes.silence();
     Map<String, @Nullable Object> settings = new HashMap<>(credentials());
     Object trusted = ca == null ? variable("KV_CA") : ca;
     if (trusted == null && (certificate != null || key != null)) {
