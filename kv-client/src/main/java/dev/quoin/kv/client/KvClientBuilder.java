@@ -22,6 +22,7 @@ import dev.quoin.kv.client.routing.Router;
 import dev.quoin.kv.client.session.ReadTokens;
 import dev.quoin.kv.client.session.Sessions;
 import dev.quoin.kv.spi.internal.AcceptedCalls;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.trace.Tracer;
@@ -60,6 +61,7 @@ public final class KvClientBuilder {
   private @Nullable BatcherOptions batching;
   private @Nullable Duration hedgeAfter;
   private boolean sessions = true;
+  private boolean countsOverloads = true;
   private Tracer tracer = Tracer.NONE;
   private @Nullable Supplier<Credentials> credentials;
 
@@ -339,11 +341,26 @@ public final class KvClientBuilder {
         hedgeAfter != null && hedging
             ? new Hedge(router, hedgeAfter, platform.scheduler(), listener)
             : router;
-    Retry retrying = new Retry(chain, router::spansShards, retry, platform, listener);
+    Retry retrying =
+        new Retry(chain, router::spansShards, retry, countsOverloads, platform, listener);
     Interceptor strict =
         sessions
             ? new Sessions(retrying, retrying::callEach, router::sessionKey, platform, listener)
             : retrying;
     return new EventualCalls(strict, retrying, router, platform);
+  }
+
+  /** The options that only the {@code kv} command needs. */
+  @Internal
+  public static final class ForCommands {
+    private ForCommands() {}
+
+    /**
+     * Gives up on an unavailable store after some attempts, but on a busy one only at the deadline.
+     */
+    public static KvClientBuilder giveUpAfter(int attempts, KvClientBuilder builder) {
+      builder.countsOverloads = false;
+      return builder.retry(RetryOptions.defaults().attempts(attempts));
+    }
   }
 }

@@ -39,20 +39,28 @@ public final class Retry implements Interceptor {
   private final Interceptor next;
   private final Predicate<Request> spansShards;
   private final RetryOptions options;
+  private final boolean countsOverloads;
   private final Backoff backoff;
   private final Platform platform;
   private final ClientListener listener;
 
-  /** {@code spansShards} accepts the writes that several shards apply independently. */
+  /**
+   * Creates the interceptor.
+   *
+   * @param spansShards accepts the writes that several shards apply independently
+   * @param countsOverloads whether an attempt that fails with OVERLOADED counts toward the limit
+   */
   public Retry(
       Interceptor next,
       Predicate<Request> spansShards,
       RetryOptions options,
+      boolean countsOverloads,
       Platform platform,
       ClientListener listener) {
     this.next = next;
     this.spansShards = spansShards;
     this.options = options;
+    this.countsOverloads = countsOverloads;
     this.backoff = new Backoff(options.firstPause(), options.longestPause(), platform.random());
     this.platform = platform;
     this.listener = listener;
@@ -101,6 +109,9 @@ public final class Retry implements Interceptor {
     private final RecentFailures recentFailures = new RecentFailures();
     private volatile Outcome outcome = Outcome.NOT_APPLIED;
 
+    /** Attempts never overlap, so this needs no lock. */
+    private int countedFailures;
+
     RetriedCall(Interceptor chain, RequestContext context, Request request, Reply reply) {
       this.chain = chain;
       this.context = context;
@@ -143,6 +154,7 @@ public final class Retry implements Interceptor {
       Outcome latest = spansShards.test(request) ? failure.outcome() : Outcomes.ofAttempt(failure);
       Outcome earlier = request.isWrite() ? outcome : Outcome.NOT_APPLIED;
       outcome = Outcomes.combine(earlier, latest);
+      countedFailures += countsOverloads || failure.code() != ErrorCode.OVERLOADED ? 1 : 0;
       if (!shouldRetry(failure)) {
         boolean timedOut = failure.code() == ErrorCode.DEADLINE_EXCEEDED;
         end(timedOut ? recentFailures.explain(failure) : failure);
@@ -160,7 +172,7 @@ public final class Retry implements Interceptor {
     }
 
     private boolean shouldRetry(KvException failure) {
-      return attempts.get() < options.attempts()
+      return countedFailures < options.attempts()
           && (failure.code().isRetryable() || UnusableNodeException.hasAlternative(failure))
           && (repeatable || failure.outcome() == Outcome.NOT_APPLIED);
     }

@@ -2,14 +2,26 @@ package dev.quoin.kv.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import dev.quoin.kv.server.Node;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.spi.transport.ListenOptions;
+import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.tck.FreePorts;
+import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +63,26 @@ class RemoteCommandsTest {
 
   private static String withoutVersions(String text) {
     return text.replaceAll("\"version\":\"[^\"]*\"", "version");
+  }
+
+  @Test
+  void dumpRidesOutAnOverloadedNode() {
+    AtomicInteger scans = new AtomicInteger();
+    Entry entry = new Entry(Bytes.utf8("a"), Bytes.utf8("1"), new Version(1, 0));
+    RequestHandler busy =
+        (context, request, responder) -> {
+          if (!(request instanceof Request.Scan)) {
+            responder.answer(Response.Done.INSTANCE, true);
+          } else if (scans.incrementAndGet() <= 8) {
+            responder.fail(KvException.notApplied(ErrorCode.OVERLOADED, "busy"));
+          } else {
+            responder.answer(new Response.Page(List.of(entry), false), true);
+          }
+        };
+    try (var node =
+        NettyTransport.server().listen(ListenOptions.at(Endpoint.parse("127.0.0.1:0")), busy)) {
+      assertThat(kv.succeed("dump", "--endpoints", node.endpoint()).out()).isEqualTo("a\t1\n");
+    }
   }
 
   @Test

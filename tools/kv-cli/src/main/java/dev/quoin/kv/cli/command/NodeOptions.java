@@ -2,7 +2,6 @@ package dev.quoin.kv.cli.command;
 
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.KvClientBuilder;
-import dev.quoin.kv.client.RetryOptions;
 import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.io.IOException;
@@ -121,14 +120,17 @@ public final class NodeOptions {
     return value == null || value.isEmpty() ? null : value;
   }
 
-  /** Returns a client for interactive use, which gives up after a few attempts. */
+  /**
+   * Returns a client for interactive use, which gives up after a few attempts unless the node is
+   * only busy.
+   */
   KvClient client() {
-    return builder().retry(RetryOptions.defaults().attempts(ATTEMPTS)).build();
+    return KvClientBuilder.ForCommands.giveUpAfter(ATTEMPTS, builder()).build();
   }
 
   /** Returns a client for interactive use with the given request timeout. */
   public KvClient client(Duration timeout) {
-    return builder().retry(RetryOptions.defaults().attempts(ATTEMPTS)).timeout(timeout).build();
+    return KvClientBuilder.ForCommands.giveUpAfter(ATTEMPTS, builder()).timeout(timeout).build();
   }
 
   /** Returns a builder for a client that keeps retrying until a request times out. */
