@@ -1,8 +1,17 @@
 package dev.quoin.kv.client.keyspace;
 
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.client.call.Calls;
+import dev.quoin.kv.client.call.ForwardingReply;
+import dev.quoin.kv.client.call.Pending;
+import dev.quoin.kv.client.call.Reply;
+import dev.quoin.kv.client.call.StagedCall;
+import dev.quoin.kv.client.pool.StillReceivingException;
+import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.internal.ResponseSize;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.watch.WatchableStore;
@@ -13,19 +22,61 @@ import java.util.concurrent.TimeUnit;
 /**
  * Implements the operations that watches need by long-polling the nodes.
  *
- * @param timeoutNanos the time allowed for a response, on top of the poll's wait time
+ * <p>A watch that has a token allows a response only a short time, so that an unreachable node or
+ * replica does not stall it. If data is still arriving when that time ends, the link may be slow.
+ * The poll is then repeated with the whole timeout, which later polls keep while responses are
+ * large.
  */
-public record ClientWatches(Calls calls, Scheduler scheduler, long timeoutNanos)
-    implements WatchableStore {
+public final class ClientWatches implements WatchableStore {
+  private static final int LARGE_BYTES = 16 << 10;
   private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Calls calls;
+  private final Scheduler scheduler;
+  private final long timeoutNanos;
+  private volatile boolean isLinkSlow;
+
+  /** {@code timeoutNanos} is the time allowed for a response, on top of the poll's wait time. */
+  public ClientWatches(Calls calls, Scheduler scheduler, long timeoutNanos) {
+    this.calls = calls;
+    this.scheduler = scheduler;
+    this.timeoutNanos = timeoutNanos;
+  }
 
   @Override
   public CompletableFuture<Response.Changes> ask(Request.Watch request) {
-    long wait = TimeUnit.MILLISECONDS.toNanos(request.waitMillis());
-    // A watch that has a token uses a short timeout, so that an unreachable node does not stall it.
-    long responseNanos =
-        request.token().isEmpty() ? timeoutNanos : Math.min(timeoutNanos, RESPONSE_TIMEOUT_NANOS);
-    return calls.call(wait + responseNanos, request, Response.Changes.class, changes -> changes);
+    boolean isPatient =
+        isLinkSlow || request.token().isEmpty() || timeoutNanos <= RESPONSE_TIMEOUT_NANOS;
+    return calls.call(
+        isPatient ? calls::call : this::pollBriefly,
+        TimeUnit.MILLISECONDS.toNanos(request.waitMillis()) + timeoutNanos,
+        request,
+        response -> {
+          if (isLinkSlow && ResponseSize.heapBytes(response) < LARGE_BYTES) {
+            isLinkSlow = false;
+          }
+          return Calls.as(Response.Changes.class, response, request);
+        });
+  }
+
+  private Pending pollBriefly(RequestContext whole, Request request, Reply reply) {
+    StagedCall poll = new StagedCall();
+    Reply repeating =
+        new ForwardingReply(reply) {
+          @Override
+          public void failed(KvException failure) {
+            if (Futures.hasCause(failure, StillReceivingException.class)) {
+              isLinkSlow = true;
+              poll.attach(poll.nextStage(), calls.call(whole, request, reply));
+            } else {
+              super.failed(failure);
+            }
+          }
+        };
+    RequestContext brief =
+        whole.withDeadline(whole.deadlineNanos() - timeoutNanos + RESPONSE_TIMEOUT_NANOS);
+    poll.attach(poll.nextStage(), calls.call(brief, request, repeating));
+    return poll;
   }
 
   @Override

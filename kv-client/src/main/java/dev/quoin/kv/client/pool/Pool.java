@@ -534,7 +534,7 @@ final class Pool implements Interceptor {
     for (PooledConnection connection : List.copyOf(open)) {
       boolean idle = connection.inFlight() == 0;
       Duration pingAfter = idle ? options.pingAfter() : pingAfterWhenBusy();
-      if (connection.silentNanos() >= Arguments.nanos(pingAfter)) {
+      if (connection.unansweredNanos() >= Arguments.nanos(pingAfter)) {
         if (idle && open.size() > options.minConnections()) {
           open.remove(connection);
           connection.retire();

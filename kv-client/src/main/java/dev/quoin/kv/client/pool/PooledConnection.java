@@ -93,8 +93,14 @@ final class PooledConnection {
     return responded;
   }
 
-  long silentNanos() {
+  /** Returns the time since the last complete response. */
+  long unansweredNanos() {
     return clock.nanos() - lastResponseNanos;
+  }
+
+  /** Returns the time since anything arrived, even part of a response. */
+  long silentNanos() {
+    return Math.min(unansweredNanos(), connection.silentNanos());
   }
 
   /** Sends a call in a reserved slot. */
@@ -182,7 +188,9 @@ final class PooledConnection {
   private void onPingFailure(KvException failure) {
     ErrorCode code = failure.code();
     // A ping can be stuck behind calls to which the node is still responding.
-    boolean isOnlyLate = code == ErrorCode.DEADLINE_EXCEEDED && silentNanos() < pool.silenceNanos();
+    boolean isOnlyLate =
+        code == ErrorCode.DEADLINE_EXCEEDED
+            && (silentNanos() < pool.silenceNanos() || connection.silentNanos() < pingAgeNanos());
     if (Pool.mayBeSilence(code) && !isOnlyLate) {
       pingFailed = true;
       retired = true;
@@ -192,7 +200,7 @@ final class PooledConnection {
     }
     endPing();
     switch (code) {
-      case DEADLINE_EXCEEDED -> {}
+      case DEADLINE_EXCEEDED -> pool.answered();
       case CLOSED, CANCELLED -> close();
       case UNAUTHENTICATED -> pool.renew(this);
       default -> recordResponse();
@@ -307,8 +315,16 @@ final class PooledConnection {
         attach(nextStage(), pool.call(context, request, new Moved(reply)));
       } else {
         releaseSlot();
-        reply.failed(translate(failure));
+        reply.failed(
+            isCutShort(failure) ? new StillReceivingException(failure) : translate(failure));
       }
+    }
+
+    private boolean isCutShort(KvException failure) {
+      return !holdsSlot
+          && failure.code() == ErrorCode.DEADLINE_EXCEEDED
+          && context.remainingNanos(clock.nanos()) <= 0
+          && connection.silentNanos() < 2 * pool.silenceNanos();
     }
 
     private boolean needsNewLogin(KvException failure) {

@@ -34,6 +34,15 @@ public interface Connection extends AutoCloseable {
   /** Returns the number of calls in flight. */
   int callsUnderWay();
 
+  /**
+   * Returns the time since any bytes arrived from the node, even part of a response. A client uses
+   * it to distinguish a slow link from a dead node. The default, {@link Long#MAX_VALUE}, lets only
+   * complete responses count.
+   */
+  default long silentNanos() {
+    return Long.MAX_VALUE;
+  }
+
   /** Returns whether new calls are accepted: false once it is broken, closed or draining. */
   boolean isOpen();
 

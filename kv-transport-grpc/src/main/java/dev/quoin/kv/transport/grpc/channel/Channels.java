@@ -7,7 +7,9 @@ import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.transport.grpc.GrpcOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -46,15 +48,20 @@ public final class Channels implements AutoCloseable {
     return open(endpoint, connectTimeout, options.tls());
   }
 
-  /** Opens a channel that uses {@code tls} instead of the TLS configuration in the options. */
-  public ManagedChannel open(Endpoint endpoint, Duration connectTimeout, @Nullable Tls tls) {
+  /**
+   * Opens a channel that uses {@code tls} instead of the TLS configuration in the options. The
+   * handlers see the raw bytes of its sockets.
+   */
+  public ManagedChannel open(
+      Endpoint endpoint, Duration connectTimeout, @Nullable Tls tls, ChannelHandler... first) {
     open.removeIf(ManagedChannel::isTerminated);
-    ManagedChannel channel = build(endpoint, connectTimeout, tls);
+    ManagedChannel channel = build(endpoint, connectTimeout, tls, first);
     open.add(channel);
     return channel;
   }
 
-  private ManagedChannel build(Endpoint endpoint, Duration connectTimeout, @Nullable Tls tls) {
+  private ManagedChannel build(
+      Endpoint endpoint, Duration connectTimeout, @Nullable Tls tls, ChannelHandler[] first) {
     try {
       NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target(endpoint));
       if (!useProxy) {
@@ -68,7 +75,7 @@ public final class Channels implements AutoCloseable {
       return builder
           .intercept(RootContext.INTERCEPTOR)
           .eventLoopGroup(loops.group())
-          .channelType(loops.clientChannel())
+          .channelFactory(() -> loops.newClientChannel(first), InetSocketAddress.class)
           .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, millis(connectTimeout))
           .directExecutor()
           .offloadExecutor(options.platform().scheduler()::execute)

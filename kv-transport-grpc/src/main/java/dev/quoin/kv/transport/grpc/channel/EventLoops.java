@@ -3,6 +3,7 @@ package dev.quoin.kv.transport.grpc.channel;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
@@ -61,8 +62,10 @@ public final class EventLoops implements AutoCloseable {
     return socket;
   }
 
-  Class<? extends Channel> clientChannel() {
-    return NATIVE ? EpollSocketChannel.class : NioSocketChannel.class;
+  Channel newClientChannel(ChannelHandler... first) {
+    Channel socket = NATIVE ? new EpollSocketChannel() : new NioSocketChannel();
+    socket.pipeline().addLast(first);
+    return socket;
   }
 
   public boolean isCurrentThread() {

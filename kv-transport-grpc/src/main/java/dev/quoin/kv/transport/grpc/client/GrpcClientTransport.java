@@ -60,15 +60,16 @@ public final class GrpcClientTransport implements ClientTransport {
     if (closed) {
       return CompletableFuture.failedFuture(closedFailure());
     }
+    ReadClock reads = new ReadClock(options.platform().clock());
     ManagedChannel channel;
     try {
-      channel = channels.open(endpoint, timeout, tls);
+      channel = channels.open(endpoint, timeout, tls, reads);
     } catch (KvException e) {
       return CompletableFuture.failedFuture(e);
     }
     Deadlines deadlines = new Deadlines(options.platform().clock(), loops.group().next());
     HelloStream hello =
-        new HelloStream(endpoint, channel, deadlines, credentials, helloStreams::remove);
+        new HelloStream(endpoint, channel, reads, deadlines, credentials, helloStreams::remove);
     helloStreams.add(hello);
     try {
       var unused =

@@ -51,6 +51,7 @@ final class GrpcConnection implements Connection {
 
   private final Endpoint endpoint;
   private final ManagedChannel channel;
+  private final ReadClock reads;
   private final Deadlines deadlines;
   private final @Nullable String authorization;
   private final int maxRequestBytes;
@@ -62,12 +63,14 @@ final class GrpcConnection implements Connection {
   GrpcConnection(
       Endpoint endpoint,
       ManagedChannel channel,
+      ReadClock reads,
       Deadlines deadlines,
       @Nullable String authorization,
       HelloResponse node) {
     this.authorization = authorization;
     this.endpoint = endpoint;
     this.channel = channel;
+    this.reads = reads;
     this.deadlines = deadlines;
     this.maxRequestBytes = Values.saturated(node.getMaxRequestBytes());
     this.missingFeatures = HelloFeatures.missing(node);
@@ -161,6 +164,11 @@ final class GrpcConnection implements Connection {
   @Override
   public int callsUnderWay() {
     return inFlight.get();
+  }
+
+  @Override
+  public long silentNanos() {
+    return reads.silentNanos();
   }
 
   @Override

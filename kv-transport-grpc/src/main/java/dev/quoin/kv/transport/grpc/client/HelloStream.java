@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class HelloStream extends ClientCall.Listener<HelloResponse> {
   private final Endpoint endpoint;
   private final ManagedChannel channel;
+  private final ReadClock reads;
   private final Deadlines deadlines;
   private final @Nullable String authorization;
   private final ClientCall<HelloRequest, HelloResponse> call;
@@ -38,12 +39,14 @@ final class HelloStream extends ClientCall.Listener<HelloResponse> {
   HelloStream(
       Endpoint endpoint,
       ManagedChannel channel,
+      ReadClock reads,
       Deadlines deadlines,
       Credentials credentials,
       Consumer<HelloStream> onEnd) {
     this.authorization = Authorization.text(credentials);
     this.endpoint = endpoint;
     this.channel = channel;
+    this.reads = reads;
     this.deadlines = deadlines;
     this.onEnd = onEnd;
     this.call = channel.newCall(RpcMethods.HELLO, CallOptions.DEFAULT);
@@ -76,7 +79,7 @@ final class HelloStream extends ClientCall.Listener<HelloResponse> {
       return;
     }
     GrpcConnection created =
-        new GrpcConnection(endpoint, channel, deadlines, authorization, message);
+        new GrpcConnection(endpoint, channel, reads, deadlines, authorization, message);
     connection = created;
     if (!connected.complete(created)) {
       created.close();

@@ -1,6 +1,7 @@
 package dev.quoin.kv.transport.grpc.server;
 
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.connect.UploadHeartbeat;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
@@ -36,6 +37,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
   private final Clock clock;
   private final long silenceNanos;
   private final MemoryBudget.Share share;
+  private final UploadHeartbeat heartbeat;
   private @Nullable ChannelHandlerContext context;
   private boolean requestArrived;
   private long lastReadNanos;
@@ -53,6 +55,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
     this.clock = clock;
     this.silenceNanos = Math.min(silenceNanos, options.writeStallTimeout().toNanos() / 2);
     this.share = share;
+    this.heartbeat = new UploadHeartbeat(clock);
   }
 
   MemoryBudget.Share share() {
@@ -104,6 +107,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
 
   /** Called on the event loop when a complete request has arrived. */
   void requestArrived() {
+    heartbeat.reset();
     ChannelHandlerContext known = context;
     if (!requestArrived && known != null) {
       requestArrived = true;
@@ -115,6 +119,11 @@ final class ConnectionGuard extends ChannelDuplexHandler {
   public void channelRead(ChannelHandlerContext reading, Object message) {
     lastReadNanos = clock.nanos();
     pingSent = false;
+    if (requestArrived
+        && message instanceof ByteBuf bytes
+        && heartbeat.isDueAfter(bytes.readableBytes())) {
+      http2(reading).writeAndFlush(ping(reading));
+    }
     reading.fireChannelRead(message);
   }
 

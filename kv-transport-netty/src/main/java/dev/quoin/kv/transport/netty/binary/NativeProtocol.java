@@ -35,7 +35,7 @@ public final class NativeProtocol implements WireProtocol {
             hello -> context.identify(hello.credentials()),
             hello -> {
               context.markEstablished();
-              return new NativeServerHandler(context, hello.maxFrameBytes());
+              return new NativeServerHandler(context, hello);
             }));
   }
 

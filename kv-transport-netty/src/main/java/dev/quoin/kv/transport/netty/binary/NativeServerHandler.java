@@ -6,6 +6,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.netty.loop.Mailbox;
 import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.netty.server.ConnectionEvent;
+import dev.quoin.kv.spi.internal.connect.UploadHeartbeat;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -15,6 +16,7 @@ import dev.quoin.kv.transport.netty.codec.Frame;
 import dev.quoin.kv.transport.netty.codec.FrameHandler;
 import dev.quoin.kv.transport.netty.codec.FrameReader;
 import dev.quoin.kv.transport.netty.codec.FrameWriter;
+import dev.quoin.kv.transport.netty.codec.Hello;
 import dev.quoin.kv.transport.netty.codec.Outbox;
 import dev.quoin.kv.transport.netty.codec.RequestCodec;
 import dev.quoin.kv.transport.netty.codec.ResponseCodec;
@@ -45,6 +47,8 @@ final class NativeServerHandler extends FrameHandler {
 
   private final ConnectionContext context;
   private final int clientFrameBytes;
+  private final boolean wantsHeartbeats;
+  private final UploadHeartbeat heartbeat;
 
   /** The in-flight calls by ID. */
   private final IntObjectHashMap<NativeResponder> calls = new IntObjectHashMap<>(2);
@@ -58,10 +62,12 @@ final class NativeServerHandler extends FrameHandler {
   private boolean inBatch;
   private boolean flushIsDue;
 
-  NativeServerHandler(ConnectionContext context, int clientFrameBytes) {
+  NativeServerHandler(ConnectionContext context, Hello client) {
     super(context.options().maxFrameBytes());
     this.context = context;
-    this.clientFrameBytes = clientFrameBytes;
+    this.clientFrameBytes = client.maxFrameBytes();
+    this.wantsHeartbeats = (client.features() & Hello.HEARTBEATS) != 0;
+    this.heartbeat = new UploadHeartbeat(context.clock());
   }
 
   @Override
@@ -84,6 +90,13 @@ final class NativeServerHandler extends FrameHandler {
   }
 
   // ---- incoming frames
+
+  @Override
+  protected void partArrived(int bytes) {
+    if (wantsHeartbeats && heartbeat.isDueAfter(bytes)) {
+      outbox().empty(Frame.PONG, 0);
+    }
+  }
 
   @Override
   protected void bufferEnded() {

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * was never sent, so it fails as {@code NOT_APPLIED}.
  */
 final class NativeClientHandler extends FrameHandler {
+  final ReadClock reads;
   private final Endpoint endpoint;
   private final Welcome node;
   private final Clock clock;
@@ -55,6 +56,7 @@ final class NativeClientHandler extends FrameHandler {
     this.endpoint = endpoint;
     this.node = node;
     this.clock = clock;
+    this.reads = new ReadClock(clock);
     this.connection = new NettyConnection(endpoint, clock, this);
     this.mailbox = new Mailbox(loop, this::sendAndFlush);
     this.calls = new CallTable(loop, clock, this::expire);
@@ -67,6 +69,7 @@ final class NativeClientHandler extends FrameHandler {
   @Override
   public void handlerAdded(ChannelHandlerContext added) {
     ctx = added;
+    added.pipeline().addFirst(reads);
     outbox = new Outbox(added, node.maxFrameBytes());
   }
 

@@ -101,6 +101,7 @@ public final class NettyClient implements ClientTransport {
               loop,
               endpoint,
               Hello.of(settings.maxFrameBytes(), Hello.CLIENT, settings.clusterId(), "")
+                  .withFeatures(Hello.HEARTBEATS)
                   .withCredentials(credentials),
               timeout,
               tls,

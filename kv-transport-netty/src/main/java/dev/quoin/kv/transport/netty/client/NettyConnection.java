@@ -77,6 +77,11 @@ final class NettyConnection implements Connection {
   }
 
   @Override
+  public long silentNanos() {
+    return loopHandler.reads.silentNanos();
+  }
+
+  @Override
   public boolean isOpen() {
     return failure.get() == null;
   }

@@ -66,6 +66,9 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     return true;
   }
 
+  /** Called when more bytes arrive while a frame is incomplete. */
+  protected void partArrived(int bytes) {}
+
   /** Called when a frame is dropped for lack of memory. The rest of the frame is skipped. */
   protected void dropped(int kind, int id) {}
 
@@ -152,6 +155,9 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void split(ChannelHandlerContext ctx, ByteBuf in) {
+    if (partial != null || toSkip > 0) {
+      partArrived(in.readableBytes());
+    }
     try {
       while (!ended && in.isReadable()) {
         if (toSkip > 0) {

@@ -20,7 +20,7 @@ import io.netty.buffer.ByteBuf;
  *
  * @param lowest the oldest supported protocol version
  * @param highest the newest supported protocol version
- * @param features a bit set of optional features; none is defined yet
+ * @param features a bit set of optional features: {@link #HEARTBEATS}
  * @param maxFrameBytes the maximum frame size that the sender accepts
  * @param role {@link #CLIENT} or {@link #PEER}
  * @param clusterId the expected cluster ID, or empty to accept any cluster
@@ -46,9 +46,16 @@ public record Hello(
   /** The role of a node that connects to another node. */
   public static final int PEER = 2;
 
+  /** The feature of a client that wants pongs while a large request of its own is arriving. */
+  public static final int HEARTBEATS = 1;
+
   /** Returns a hello for the current protocol version, without credentials. */
   public static Hello of(int maxFrameBytes, int role, String clusterId, String node) {
     return new Hello(VERSION, VERSION, 0, maxFrameBytes, role, clusterId, node, Credentials.NONE);
+  }
+
+  public Hello withFeatures(int bits) {
+    return new Hello(lowest, highest, bits, maxFrameBytes, role, clusterId, node, credentials);
   }
 
   public Hello withCredentials(Credentials caller) {
