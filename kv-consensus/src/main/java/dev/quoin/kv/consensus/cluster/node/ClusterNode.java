@@ -140,7 +140,9 @@ public final class ClusterNode implements Cluster {
       Listener listener =
           parts
               .peers()
-              .listen(ListenOptions.at(options.listen()).clusterId(options.wireId()), channels);
+              .listen(
+                  ListenOptions.at(options.listen()).clusterId(options.wireId()),
+                  new PeerCertificates(channels, options.founders(), view::state));
       opened.add(listener::close);
       // Closed before the listener, so that a caller of a closed replica gets an error and tries
       // another node.

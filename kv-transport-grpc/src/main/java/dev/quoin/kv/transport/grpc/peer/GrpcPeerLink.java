@@ -35,6 +35,7 @@ final class GrpcPeerLink implements PeerLink {
   private final Backoff backoff;
   private final Consumer<GrpcPeerLink> onClose;
   private volatile Runnable refused = () -> {};
+  private volatile @Nullable String problem;
 
   @GuardedBy("this")
   private int eagerAttempts;
@@ -112,8 +113,23 @@ final class GrpcPeerLink implements PeerLink {
     return stream != null;
   }
 
+  @Override
+  public @Nullable String problem() {
+    return problem;
+  }
+
+  /** Called when the peer has rejected the greeting. */
+  void rejected(String reason) {
+    if (!reason.equals(problem)) {
+      problem = reason;
+      LOG.log(
+          System.Logger.Level.WARNING, "cannot connect to the node at {0}: {1}", endpoint, reason);
+    }
+  }
+
   /** Called when the peer has accepted the link. Resets the backoff. */
   synchronized void accepted() {
+    problem = null;
     failures = 0;
     eagerAttempts = EAGER_ATTEMPTS;
   }

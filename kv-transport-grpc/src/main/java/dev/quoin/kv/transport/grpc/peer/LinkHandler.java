@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.grpc.peer;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.PeerHandler;
 import dev.quoin.kv.transport.grpc.channel.RootContext;
 import dev.quoin.kv.transport.grpc.mapping.Failures;
@@ -13,11 +14,14 @@ import dev.quoin.kv.transport.grpc.v1.Greeting;
 import dev.quoin.kv.transport.grpc.v1.GroupMessage;
 import dev.quoin.kv.transport.grpc.v1.LinkResponse;
 import dev.quoin.kv.transport.grpc.v1.PeerMessage;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** Receives messages from other nodes, one stream per link. Runs on the connection's event loop. */
@@ -79,6 +83,17 @@ public final class LinkHandler implements ServerCallHandler<PeerMessage, LinkRes
       if (!clusterId.isEmpty() && !requested.equals(clusterId)) {
         closed = true;
         Failures.close(call, HelloHandler.wrongCluster(requested, clusterId));
+        return;
+      }
+      SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+      X509Certificate presented = session == null ? null : Tls.certificate(session);
+      try {
+        if (presented != null) {
+          handler.authenticate(greeting.getNode(), presented);
+        }
+      } catch (KvException e) {
+        closed = true;
+        Failures.close(call, e);
         return;
       }
       node = greeting.getNode();

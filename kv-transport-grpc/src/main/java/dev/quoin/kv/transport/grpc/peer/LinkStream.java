@@ -1,6 +1,7 @@
 package dev.quoin.kv.transport.grpc.peer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.v1.Greeting;
 import dev.quoin.kv.transport.grpc.v1.LinkResponse;
@@ -108,6 +109,10 @@ final class LinkStream extends ClientCall.Listener<LinkResponse> {
     Throwable cause = status.getCause();
     boolean wasRefused =
         cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
+    KvException refusal = Failures.read(trailers);
+    if (refusal != null && !refusal.code().isRetryable()) {
+      link.rejected(String.valueOf(refusal.getMessage()));
+    }
     link.ended(this, Failures.describe(status), wasRefused);
   }
 

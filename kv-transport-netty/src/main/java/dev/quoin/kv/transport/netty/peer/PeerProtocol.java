@@ -4,6 +4,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.netty.server.Match;
 import dev.quoin.kv.netty.server.WireProtocol;
+import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.PeerHandler;
 import dev.quoin.kv.transport.netty.codec.Handshake;
@@ -13,6 +14,8 @@ import dev.quoin.kv.transport.netty.codec.Welcome;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.SslHandler;
+import java.security.cert.X509Certificate;
 import java.util.concurrent.CompletableFuture;
 
 /** The server side of the protocol between nodes: a handshake followed by one-way messages. */
@@ -39,11 +42,24 @@ final class PeerProtocol implements WireProtocol {
         new HelloHandler(
             context.options(),
             Hello.PEER,
-            hello -> CompletableFuture.completedFuture(Identity.NOBODY),
+            hello -> authenticate(hello.node(), pipeline),
             hello -> {
               context.markEstablished();
               return new PeerServerHandler(context, hello.node(), handler);
             }));
+  }
+
+  private CompletableFuture<Identity> authenticate(String node, ChannelPipeline pipeline) {
+    SslHandler tls = pipeline.get(SslHandler.class);
+    X509Certificate presented = tls == null ? null : Tls.certificate(tls.engine().getSession());
+    try {
+      if (presented != null) {
+        handler.authenticate(node, presented);
+      }
+      return CompletableFuture.completedFuture(Identity.NOBODY);
+    } catch (KvException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   @Override

@@ -2,14 +2,23 @@ package dev.quoin.kv.cli.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.tls.Tls;
+import dev.quoin.kv.spi.tls.TlsFiles;
+import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.spi.transport.PeerLink;
+import dev.quoin.kv.spi.transport.PeerTransport;
+import dev.quoin.kv.spi.transport.PeerTransportFactory;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.tck.internal.FakeClock;
+import dev.quoin.kv.transport.grpc.GrpcPeerTransportFactory;
+import dev.quoin.kv.transport.netty.NettyPeerTransportFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,6 +84,31 @@ class TlsClusterTest {
       Awaits.until("the cluster to form", () -> canWrite(nodes.get(0), "20"));
     } finally {
       nodes.parallelStream().forEach(Node::close);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"netty", "grpc"})
+  void peerPortRejectsAClientsCertificateFromTheSameCa(String transport) throws Exception {
+    Path certs = directory.resolve("certs");
+    KV.succeed("certs", "create", "--dir", certs);
+    KV.succeed("certs", "client", "alice", "--dir", certs);
+    int port = FreePorts.next(3);
+    Tls alice =
+        Tls.open(
+            new TlsFiles(
+                certs.resolve("alice.pem"), certs.resolve("alice.key"), certs.resolve("ca.pem")));
+    PeerTransportFactory factory =
+        transport.equals("grpc") ? new GrpcPeerTransportFactory() : new NettyPeerTransportFactory();
+    try (Node node = node("n1", transport, port, certs);
+        PeerTransport peers = factory.create(Platform.system(), alice)) {
+      PeerLink link = peers.link(new Endpoint("localhost", port), node.config().clusterId(), "n2");
+      Awaits.until(
+          () -> {
+            link.send(1, Bytes.EMPTY);
+            return link.problem() != null;
+          });
+      assertThat(link.problem()).contains("a client's certificate");
     }
   }
 

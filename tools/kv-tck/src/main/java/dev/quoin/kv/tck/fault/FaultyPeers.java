@@ -8,6 +8,7 @@ import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.PeerHandler;
 import dev.quoin.kv.spi.transport.PeerLink;
 import dev.quoin.kv.spi.transport.PeerTransport;
+import java.security.cert.X509Certificate;
 
 /** A thread-safe peer transport wrapper that silently drops some of a node's messages. */
 public final class FaultyPeers implements PeerTransport {
@@ -43,9 +44,17 @@ public final class FaultyPeers implements PeerTransport {
   public Listener listen(ListenOptions options, PeerHandler handler) {
     return delegate.listen(
         options,
-        (node, group, payload) -> {
-          if (!isLost(lostIn)) {
-            handler.received(node, group, payload);
+        new PeerHandler() {
+          @Override
+          public void received(String node, long group, Bytes payload) {
+            if (!isLost(lostIn)) {
+              handler.received(node, group, payload);
+            }
+          }
+
+          @Override
+          public void authenticate(String node, X509Certificate certificate) {
+            handler.authenticate(node, certificate);
           }
         });
   }
