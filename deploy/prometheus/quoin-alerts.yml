@@ -127,7 +127,17 @@ groups:
           summary: "{{ $labels.instance }} has not fetched any token keys"
           description: >-
             The node rejects all tokens and is not ready. Its log says why it cannot fetch
-            quoin.security.tokens.jwks.url. Do not restart other nodes, which would lose their keys.
+            quoin.security.tokens.jwks.url.
+      - alert: QuoinAccountsStale
+        expr: quoin_server_accounts_age_seconds > 10
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot read the current users and roles"
+          description: >-
+            Removed users keep their access on this node. Restore its connection to a majority, or
+            stop it.
       - alert: QuoinCertificateExpiring
         expr: quoin_server_certificate_expiry_timestamp_seconds - time() < 14 * 86400 > 0
         for: 5m

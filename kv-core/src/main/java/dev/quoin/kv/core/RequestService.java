@@ -5,6 +5,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.transport.Identity;
 import java.util.List;
 
 /**
@@ -53,6 +54,11 @@ public interface RequestService {
     /** Returns the client's address, or an empty string if it is unknown. */
     default String client() {
       return "";
+    }
+
+    /** Returns the client's identity. */
+    default Identity identity() {
+      return Identity.NOBODY;
     }
 
     /**

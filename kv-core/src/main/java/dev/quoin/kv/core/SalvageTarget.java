@@ -80,7 +80,7 @@ final class SalvageTarget implements AutoCloseable {
    * store.
    */
   Path stage() throws IOException {
-    files.createDirectories(target);
+    files.createPrivateDirectory(target);
     files.open(lockFile, FileStore.OpenMode.CREATE).close();
     claimed = true;
     return stage;

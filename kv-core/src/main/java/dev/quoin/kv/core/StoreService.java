@@ -81,6 +81,11 @@ public final class StoreService implements AutoCloseable {
     store.directory.limit(max);
   }
 
+  /** Returns whether a keyspace exists. */
+  public boolean hasKeyspace(String name) {
+    return store.directory.find(name) != null;
+  }
+
   /** Returns the number of sessions. */
   public int sessions() {
     return sessions.count();

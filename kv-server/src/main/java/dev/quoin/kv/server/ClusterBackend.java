@@ -197,6 +197,18 @@ final class ClusterBackend implements NodeBackend {
   }
 
   @Override
+  public boolean exists(String keyspace) {
+    return cluster.catalog().keyspaces().containsKey(keyspace);
+  }
+
+  @Override
+  public boolean hasQuota(String keyspace) {
+    CatalogState catalog = cluster.catalog();
+    ShardMap.KeyspaceRoute route = catalog.keyspaces().get(keyspace);
+    return route != null && catalog.quotas().containsKey(route.number());
+  }
+
+  @Override
   public int sessions() {
     return cluster.sessions();
   }

@@ -6,6 +6,7 @@ import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.cluster.Upkeep;
 import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
 import dev.quoin.kv.server.access.AccessControl;
+import dev.quoin.kv.server.access.CatalogGuard;
 import dev.quoin.kv.server.backup.NodeBackups;
 import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.server.config.ClusterConfig;
@@ -14,20 +15,19 @@ import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.Dispatcher;
 import dev.quoin.kv.server.overview.Overviews;
 import dev.quoin.kv.spi.internal.annotation.Internal;
-import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Builds every node, real or simulated, from its storage outwards. It is public only for the
@@ -47,12 +47,23 @@ public final class NodeAssembly {
    * @param snapshotEvery the number of entries between two snapshots of a shard
    * @param parentRetention how long the parents of a split shard are kept
    * @param cluster adjusts the parts of the replication layer
+   * @param passwordHash hashes the password of the first administrator
    */
   public record Tuning(
       boolean metrics,
       int snapshotEvery,
       Duration parentRetention,
-      UnaryOperator<ClusterParts> cluster) {
+      UnaryOperator<ClusterParts> cluster,
+      UnaryOperator<String> passwordHash) {
+    /** Creates the properties of a node that hashes passwords at the usual cost. */
+    public Tuning(
+        boolean metrics,
+        int snapshotEvery,
+        Duration parentRetention,
+        UnaryOperator<ClusterParts> cluster) {
+      this(metrics, snapshotEvery, parentRetention, cluster, AccessControl.PASSWORD_HASH);
+    }
+
     static final Tuning DEFAULTS =
         new Tuning(
             true,
@@ -111,14 +122,18 @@ public final class NodeAssembly {
     List<ListenerTransport> transports = createTransports();
     NodeBackend backend = openBackend();
     scheduleBackups(backend);
-    Dispatcher dispatcher = startDispatcher(backend);
+    Compactions compactions = new Compactions(engines, platform.scheduler());
+    facts.add(compactions::facts);
+    NodeRequests requests = new NodeRequests(backend, facts, compactions);
+    Dispatcher dispatcher = startDispatcher(backend, requests);
 
     RequestHandler traced = TracedRequests.before(dispatcher, parts.platform().tracer());
-    AccessControl control = startAccessControl(traced);
-    RequestHandler handler = gate(control == null ? traced : control, backend);
-    Probe probe =
-        new Probe(
-            backend, telemetry, parts.heap(), () -> control != null && control.lacksTokenKeys());
+    RequestHandler access =
+        config.security().enabled()
+            ? startAccessControl(traced, requests, backend)
+            : startAnonymousAccess(traced, backend);
+    RequestHandler handler = gate(access, backend);
+    Probe probe = new Probe(backend, telemetry, parts.heap(), access);
     Map<String, Listener> listeners = listen(transports, handler, probe);
     backend.advertise(clientEndpoints);
     SecurityWarnings.warn(config);
@@ -170,10 +185,8 @@ public final class NodeAssembly {
     telemetry.watch(backups);
   }
 
-  private Dispatcher startDispatcher(NodeBackend backend) {
-    Compactions compactions = new Compactions(engines, platform.scheduler());
-    facts.add(compactions::facts);
-    NodeRequests requests = new NodeRequests(backend, facts, compactions);
+  private Dispatcher startDispatcher(NodeBackend backend, NodeRequests requests) {
+
     Dispatcher dispatcher = Dispatcher.start(requests, platform, config.dispatch(), events);
     closers.add(() -> dispatcher.close(Duration.ZERO));
     facts.addLoad(dispatcher);
@@ -193,33 +206,30 @@ public final class NodeAssembly {
     return dispatcher;
   }
 
-  /** Returns null if security is disabled. */
-  private @Nullable AccessControl startAccessControl(RequestHandler next) {
-    if (!config.security().enabled()) {
-      return null;
-    }
-    AccessControl control = AccessControl.start(next, config.security(), platform, events);
+  private AccessControl startAccessControl(
+      RequestHandler next, NodeRequests requests, NodeBackend backend) {
+    Path data = config.store().data();
+    AccessControl.Storage storage =
+        new AccessControl.Storage(
+            requests.backend(),
+            config.cluster() == null ? null : data.resolve("accounts"),
+            data.resolve("token-keys"),
+            tuning.passwordHash());
+    AccessControl control = AccessControl.start(next, storage, config.security(), platform, events);
     closers.add(control::close);
-    facts.add(() -> warnings(control));
+    CatalogGuard guard = new CatalogGuard(control, requests.backend(), backend);
+    requests.add(RequestType.TRANSACT, guard::transact);
+    requests.add(RequestType.DROP_KEYSPACE, guard::drop);
+    facts.add(() -> control.facts(config.name()));
     certificates.add("quoin.security.tokens.jwks", "ca", control.tokenKeysTls());
     return control;
   }
 
-  private Map<String, String> warnings(AccessControl control) {
-    Map<String, String> warnings = new LinkedHashMap<>();
-    if (control.lostAuditLines() > 0) {
-      warnings.put(
-          ClusterStatus.WARNING_FACT + "audit",
-          "node %s could not write %s lines of its audit log; check the disk"
-              .formatted(config.name(), control.lostAuditLines()));
-    }
-    if (control.lacksTokenKeys()) {
-      warnings.put(
-          ClusterStatus.WARNING_FACT + "token_keys",
-          "node %s is not ready, because it has not fetched any token keys; check quoin.security.tokens.jwks.url and the node's log"
-              .formatted(config.name()));
-    }
-    return warnings;
+  private AnonymousAccess startAnonymousAccess(RequestHandler next, NodeBackend backend) {
+    AnonymousAccess access = AnonymousAccess.start(next, config, backend, platform.scheduler());
+    closers.add(access::close);
+    facts.add(access::facts);
+    return access;
   }
 
   private RequestHandler gate(RequestHandler next, NodeBackend backend) {

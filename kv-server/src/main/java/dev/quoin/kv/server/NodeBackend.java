@@ -5,6 +5,7 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.EvictionLog;
+import dev.quoin.kv.server.access.CatalogGuard;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The source of a node's data: a local store or a cluster. Thread-safe. */
-interface NodeBackend {
+interface NodeBackend extends CatalogGuard.Keyspaces {
   /** Returns the service that executes requests. It answers Describe with {@code facts}. */
   RequestService requests(Supplier<Map<String, String>> facts);
 

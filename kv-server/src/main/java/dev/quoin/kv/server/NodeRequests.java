@@ -35,6 +35,11 @@ final class NodeRequests implements RequestService {
     handlers.put(RequestType.ADMINISTER, this::administer);
   }
 
+  /** Returns the backend, for requests that no handler should see. */
+  RequestService backend() {
+    return backend;
+  }
+
   /** Adds a handler. Must be called before the first request. */
   void add(RequestType type, Handler handler) {
     handlers.put(type, handler);

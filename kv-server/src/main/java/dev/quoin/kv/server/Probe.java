@@ -1,19 +1,21 @@
 package dev.quoin.kv.server;
 
+import dev.quoin.kv.server.access.AccessControl;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.transport.NodeProbe;
-import java.util.function.BooleanSupplier;
+import dev.quoin.kv.spi.transport.RequestHandler;
+import java.time.Duration;
 
 /** Supplies a node's readiness and metrics endpoints. */
 final class Probe implements NodeProbe {
   private final NodeBackend backend;
   private final Telemetry telemetry;
-  private final BooleanSupplier lacksTokenKeys;
+  private final RequestHandler access;
   private final HeapShare heap;
   private volatile boolean isStopping;
 
-  Probe(NodeBackend backend, Telemetry telemetry, HeapShare heap, BooleanSupplier lacksTokenKeys) {
-    this.lacksTokenKeys = lacksTokenKeys;
+  Probe(NodeBackend backend, Telemetry telemetry, HeapShare heap, RequestHandler access) {
+    this.access = access;
     this.heap = heap;
     this.backend = backend;
     this.telemetry = telemetry;
@@ -26,11 +28,22 @@ final class Probe implements NodeProbe {
 
   @Override
   public boolean isReady() {
-    return !isStopping && backend.isReady() && !lacksTokenKeys();
+    return !isStopping
+        && backend.isReady()
+        && !lacksTokenKeys()
+        && !(access instanceof AnonymousAccess anonymous && anonymous.isRefusing());
   }
 
   boolean lacksTokenKeys() {
-    return lacksTokenKeys.getAsBoolean();
+    return access instanceof AccessControl control && control.lacksTokenKeys();
+  }
+
+  Duration accountsAge() {
+    return access instanceof AccessControl control ? control.accountsAge() : Duration.ZERO;
+  }
+
+  Duration tokenKeysAge() {
+    return access instanceof AccessControl control ? control.tokenKeysAge() : Duration.ZERO;
   }
 
   @Override

@@ -99,6 +99,14 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
                 "token.keys.missing",
                 "1 if the node has not yet fetched the token keys from its JWKS URL",
                 source -> probe.lacksTokenKeys() ? 1 : 0)
+            .add(
+                "token.keys.age.seconds",
+                "Time since the node fetched the token keys; 0 without a JWKS URL",
+                source -> probe.tokenKeysAge().toMillis() / 1000.0)
+            .add(
+                "accounts.age.seconds",
+                "Time since the node read the current users and roles; 0 without authentication",
+                source -> probe.accountsAge().toMillis() / 1000.0)
             .add("sessions", "Client sessions", source -> backend.sessions())
             .add("snapshots", "Open snapshots of clients", source -> backend.snapshots());
     node.whenStopped(nodeGauges::remove);

@@ -3,6 +3,7 @@ package dev.quoin.kv.server;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,6 +27,15 @@ final class SecurityWarnings {
           config.security().enabled()
               ? "passwords and data can be read in transit"
               : "any client that can connect can read and change all data");
+    }
+    List<String> anonymous = anonymousTlsEndpoints(config);
+    if (!anonymous.isEmpty()) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "{0} does not authenticate the remote clients at {1}: despite TLS, any client that can"
+              + " connect can read and change all data; see docs/guides/security.md",
+          config.name(),
+          String.join(", ", anonymous));
     }
     if (hasUsersButOpenPeers(config)) {
       LOG.log(
@@ -61,6 +71,22 @@ final class SecurityWarnings {
     ClusterConfig cluster = config.cluster();
     if (cluster != null && cluster.tls() == null && !isLocal(cluster.listen())) {
       open.add(cluster.listen() + " (other nodes)");
+    }
+    return open;
+  }
+
+  /** Returns the non-loopback endpoints with TLS that ask for neither a login nor a certificate. */
+  static List<String> anonymousTlsEndpoints(NodeConfig config) {
+    List<String> open = new ArrayList<>();
+    for (ListenerConfig listener : config.listeners()) {
+      Endpoint endpoint = listener.options().endpoint();
+      TlsFiles tls = listener.tls();
+      if (!config.security().enabled()
+          && tls != null
+          && tls.authority() == null
+          && !isLocal(endpoint)) {
+        open.add(endpoint + " (" + listener.name() + ")");
+      }
     }
     return open;
   }

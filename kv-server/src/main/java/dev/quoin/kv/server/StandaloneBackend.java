@@ -18,6 +18,7 @@ import dev.quoin.kv.server.config.StoreConfig;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.runtime.Closers;
+import dev.quoin.kv.spi.runtime.DataDirectories;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -64,6 +65,8 @@ final class StandaloneBackend implements NodeBackend {
   private static EmbeddedKv store(
       StoreConfig config, Components parts, DeviceFailureListener device) {
     StorageListener listener = StorageListener.both(parts.storageListener(), device);
+    parts.engine().get().checkSettings(config.settings());
+    DataDirectories.create(parts.platform().files(), config.data());
     StorageEngine engine =
         parts.engine().get().open(config.data(), parts.platform(), listener, config.settings());
     EmbeddedOptions options =
@@ -90,6 +93,16 @@ final class StandaloneBackend implements NodeBackend {
   @Override
   public boolean isReady() {
     return !device.failure.isDone();
+  }
+
+  @Override
+  public boolean exists(String keyspace) {
+    return service.hasKeyspace(keyspace);
+  }
+
+  @Override
+  public boolean hasQuota(String keyspace) {
+    return false;
   }
 
   @Override

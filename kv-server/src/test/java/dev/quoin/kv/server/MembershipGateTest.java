@@ -88,7 +88,14 @@ class MembershipGateTest {
     assertThat(Nodes.call(applicant, new Request.Describe())).hasSize(1);
 
     Nodes.call(member, admit);
-    Awaits.until(() -> ClusterNodesTest.isReady(applicant));
+    // The cluster has users, and this node has no security settings.
+    Awaits.until(
+        () ->
+            catchThrowable(() -> Nodes.call(applicant, Nodes.get("ready"))) instanceof KvException e
+                && e.getMessage().contains("quoin.security.enabled is not set"));
+    assertThat(Nodes.call(applicant, new Request.Describe()).toString())
+        .contains("warning_security");
+    assertThat(ClusterNodesTest.isReady(member)).isTrue();
   }
 
   @Test

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ProbedNodes {
   final Nodes nodes = new Nodes();
   private final Map<String, NodeProbe> probes = new ConcurrentHashMap<>();
+  private final Map<String, RequestHandler> handlers = new ConcurrentHashMap<>();
 
   Node start(String name, Path directory, String more) {
     String settings = "quoin { node.name = %s, store.engine = mmap }\n%s".formatted(name, more);
@@ -41,6 +42,10 @@ final class ProbedNodes {
   }
 
   /** Returns the probe of the latest node with this name. */
+  RequestHandler handler(String name) {
+    return Objects.requireNonNull(handlers.get(name), name);
+  }
+
   NodeProbe probe(String name) {
     return Objects.requireNonNull(probes.get(name), name);
   }
@@ -74,6 +79,7 @@ final class ProbedNodes {
         @Override
         public Listener listen(ListenOptions options, RequestHandler handler, NodeProbe probe) {
           probes.put(node, probe);
+          handlers.put(node, handler);
           return delegate.listen(options, handler);
         }
       };

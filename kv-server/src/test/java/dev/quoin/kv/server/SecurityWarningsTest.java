@@ -46,4 +46,21 @@ class SecurityWarningsTest {
             text -> SecurityWarnings.hasUsersButOpenPeers(NodeConfig.parse(text, "test", Map.of())))
         .containsExactly(true, false, false, false);
   }
+
+  @Test
+  void warningListsPublicTlsEndpointsThatAuthenticateNoClient() {
+    String open =
+        "quoin.listeners.a { endpoint = \"0.0.0.0:1\", tls { certificate = a, key = b } }\n";
+    assertThat(
+            List.of(
+                open,
+                open + "quoin.security.enabled = true",
+                open + "quoin.listeners.a.tls.client-ca = c",
+                open.replace("0.0.0.0", "127.0.0.1")))
+        .map(
+            text ->
+                SecurityWarnings.anonymousTlsEndpoints(NodeConfig.parse(text, "test", Map.of()))
+                    .size())
+        .containsExactly(1, 0, 0, 0);
+  }
 }

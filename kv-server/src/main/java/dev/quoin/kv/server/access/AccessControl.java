@@ -1,14 +1,14 @@
 package dev.quoin.kv.server.access;
 
-import dev.quoin.kv.Bytes;
-import dev.quoin.kv.Entry;
+import static dev.quoin.kv.server.access.Logins.unauthenticated;
+
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.server.config.SecurityConfig;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.dispatch.RequestKind;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -21,74 +21,77 @@ import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates clients and authorizes their requests, for all transports, before passing the
- * requests to the next handler. Accounts are reloaded from the store or cluster twice a second.
- * Thread-safe.
+ * requests to the next handler. Thread-safe.
  */
 public final class AccessControl implements RequestHandler, AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(AccessControl.class.getName());
-  private static final Duration PERIOD = Duration.ofMillis(500);
+  /** Hashes a password at the cost that nodes use. */
+  public static final UnaryOperator<String> PASSWORD_HASH = PasswordHash::of;
 
-  /** Checked for unknown users, so that response times do not reveal which users exist. */
-  private static final String DUMMY_HASH = PasswordHash.of("nobody's");
-
-  /** User names accepted with any token. Redis clients send "default". */
-  private static final Set<String> ANY_NAME = Set.of("", "default");
-
-  private static final int MAX_VERIFIED = 10_000;
+  private static final Duration KEY_PERIOD = Duration.ofMillis(500);
   private static final String NO_CREDENTIALS =
       "authentication required; provide a user name and password, or a token";
 
+  /**
+   * Where and how a node stores accounts and token keys.
+   *
+   * @param requests the store or cluster, without admission control
+   * @param accounts the file for the node's copy, or null if its own store has them
+   * @param tokenKeys the file for the keys from a JWKS URL, or null to keep no copy
+   */
+  public record Storage(
+      RequestService requests,
+      @Nullable Path accounts,
+      @Nullable Path tokenKeys,
+      UnaryOperator<String> passwordHash) {}
+
   private final RequestHandler node;
-  private final SecurityConfig config;
   private final Platform platform;
   private final AuditLog audit;
   private final DispatchListener listener;
-  private final PasswordChecks checks;
-  private final CredentialHasher hasher = new CredentialHasher();
-
-  /** Verified credentials by their hash, so that they are not checked again for each connection. */
-  private final ConcurrentHashMap<Bytes, AuthenticatedUser> verified = new ConcurrentHashMap<>();
-
   private final @Nullable Tokens tokens;
-
-  private volatile @Nullable AccountTable table;
-  private volatile @Nullable Cancellable next;
-  private volatile @Nullable Cancellable nextKeyRefresh;
+  private final SavedCopy savedKeys;
+  private final FirstAdministrator administrator;
+  private final KnownAccounts accounts;
+  private final Logins logins;
+  private final List<AtomicReference<Cancellable>> timers = new ArrayList<>();
   private volatile boolean closed;
-  private volatile boolean hasWarned;
 
   private AccessControl(
       RequestHandler node,
+      Storage storage,
       SecurityConfig config,
       Platform platform,
-      @Nullable Tokens tokens,
-      AuditLog audit,
       DispatchListener listener) {
     this.listener = listener;
     this.node = node;
-    this.config = config;
     this.platform = platform;
-    this.tokens = tokens;
-    this.audit = audit;
-    this.checks = new PasswordChecks(platform.scheduler());
+    this.savedKeys = new SavedCopy(storage.tokenKeys(), platform);
+    this.tokens = Tokens.open(config.tokens(), savedKeys, platform);
+    this.audit = AuditLog.open(config.audit(), platform);
+    this.administrator = new FirstAdministrator(config, storage, audit, platform);
+    this.accounts =
+        new KnownAccounts(
+            storage.requests(),
+            new SavedCopy(storage.accounts(), platform),
+            platform,
+            this::confirmed);
+    this.logins = new Logins(tokens, accounts, storage.passwordHash(), audit, listener, platform);
   }
 
   /**
@@ -100,13 +103,15 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
    *     keys cannot be read
    */
   public static AccessControl start(
-      RequestHandler node, SecurityConfig config, Platform platform, DispatchListener listener) {
-    Tokens tokens = Tokens.open(config.tokens(), platform);
-    AuditLog audit = AuditLog.open(config.audit(), platform);
-    AccessControl control = new AccessControl(node, config, platform, tokens, audit, listener);
-    control.refresh();
-    if (tokens != null) {
-      control.refreshKeys(tokens);
+      RequestHandler node,
+      Storage storage,
+      SecurityConfig config,
+      Platform platform,
+      DispatchListener listener) {
+    AccessControl control = new AccessControl(node, storage, config, platform, listener);
+    control.repeat(control.accounts::refresh, KnownAccounts.PERIOD);
+    if (control.tokens != null) {
+      control.repeat(control::refreshKeys, KEY_PERIOD);
     }
     return control;
   }
@@ -116,7 +121,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
    * they are unusable.
    */
   public static void checkKeys(SecurityConfig config, Platform platform) {
-    Tokens.open(config.tokens(), platform);
+    Tokens.open(config.tokens(), new SavedCopy(null, platform), platform);
   }
 
   // ---- Authentication
@@ -129,137 +134,31 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
   @Override
   public CompletableFuture<Identity> identify(Credentials credentials, String client) {
     if (credentials.isNone()) {
-      audit.login("", client, false);
+      audit.failedLogin("", client, ErrorCode.UNAUTHENTICATED);
       return CompletableFuture.failedFuture(unauthenticated(NO_CREDENTIALS));
     }
-    AccountTable known = table;
-    if (known == null || isBeingCreated(credentials.name(), known)) {
-      return CompletableFuture.failedFuture(notLoadedYet());
-    }
-    Bytes fingerprint = hasher.of(credentials);
-    AuthenticatedUser before = verified.get(fingerprint);
-    if (before != null && before.rights(known, platform.clock()) != null) {
-      audit.repeatedLogin(before.name(), client);
-      return CompletableFuture.completedFuture(before);
-    }
-    if (credentials.isToken() || (tokens != null && Tokens.isToken(credentials.password()))) {
-      return byToken(credentials, fingerprint, client);
-    }
-    AccountTable.User user = known.user(credentials.name());
-    CompletableFuture<Identity> identified = new CompletableFuture<>();
-    boolean isQueued =
-        checks.add(
-            client,
-            () -> {
-              AuthenticatedUser cachedUser = verified.get(fingerprint);
-              if (cachedUser != null && cachedUser.rights(known, platform.clock()) != null) {
-                identified.complete(cachedUser);
-                return;
-              }
-              String hash = user == null ? DUMMY_HASH : user.password();
-              boolean isValid = PasswordHash.matches(hash, credentials.password()) && user != null;
-              audit.login(credentials.name(), client, isValid);
-              if (isValid) {
-                AuthenticatedUser found = AuthenticatedUser.byPassword(credentials.name(), hash);
-                verified.put(fingerprint, found);
-                identified.complete(found);
-              } else {
-                listener.refused(RequestKind.PING, ErrorCode.UNAUTHENTICATED, 0);
-                identified.completeExceptionally(
-                    unauthenticated(
-                        "wrong user name or password for '" + credentials.name() + "'"));
-              }
-            });
-    return isQueued
-        ? identified
-        : CompletableFuture.failedFuture(
-            KvException.notApplied(
-                ErrorCode.OVERLOADED, "too many password checks are queued; try again later"));
-  }
-
-  /** The first administrator may log in before its account is stored, and should then retry. */
-  private boolean isBeingCreated(String name, AccountTable known) {
-    return name.equals(config.administrator())
-        && !config.password().isEmpty()
-        && known.user(name) == null
-        && !known.hasAdministrator();
-  }
-
-  /**
-   * Verifies a token on the calling thread, which takes only about 100 µs. If its key must be
-   * fetched first, the fetching thread verifies it.
-   */
-  private CompletableFuture<Identity> byToken(
-      Credentials presented, Bytes fingerprint, String client) {
-    CompletableFuture<AuthenticatedUser> checked =
-        tokens != null
-            ? tokens.authenticate(presented.password())
-            : CompletableFuture.failedFuture(
-                unauthenticated(
-                    "this node does not accept tokens; log in with a user name and password, or"
-                        + " configure quoin.security.tokens"));
-    CompletableFuture<Identity> identified = new CompletableFuture<>();
-    var unused =
-        checked
-            .thenApply(found -> checkOwner(found, presented.name()))
-            .whenComplete(
-                (found, failure) -> {
-                  if (found != null) {
-                    audit.login(found.name(), client, true);
-                    if (verified.size() < MAX_VERIFIED) {
-                      verified.put(fingerprint, found);
-                    }
-                    identified.complete(found);
-                    return;
-                  }
-                  Throwable reason = Futures.unwrap(failure);
-                  audit.login(presented.name(), client, false);
-                  listener.refused(
-                      RequestKind.PING,
-                      reason instanceof KvException e ? e.code() : ErrorCode.UNAUTHENTICATED,
-                      0);
-                  identified.completeExceptionally(reason);
-                });
-    return identified;
-  }
-
-  private static AuthenticatedUser checkOwner(AuthenticatedUser found, String name) {
-    if (!ANY_NAME.contains(name) && !name.equals(found.name())) {
-      throw unauthenticated(
-          "the token belongs to user '%s', not '%s'".formatted(found.name(), name));
-    }
-    return found;
+    AccountTable known = accounts.table();
+    return known == null || administrator.isBeingCreated(credentials.name(), known)
+        ? CompletableFuture.failedFuture(KnownAccounts.notLoadedYet())
+        : logins.identify(credentials, client, known);
   }
 
   @Override
   public Identity identifyCertificate(X509Certificate certificate, String client) {
-    String name = commonName(certificate.getSubjectX500Principal().getName());
-    AccountTable known = table;
-    audit.login(name, client, known != null && known.user(name) != null);
-    return AuthenticatedUser.byCertificate(
-        name, certificate.getNotAfter().toInstant().toEpochMilli());
+    return logins.identify(certificate, client);
   }
 
   @Override
   public boolean isValid(Identity who) {
-    return rights(who, table) != null;
+    return rights(who) != null;
   }
 
-  private static KvException unauthenticated(String reason) {
-    return KvException.notApplied(ErrorCode.UNAUTHENTICATED, reason);
-  }
-
-  private static KvException invalidIdentity(Identity who) {
+  static KvException invalidIdentity(Identity who) {
     return who == Identity.NOBODY
         ? unauthenticated(NO_CREDENTIALS)
         : unauthenticated(
             "user '%s' does not exist, or the credentials are no longer valid"
                 .formatted(who.name()));
-  }
-
-  private static KvException notLoadedYet() {
-    return KvException.notApplied(
-        ErrorCode.UNAVAILABLE, "the node has not loaded its user accounts yet; try again");
   }
 
   // ---- Authorization
@@ -288,7 +187,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
 
   @Override
   public @Nullable KvException authorize(Identity who, String client, Request request) {
-    KvException reason = table == null ? notLoadedYet() : denial(who, request);
+    KvException reason = denial(who, request);
     if (reason != null) {
       listener.refused(RequestKind.of(request), reason.code(), 0);
       audit.record(request, Response.Failed.of(reason), who, client);
@@ -307,31 +206,31 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     Request request = arrival.request();
     RequestType type = RequestType.of(request);
     Responder responder = arrival.responder();
-    AccountTable known = table;
     Identity who = responder.identity();
-    Rights rights = rights(who, known);
+    Rights rights = rights(who);
     if (rights == null) {
       if (type == RequestType.PING) {
         return arrival;
       }
-      refuse(arrival, known == null ? notLoadedYet() : invalidIdentity(who));
+      refuse(arrival, accounts.rejection(invalidIdentity(who)));
       return null;
     }
     Responder filtered = ReadableKeys.of(request, rights, responder);
-    if (type == RequestType.MANY) {
+    if (type == RequestType.MANY && accounts.isConfirmed()) {
       PartialAuthorization selection =
           PartialAuthorization.of((Request.Many) request, rights, who.name());
       if (selection != null) {
-        return selection.admitted(arrival.context(), audit.auditAlways(request, filtered));
+        return selection.admitted(
+            arrival.context(), audit.auditAlways(arrival.context(), request, filtered));
       }
     } else {
       String missing = rights.missing(request);
       if (missing != null) {
-        refuse(arrival, forbidden(who.name(), missing));
+        refuse(arrival, accounts.rejection(forbidden(who.name(), missing)));
         return null;
       }
     }
-    Responder audited = audit.auditIfNeeded(request, filtered);
+    Responder audited = audit.auditIfNeeded(arrival.context(), request, filtered);
     if (type == RequestType.SCAN || type == RequestType.WATCH) {
       audited =
           new StreamAuthorizer(
@@ -362,7 +261,8 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
   }
 
   /** Returns a user's rights, or null if unauthenticated or the accounts are not loaded. */
-  private @Nullable Rights rights(Identity who, @Nullable AccountTable known) {
+  @Nullable Rights rights(Identity who) {
+    AccountTable known = accounts.table();
     return known != null && who instanceof AuthenticatedUser user
         ? user.rights(known, platform.clock())
         : null;
@@ -370,16 +270,16 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
 
   private void refuse(Arrival arrival, KvException reason) {
     listener.refused(RequestKind.of(arrival.request()), reason.code(), 0);
-    audit.auditAlways(arrival.request(), arrival.responder()).fail(reason);
+    audit.auditAlways(arrival.context(), arrival.request(), arrival.responder()).fail(reason);
   }
 
   /** Returns the error to reject a request with, or null if the user may currently make it. */
   private @Nullable KvException denial(Identity who, Request request) {
-    Rights rights = rights(who, table);
+    Rights rights = rights(who);
     String missing = rights == null ? null : rights.missing(request);
     return rights == null
-        ? invalidIdentity(who)
-        : missing == null ? null : forbidden(who.name(), missing);
+        ? accounts.rejection(invalidIdentity(who))
+        : missing == null ? null : accounts.rejection(forbidden(who.name(), missing));
   }
 
   static KvException forbidden(String name, String missing) {
@@ -388,7 +288,9 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
         "permission denied: user %s needs a role that grants %s".formatted(name, missing));
   }
 
-  /** Returns whether the token keys come from a URL and no fetch has succeeded yet. */
+  // ---- Status
+
+  /** Returns whether the token keys come from a URL, and the node has never fetched them. */
   public boolean lacksTokenKeys() {
     return tokens != null && !tokens.isLoaded();
   }
@@ -398,140 +300,89 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     return tokens == null ? null : tokens.tls();
   }
 
-  /** Returns how many lines of the audit log could not be written since the start. */
-  public long lostAuditLines() {
-    return audit.lost();
+  /** Returns the time since the node last read the current accounts. */
+  public Duration accountsAge() {
+    return accounts.age();
   }
 
-  // ---- Accounts
-
-  private void refresh() {
-    if (closed) {
-      return;
-    }
-    var unused =
-        AccountReader.read(node, platform.clock())
-            .whenComplete(
-                (entries, failure) -> {
-                  if (entries != null) {
-                    updateAccounts(entries);
-                  } else {
-                    LOG.log(
-                        System.Logger.Level.DEBUG,
-                        "failed to load the accounts; will retry",
-                        failure);
-                  }
-                  next = platform.scheduler().schedule(this::refresh, PERIOD);
-                });
+  /** Returns the time since the node last fetched the token keys, or zero without a JWKS URL. */
+  public Duration tokenKeysAge() {
+    return tokens == null ? Duration.ZERO : tokens.age();
   }
 
-  /** Reloads the token keys, so that revocation works even while the store is unavailable. */
-  private void refreshKeys(Tokens known) {
-    if (closed) {
-      return;
+  /** Returns the ages and warnings for the {@code Describe} response of the node {@code name}. */
+  public Map<String, String> facts(String name) {
+    Map<String, String> facts = new LinkedHashMap<>();
+    BiConsumer<String, String> warn =
+        (topic, problem) ->
+            facts.put(ClusterStatus.WARNING_FACT + topic, "node " + name + " " + problem);
+    facts.put("accounts_age_seconds", Long.toString(accounts.age().toSeconds()));
+    if (accounts.isStale()) {
+      warn.accept(
+          "accounts",
+          "has not read the user accounts for %s s, and accepts users who were removed since; restore its majority, or stop it"
+              .formatted(accounts.age().toSeconds()));
     }
-    if (known.refresh()) {
-      synchronized (this) {
-        AccountTable before = table;
-        // A new table instance invalidates the rights that each user has cached.
-        table = before == null ? null : before.copy();
+    if (accounts.failsToSave() || savedKeys.isFailing()) {
+      warn.accept(
+          "saved_accounts",
+          "cannot save its accounts or token keys, and may restart with older ones; check the disk");
+    }
+    if (audit.lost() > 0) {
+      warn.accept(
+          "audit",
+          "could not write %s lines of its audit log; check the disk".formatted(audit.lost()));
+    }
+    if (lacksTokenKeys()) {
+      warn.accept(
+          "token_keys",
+          "is not ready, because it has not fetched any token keys; check quoin.security.tokens.jwks.url and the node's log");
+    } else if (tokens != null && tokens.isStale()) {
+      warn.accept(
+          "token_keys",
+          "has not fetched the token keys for %s s, and accepts keys that were revoked since; see its log"
+              .formatted(tokens.age().toSeconds()));
+    }
+    return facts;
+  }
+
+  // ---- Background work
+
+  private void repeat(Runnable task, Duration period) {
+    AtomicReference<Cancellable> timer = new AtomicReference<>(() -> {});
+    timers.add(timer);
+    repeat(task, period, timer);
+  }
+
+  private void repeat(Runnable task, Duration period, AtomicReference<Cancellable> timer) {
+    if (!closed) {
+      try {
+        task.run();
+      } finally {
+        timer.set(platform.scheduler().schedule(() -> repeat(task, period, timer), period));
       }
     }
-    nextKeyRefresh = platform.scheduler().schedule(() -> refreshKeys(known), PERIOD);
   }
 
-  private synchronized void updateAccounts(List<Entry> entries) {
-    AccountTable before = table;
-    AccountTable now =
-        before != null && before.isBuiltFrom(entries) && before.hasAdministrator()
-            ? before
-            : new AccountTable(entries);
-    verified.values().removeIf(user -> user.rights(now, platform.clock()) == null);
-    if (now == before) {
-      return;
-    }
-    if (!now.hasAdministrator()) {
-      createAdministrator(entries);
-    }
-    table = now;
+  private void confirmed(AccountTable current) {
+    logins.retainValid(current);
+    administrator.createIfMissing(current);
   }
 
-  /** Creates the configured first administrator, who can then create other users. */
-  private void createAdministrator(List<Entry> entries) {
-    if (config.password().isEmpty()) {
-      if (!hasWarned) {
-        hasWarned = true;
-        LOG.log(
-            System.Logger.Level.WARNING,
-            "there is no administrator, so users cannot be managed; set"
-                + " quoin.security.administrator.password, or see docs/guides/security.md");
-      }
-      return;
+  /** Has its own timer, so that keys are revoked even while a read of the accounts blocks. */
+  private void refreshKeys() {
+    if (tokens != null && tokens.refresh()) {
+      accounts.invalidateRights();
     }
-    AccountCodec.User first =
-        new AccountCodec.User(PasswordHash.of(config.password()), List.of(Accounts.ADMIN));
-    Bytes key = Accounts.key(AccountCodec.USER, config.administrator());
-    // Other nodes may do this concurrently; the condition lets only one of them succeed.
-    PutOptions options =
-        entries.stream()
-            .filter(entry -> entry.key().equals(key))
-            .findFirst()
-            .map(entry -> PutOptions.ifVersion(entry.version()))
-            .orElse(PutOptions.ifAbsent());
-    Request.Put put = new Request.Put(Accounts.KEYSPACE, key, AccountCodec.encode(first), options);
-    var unused = AccountReader.send(node, platform.clock(), put);
   }
 
-  /** Stops reloading accounts and closes the audit log. Idempotent. */
+  /** Stops reloading accounts and keys, and closes the audit log. Idempotent. */
   @Override
   public void close() {
     closed = true;
-    Cancellable due = next;
-    if (due != null) {
-      due.cancel();
-    }
-    Cancellable dueKeys = nextKeyRefresh;
-    if (dueKeys != null) {
-      dueKeys.cancel();
-    }
+    timers.forEach(timer -> Objects.requireNonNull(timer.get()).cancel());
+    accounts.close();
+    savedKeys.close();
     audit.close();
-  }
-
-  /** Returns the common name in a subject like {@code CN=alice,O=Example}, or "" if absent. */
-  private static String commonName(String subject) {
-    try {
-      // LdapName lists the most specific component last.
-      String name = "";
-      for (Rdn part : new LdapName(subject).getRdns()) {
-        if (part.getType().equalsIgnoreCase("CN")) {
-          name = String.valueOf(part.getValue());
-        }
-      }
-      return name;
-    } catch (InvalidNameException e) {
-      return "";
-    }
-  }
-
-  /** Hashes credentials, so that they can be recognized again without being stored. Thread-safe. */
-  private static final class CredentialHasher {
-    private final byte[] salt = new byte[32];
-
-    CredentialHasher() {
-      new SecureRandom().nextBytes(salt);
-    }
-
-    /** Returns a SHA-256 hash with a salt that is unique to this instance. */
-    Bytes of(Credentials credentials) {
-      try {
-        MessageDigest digest = MessageDigest.getInstance("SHA-256");
-        digest.update(salt);
-        digest.update(credentials.name().getBytes(StandardCharsets.UTF_8));
-        digest.update((byte) 0);
-        return Bytes.copyOf(digest.digest(credentials.password().getBytes(StandardCharsets.UTF_8)));
-      } catch (NoSuchAlgorithmException e) {
-        throw new IllegalStateException("SHA-256 is not available", e);
-      }
-    }
   }
 }

@@ -8,19 +8,25 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.transport.Identity;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the users and roles of a store. They are entries of the keyspace {@value #KEYSPACE},
  * which only administrators can access when security is enabled. Changes take effect within a
  * second.
+ *
+ * <p>A change that would leave no administrator fails with CONDITION_FAILED, because the nodes
+ * would then create the configured one again, with its first password.
  *
  * <p>Thread-safe. All methods block, and may throw the same exceptions as those of {@link
  * Keyspace}.
@@ -32,12 +38,17 @@ public final class Accounts {
   /** The built-in role that has all permissions. */
   public static final String ADMIN = "admin";
 
+  /** The claim that is true in a token for a stored user, as opposed to a provider's subject. */
+  public static final String LOCAL_USER_CLAIM = "quoin_user";
+
   private static final int MAX_PASSWORD_BYTES = 1024;
 
+  private final Kv kv;
   private final Keyspace keyspace;
 
   /** Creates a view of the accounts in an embedded or remote store. */
   public Accounts(Kv kv) {
+    this.kv = kv;
     this.keyspace = kv.keyspace(KEYSPACE);
   }
 
@@ -51,7 +62,7 @@ public final class Accounts {
     Arguments.checkName("user", name);
     checkRoles(roles);
     var user = new AccountCodec.User(PasswordHash.of(checked(password)), List.copyOf(roles));
-    keyspace.put(key(AccountCodec.USER, name), AccountCodec.encode(user));
+    put(key(AccountCodec.USER, name), AccountCodec.encode(user));
   }
 
   /**
@@ -95,7 +106,65 @@ public final class Accounts {
     while (!isDone) {
       Entry entry = user(name);
       AccountCodec.User now = change.apply(AccountCodec.user(entry.key(), entry.value()));
-      isDone = keyspace.compareAndSet(key, entry.version(), AccountCodec.encode(now)).isPresent();
+      Bytes value = AccountCodec.encode(now);
+      isDone =
+          demotes(key, value)
+              ? demote(key, entry.version(), value)
+              : keyspace.compareAndSet(key, entry.version(), value).isPresent();
+    }
+  }
+
+  private void put(Bytes key, Bytes value) {
+    if (!demotes(key, value) || !demote(key, null, value)) {
+      keyspace.put(key, value);
+    }
+  }
+
+  private boolean delete(Bytes key) {
+    return demotes(key, null) ? demote(key, null, null) : keyspace.delete(key);
+  }
+
+  /** Returns whether a put or, for null, a delete would take the rights of an administrator. */
+  private boolean demotes(Bytes key, @Nullable Bytes value) {
+    return keyspace.get(key).isPresent() && table().losesAdministrator(key, value);
+  }
+
+  private AccountTable table() {
+    List<Entry> entries = new ArrayList<>();
+    forEach("", (key, entry) -> entries.add(entry));
+    return new AccountTable(entries);
+  }
+
+  /**
+   * Makes such a change in a transaction, so that two administrators cannot remove each other.
+   * Returns false if the entry is gone, or if it does not have a version that the caller expects.
+   */
+  private boolean demote(Bytes key, @Nullable Version expected, @Nullable Bytes value) {
+    return kv.transact(
+        tx -> {
+          AccountTable table = new AccountTable(tx.stream(KEYSPACE, Scan.all()).toList());
+          if (table
+              .entry(key)
+              .filter(entry -> expected == null || entry.version().equals(expected))
+              .isEmpty()) {
+            return false;
+          }
+          checkAdministratorRemains(table, key, value);
+          if (value == null) {
+            tx.delete(KEYSPACE, key);
+          } else {
+            tx.put(KEYSPACE, key, value);
+          }
+          return true;
+        });
+  }
+
+  private static void checkAdministratorRemains(
+      AccountTable table, Bytes key, @Nullable Bytes value) {
+    if (table.losesLastAdministrator(key, value)) {
+      throw KvException.notApplied(
+          ErrorCode.CONDITION_FAILED,
+          "this change would remove the last administrator; first give another user the role admin");
     }
   }
 
@@ -121,7 +190,7 @@ public final class Accounts {
 
   /** Removes a user, and returns whether the user existed. */
   public boolean removeUser(String name) {
-    return keyspace.delete(key(AccountCodec.USER, name));
+    return delete(key(AccountCodec.USER, name));
   }
 
   /** Returns each user's roles, by user name. */
@@ -145,11 +214,16 @@ public final class Accounts {
           ErrorCode.INVALID_ARGUMENT,
           "the built-in role admin cannot be changed; choose another name");
     }
-    keyspace.put(key(AccountCodec.ROLE, name), AccountCodec.encode(grants));
+    put(key(AccountCodec.ROLE, name), AccountCodec.encode(grants));
   }
 
   /** Removes a role and revokes it from all users. Returns whether the role existed. */
   public boolean removeRole(String name) {
+    if (name.equals(ADMIN)) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT, "the built-in role admin cannot be removed");
+    }
+    checkAdministratorRemains(table(), key(AccountCodec.ROLE, name), null);
     users()
         .forEach(
             (user, roles) -> {
@@ -157,7 +231,7 @@ public final class Accounts {
                 change(user, current -> current.without(name));
               }
             });
-    return keyspace.delete(key(AccountCodec.ROLE, name));
+    return delete(key(AccountCodec.ROLE, name));
   }
 
   /** Returns the grants of each role except {@value #ADMIN}, by role name. */

@@ -7,15 +7,18 @@ import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.server.config.SecurityConfig;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Responder;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class AuditLog implements AutoCloseable {
   private static final int SHOWN_KEY_BYTES = 256;
   private static final int SHOWN_KEYS = 16;
-  private static final long LOGIN_INTERVAL_MILLIS = 60_000;
+  private static final Duration LOGIN_INTERVAL = Duration.ofMinutes(1);
   private static final int MAX_LOGINS = 10_000;
 
   private final @Nullable RotatedFile file;
@@ -75,31 +78,31 @@ final class AuditLog implements AutoCloseable {
   }
 
   /** Wraps a responder to record the request's outcome, if this kind of request is audited. */
-  Responder auditIfNeeded(Request request, Responder responder) {
-    return isAudited(request) ? auditAlways(request, responder) : responder;
+  Responder auditIfNeeded(RequestContext context, Request request, Responder responder) {
+    return isAudited(request) ? auditAlways(context, request, responder) : responder;
   }
 
   /** Like {@link #auditIfNeeded}, but for any request: rejected reads are always audited. */
-  Responder auditAlways(Request request, Responder responder) {
+  Responder auditAlways(RequestContext context, Request request, Responder responder) {
     if (file == null) {
       return responder;
     }
+    // The connection may log in as another user before the response.
+    Origin origin =
+        new Origin(responder.identity(), responder.client(), context.session(), context.sequence());
     return new ForwardingResponder(responder) {
       @Override
       public void answer(Response response, boolean last) {
         if (last) {
           record(
-              request,
-              response instanceof Response.Seen seen ? seen.response() : response,
-              identity(),
-              client());
+              request, response instanceof Response.Seen seen ? seen.response() : response, origin);
         }
         super.answer(response, last);
       }
 
       @Override
       public void fail(KvException failure) {
-        record(request, Response.Failed.of(failure), identity(), client());
+        record(request, Response.Failed.of(failure), origin);
         super.fail(failure);
       }
     };
@@ -117,35 +120,48 @@ final class AuditLog implements AutoCloseable {
     };
   }
 
+  /** The sender of a request, and the request's number in its session, if any. */
+  private record Origin(Identity who, String client, long session, long sequence) {
+    Origin next() {
+      return new Origin(who, client, session, sequence + 1);
+    }
+  }
+
   void record(Request request, Response response, Identity who, String client) {
-    if (file == null) {
+    record(request, response, new Origin(who, client, RequestContext.NO_SESSION, 0));
+  }
+
+  private void record(Request request, Response response, Origin origin) {
+    // A redirected request was not executed. The node that executes it records it.
+    if (file == null || response instanceof Response.Moved) {
       return;
     }
     switch (RequestType.of(request)) {
       case MANY -> {
         List<Request> parts = RequestType.parts(request);
+        Origin partOrigin = origin;
         for (int i = 0; i < parts.size(); i++) {
           Response partResponse =
               response instanceof Response.Many answers ? answers.responses().get(i) : response;
           if (isAudited(parts.get(i)) || isDenied(partResponse)) {
-            record(parts.get(i), partResponse, who, client);
+            record(parts.get(i), partResponse, partOrigin);
           }
+          partOrigin = parts.get(i).isWrite() ? partOrigin.next() : partOrigin;
         }
       }
-      case READ_SNAPSHOT -> record(((Request.ReadSnapshot) request).read(), response, who, client);
+      case READ_SNAPSHOT -> record(((Request.ReadSnapshot) request).read(), response, origin);
       case TRANSACT ->
           keysByKeyspace((Request.Transact) request, response)
               .forEach(
                   (keyspace, keys) -> {
-                    Map<String, Object> fields = commonFields(request, keyspace, who, client);
+                    Map<String, Object> fields = commonFields(request, keyspace, origin);
                     addKeys(keys, fields);
-                    write(fields, outcome(response));
+                    write(fields, response);
                   });
       default -> {
-        Map<String, Object> fields =
-            commonFields(request, RequestType.keyspace(request), who, client);
+        Map<String, Object> fields = commonFields(request, RequestType.keyspace(request), origin);
         addKeys(request, fields);
-        write(fields, outcome(response));
+        write(fields, response);
       }
     }
   }
@@ -156,8 +172,13 @@ final class AuditLog implements AutoCloseable {
   }
 
   private Map<String, Object> commonFields(
-      Request request, @Nullable String keyspace, Identity who, String client) {
-    Map<String, Object> fields = commonFields(who.name(), client);
+      Request request, @Nullable String keyspace, Origin origin) {
+    // Hashed, because a session's number lets its holder write in that session.
+    String call =
+        origin.session == RequestContext.NO_SESSION || !request.isWrite()
+            ? ""
+            : Integer.toHexString(Long.hashCode(origin.session)) + "-" + origin.sequence;
+    Map<String, Object> fields = commonFields(origin.who, origin.client, call);
     fields.put("what", RequestType.of(request).label());
     if (keyspace != null) {
       fields.put("keyspace", keyspace);
@@ -165,11 +186,12 @@ final class AuditLog implements AutoCloseable {
     return fields;
   }
 
-  /** Returns the keys of the branch that was executed, or those of both branches if neither was. */
+  /** Returns the keys of the executed or unmet branch, or of both if the transaction failed. */
   private Map<String, List<Bytes>> keysByKeyspace(Request.Transact transact, Response response) {
     List<Request> parts = transact.parts();
-    if (response instanceof Response.Transacted answer && !answer.responses().isEmpty()) {
-      boolean isAlternative = answer.failedCheck() != Response.Transacted.SUCCEEDED;
+    if (response instanceof Response.Transacted answer) {
+      boolean isAlternative =
+          answer.failedCheck() != Response.Transacted.SUCCEEDED && !answer.responses().isEmpty();
       parts = isAlternative ? transact.otherwise() : transact.then();
     }
     boolean isRejected = isDenied(response);
@@ -219,6 +241,7 @@ final class AuditLog implements AutoCloseable {
       fields.put("entries", Long.toString(capacity.entries()));
       fields.put("bytes", Long.toString(capacity.bytes()));
     } else if (type == RequestType.CHANGE_NODE) {
+      fields.put("action", ((Request.ChangeNode) request).change().name().toLowerCase(Locale.ROOT));
       fields.put("node", ((Request.ChangeNode) request).node());
     } else if (type.scope() == RequestType.Scope.KEYS) {
       addKeys(RequestType.keys(request), fields);
@@ -241,48 +264,62 @@ final class AuditLog implements AutoCloseable {
 
   /** Records a command that a transport has rejected because the caller is not authenticated. */
   void unauthenticated(String command, String keyspace, String client) {
-    Map<String, Object> fields = commonFields("", client);
+    Map<String, Object> fields = commonFields(Identity.NOBODY, client, "");
     fields.put("what", command.toLowerCase(Locale.ROOT));
     fields.put("keyspace", keyspace);
     write(fields, ErrorCode.UNAUTHENTICATED.name());
   }
 
-  void login(String name, String client, boolean succeeded) {
-    if (file != null) {
-      Map<String, Object> fields = commonFields(name, client);
-      fields.put("what", "login");
-      if (logins.size() >= MAX_LOGINS) {
-        logins.clear();
-      }
-      if (succeeded) {
-        logins.put(name + " " + client, platform.clock().wallMillis());
-      }
-      write(fields, succeeded ? "OK" : ErrorCode.UNAUTHENTICATED.name());
-    }
+  void failedLogin(String name, String client, ErrorCode failure) {
+    writeLogin(() -> name, client, failure.name());
   }
 
   /**
-   * Records a login with cached credentials, at most once a minute per user and host, because HTTP
-   * clients authenticate with every request.
+   * Records a login with verified credentials, at most once a minute per user, host and outcome,
+   * because HTTP and gRPC clients authenticate with every request.
    */
-  void repeatedLogin(String name, String client) {
+  void login(AuthenticatedUser who, String client, @Nullable ErrorCode failure) {
     if (file == null) {
       return;
     }
-    long now = platform.clock().wallMillis();
-    String who = name + " " + client;
-    Long before = logins.get(who);
-    if (before == null || now - before >= LOGIN_INTERVAL_MILLIS) {
-      login(name, client, true);
+    long now = platform.clock().nanos();
+    String outcome = failure == null ? "OK" : failure.name();
+    String key = who.qualifiedName() + " " + client + " " + outcome;
+    Long before = logins.get(key);
+    if (before == null || now - before >= LOGIN_INTERVAL.toNanos()) {
+      if (logins.size() >= MAX_LOGINS) {
+        logins.clear();
+      }
+      logins.put(key, now);
+      writeLogin(who, client, outcome);
     }
   }
 
-  private Map<String, Object> commonFields(String who, String client) {
+  private void writeLogin(Identity who, String client, String outcome) {
+    Map<String, Object> fields = commonFields(who, client, "");
+    fields.put("what", "login");
+    write(fields, outcome);
+  }
+
+  private Map<String, Object> commonFields(Identity who, String client, String call) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("time", Instant.ofEpochMilli(platform.clock().wallMillis()).toString());
-    fields.put("who", who);
+    if (!call.isEmpty()) {
+      fields.put("call", call);
+    }
+    if (who instanceof AuthenticatedUser user && !user.issuer().isEmpty()) {
+      fields.put("issuer", user.issuer());
+    }
+    fields.put("who", who.name());
     fields.put("client", client);
     return fields;
+  }
+
+  private void write(Map<String, Object> fields, Response response) {
+    if (response instanceof Response.Failed failed && failed.outcome() != Outcome.NOT_APPLIED) {
+      fields.put("outcome", failed.outcome().name());
+    }
+    write(fields, outcome(response));
   }
 
   private void write(Map<String, Object> fields, String outcome) {
@@ -295,7 +332,7 @@ final class AuditLog implements AutoCloseable {
   /** Appends a line. After write failures, it first appends a line that counts the lost ones. */
   private synchronized void append(RotatedFile target, String line) {
     if (unreported > 0) {
-      Map<String, Object> fields = commonFields("", "");
+      Map<String, Object> fields = commonFields(Identity.NOBODY, "", "");
       fields.put("what", "lost");
       fields.put("count", unreported);
       if (target.append(jsonLine(fields))) {

@@ -1,7 +1,7 @@
 package dev.quoin.kv.server.access;
 
+import dev.quoin.kv.server.dispatch.Tenant;
 import dev.quoin.kv.spi.runtime.Clock;
-import dev.quoin.kv.spi.transport.Identity;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -9,18 +9,25 @@ import org.jspecify.annotations.Nullable;
  * An authenticated user. The user's rights are resolved again whenever the accounts change, so that
  * changes apply to open connections. Thread-safe.
  */
-final class AuthenticatedUser implements Identity {
+final class AuthenticatedUser implements Tenant {
   private record CachedRights(AccountTable table, @Nullable Rights rights) {}
 
   private final String name;
+  private final String issuer;
+  private final String qualifiedName;
   private final long expiresAtMillis;
   private final Function<AccountTable, @Nullable Rights> rights;
   private volatile @Nullable CachedRights cached;
 
   /** {@code rights} returns null for revoked credentials. They expire by the wall clock. */
   AuthenticatedUser(
-      String name, long expiresAtMillis, Function<AccountTable, @Nullable Rights> rights) {
+      String name,
+      String issuer,
+      long expiresAtMillis,
+      Function<AccountTable, @Nullable Rights> rights) {
     this.name = name;
+    this.issuer = issuer;
+    this.qualifiedName = (issuer.isEmpty() ? "user/" : "subject/") + name;
     this.expiresAtMillis = expiresAtMillis;
     this.rights = rights;
   }
@@ -29,6 +36,7 @@ final class AuthenticatedUser implements Identity {
   static AuthenticatedUser byPassword(String name, String hash) {
     return new AuthenticatedUser(
         name,
+        "",
         Long.MAX_VALUE,
         table -> {
           AccountTable.User user = table.user(name);
@@ -40,6 +48,7 @@ final class AuthenticatedUser implements Identity {
   static AuthenticatedUser byCertificate(String name, long expiresAtMillis) {
     return new AuthenticatedUser(
         name,
+        "",
         expiresAtMillis,
         table -> {
           AccountTable.User user = table.user(name);
@@ -50,6 +59,16 @@ final class AuthenticatedUser implements Identity {
   @Override
   public String name() {
     return name;
+  }
+
+  /** Returns the provider whose subject this is, or an empty string for a local user. */
+  String issuer() {
+    return issuer;
+  }
+
+  @Override
+  public String qualifiedName() {
+    return qualifiedName;
   }
 
   /** Returns the user's current rights, or null if the user must authenticate again. */

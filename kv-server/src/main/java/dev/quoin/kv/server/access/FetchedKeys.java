@@ -1,6 +1,7 @@
 package dev.quoin.kv.server.access;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.config.JwksConfig;
@@ -11,12 +12,13 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Token keys from a JWKS URL. Fetches run on the scheduler, one at a time, and a failed one leaves
- * the keys as they were. There are no keys until the first fetch succeeds, so that a node starts
- * even while the issuer is down.
+ * the keys as they were. A node starts even while the issuer is down, with the keys that it last
+ * saved.
  */
 final class FetchedKeys implements KeySource {
   private static final System.Logger LOG = System.getLogger(Tokens.class.getName());
@@ -30,9 +32,15 @@ final class FetchedKeys implements KeySource {
   private final JwksConfig config;
   private final Platform platform;
   private final JwksClient client;
+  private final SavedCopy copy;
   private volatile TokenKeys keys = new TokenKeys("", List.of());
 
   private volatile boolean isLoaded;
+  private volatile long fetchedNanos;
+
+  /** The keys before the last change. One that is gone is revoked, and cannot be a new key. */
+  @GuardedBy("this")
+  private TokenKeys previous = keys;
 
   @GuardedBy("this")
   private @Nullable CompletableFuture<Void> latest;
@@ -50,10 +58,37 @@ final class FetchedKeys implements KeySource {
   private @Nullable String lastError;
 
   /** Throws INVALID_ARGUMENT if the CA file or the bearer file is unusable. */
-  FetchedKeys(JwksConfig config, Platform platform) {
+  FetchedKeys(JwksConfig config, SavedCopy copy, Platform platform) {
     this.config = config;
     this.platform = platform;
     this.client = new JwksClient(config, platform);
+    this.copy = copy;
+    this.fetchedNanos = platform.clock().nanos();
+    SavedCopy.Confirmed saved = copy.load();
+    if (saved != null && saved.content().toUtf8().startsWith(firstLine())) {
+      try {
+        keys = TokenKeys.published(saved.content().toUtf8().substring(firstLine().length()));
+        fetchedNanos = saved.nanos(platform.clock());
+        isLoaded = true;
+      } catch (JoseException e) {
+        LOG.log(Level.WARNING, "ignoring the saved token keys", e);
+      }
+    }
+  }
+
+  /** Starts the saved copy, so that a node with another URL does not trust the old provider. */
+  private String firstLine() {
+    return config.url() + "\n";
+  }
+
+  @Override
+  public Duration age() {
+    return Duration.ofNanos(platform.clock().nanos() - fetchedNanos);
+  }
+
+  @Override
+  public synchronized boolean isStale() {
+    return lastError != null && age().compareTo(config.refresh()) > 0;
   }
 
   @Override
@@ -81,8 +116,19 @@ final class FetchedKeys implements KeySource {
   }
 
   @Override
-  public synchronized CompletableFuture<Void> catchUp() {
+  public synchronized CompletableFuture<Void> catchUp(TokenKeys tried, @Nullable String keyId) {
+    if (!tried.content().equals(keys.content())) {
+      return CompletableFuture.completedFuture(null);
+    }
     CompletableFuture<Void> fetch = fetchAfter(MIN_PAUSE);
+    boolean isRevoked = keyId != null && previous.hasCandidate(keyId);
+    if (fetch.isDone() && lastError == null && !isRevoked) {
+      return CompletableFuture.failedFuture(
+          KvException.notApplied(
+              ErrorCode.UNAVAILABLE,
+              "the node does not have the token's key, and fetches keys at most every %s seconds; try again"
+                  .formatted(MIN_PAUSE.toSeconds())));
+    }
     if (!fetch.isDone() && waiting++ >= MAX_WAITING) {
       return CompletableFuture.failedFuture(
           KvException.notApplied(
@@ -123,6 +169,9 @@ final class FetchedKeys implements KeySource {
   private synchronized void accept(TokenKeys found) {
     endedNanos = platform.clock().nanos();
     boolean differs = !found.content().equals(keys.content());
+    previous = differs ? keys : previous;
+    fetchedNanos = endedNanos;
+    copy.save(Bytes.utf8(firstLine() + found.content()));
     keys = found;
     isLoaded = true;
     changed |= differs;

@@ -1,6 +1,7 @@
 package dev.quoin.kv.server.access;
 
 import dev.quoin.kv.spi.tls.Tls;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,16 @@ interface KeySource {
     return true;
   }
 
+  /** Returns the time since a remote source last confirmed the keys. */
+  default Duration age() {
+    return Duration.ZERO;
+  }
+
+  /** Returns whether the keys are overdue, because their remote source fails. */
+  default boolean isStale() {
+    return false;
+  }
+
   /** Returns the CAs that verify the server of the keys, or null if none are configured. */
   default @Nullable Tls tls() {
     return null;
@@ -30,9 +41,9 @@ interface KeySource {
 
   /**
    * Returns a future that completes when the keys are recent enough to judge a token whose key is
-   * unknown. Does not block.
+   * not among those {@code tried}. Does not block.
    */
-  default CompletableFuture<Void> catchUp() {
+  default CompletableFuture<Void> catchUp(TokenKeys tried, @Nullable String keyId) {
     return CompletableFuture.completedFuture(null);
   }
 }

@@ -56,11 +56,16 @@ record PartialAuthorization(Request.Many many, List<@Nullable KvException> denia
         new ForwardingResponder(responder) {
           @Override
           public void answer(Response response, boolean last) {
-            super.answer(
-                response instanceof Response.Many answers ? merged(answers.responses()) : response,
-                last);
+            super.answer(merged(response), last);
           }
         });
+  }
+
+  private Response merged(Response response) {
+    if (response instanceof Response.Seen seen) {
+      return new Response.Seen(merged(seen.response()), seen.token());
+    }
+    return response instanceof Response.Many answers ? merged(answers.responses()) : response;
   }
 
   private Response merged(List<Response> answers) {

@@ -1,73 +1,66 @@
 package dev.quoin.kv.server.access;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.server.dispatch.FairQueue;
+import dev.quoin.kv.spi.runtime.Once;
 import dev.quoin.kv.spi.runtime.Scheduler;
-import java.util.ArrayDeque;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import dev.quoin.kv.spi.runtime.SerialTask;
 import java.util.Map;
-import java.util.Queue;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Runs password checks one at a time on the scheduler. Each takes about 100 ms of CPU time, so this
- * limits unauthenticated clients to one core. Client hosts are served round-robin, so that one
- * host's guesses cannot starve the others. Thread-safe.
+ * limits unauthenticated clients to one core. Client hosts take turns, and so do the user names of
+ * one host, which may be a proxy. Equal checks that wait together run once. Thread-safe.
  */
 final class PasswordChecks {
-  private static final int MAX_WAITING = 1_000;
+  static final int MAX_WAITING = 1_000;
 
-  private final Scheduler scheduler;
+  private record Waiter(Bytes key, Once<Boolean> check, CompletableFuture<Boolean> result) {}
 
-  /** The queued checks by host, in round-robin order. */
-  private final Map<String, Queue<Runnable>> waiting = new LinkedHashMap<>();
-
-  private int count;
-  private boolean running;
+  private final FairQueue<Waiter> waiting = new FairQueue<>(MAX_WAITING);
+  private final Map<Bytes, Once<Boolean>> pending = new ConcurrentHashMap<>();
+  private final SerialTask worker;
 
   PasswordChecks(Scheduler scheduler) {
-    this.scheduler = scheduler;
+    this.worker = new SerialTask(scheduler::execute, this::work);
   }
 
-  /** Queues a check for a client host. Returns false if the queue is full. */
-  boolean add(String host, Runnable check) {
-    synchronized (waiting) {
-      if (count >= MAX_WAITING) {
-        return false;
-      }
-      count++;
-      waiting.computeIfAbsent(host, first -> new ArrayDeque<>()).add(check);
-      if (running) {
-        return true;
-      }
-      running = true;
+  /**
+   * Queues a check. The result fails with OVERLOADED if the queue has no room for it.
+   *
+   * @param key equal only for checks that have the same result
+   */
+  CompletableFuture<Boolean> add(String host, String user, Bytes key, Supplier<Boolean> check) {
+    Waiter added =
+        new Waiter(
+            key,
+            pending.computeIfAbsent(key, first -> new Once<>(check)),
+            new CompletableFuture<>());
+    Waiter dropped = waiting.add(added, host, user);
+    if (dropped != null) {
+      pending.remove(dropped.key, dropped.check);
+      dropped.result.completeExceptionally(
+          KvException.notApplied(
+              ErrorCode.OVERLOADED, "too many password checks are queued; try again later"));
     }
-    scheduler.execute(this::work);
-    return true;
+    worker.run();
+    return added.result;
   }
 
   private void work() {
-    for (Runnable next = next(); next != null; next = next()) {
-      next.run();
-    }
-  }
-
-  private @Nullable Runnable next() {
-    synchronized (waiting) {
-      Iterator<Map.Entry<String, Queue<Runnable>>> hosts = waiting.entrySet().iterator();
-      if (!hosts.hasNext()) {
-        running = false;
-        return null;
+    for (Waiter next = waiting.poll(); next != null; next = waiting.poll()) {
+      try {
+        next.result.complete(next.check.get());
+      } catch (RuntimeException | Error e) {
+        next.result.completeExceptionally(e);
+      } finally {
+        pending.remove(next.key, next.check);
       }
-      Map.Entry<String, Queue<Runnable>> first = hosts.next();
-      String host = first.getKey();
-      Queue<Runnable> hostQueue = first.getValue();
-      hosts.remove();
-      Runnable next = hostQueue.remove();
-      count--;
-      if (!hostQueue.isEmpty()) {
-        waiting.put(host, hostQueue);
-      }
-      return next;
     }
   }
 }

@@ -38,6 +38,15 @@ final class Rights {
     return global.contains(Permission.ADMIN);
   }
 
+  boolean mayCreate(String keyspace) {
+    for (Grant grant : grants) {
+      if (grant.covers(Permission.WRITE, keyspace) || grant.covers(Permission.ADMIN, keyspace)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns a permission that the request needs and the user lacks, or null if it is allowed. */
   @Nullable String missing(Request request) {
     return switch (RequestType.of(request).access()) {
@@ -133,7 +142,9 @@ final class Rights {
 
   private boolean covers(Permission permission, String keyspace, Request request) {
     if (RequestType.of(request).scope() == RequestType.Scope.KEYS) {
-      return RequestType.keys(request).stream().allMatch(key -> covers(permission, keyspace, key));
+      // Even an empty batch creates its keyspace.
+      return (!request.isWrite() || mayCreate(keyspace))
+          && RequestType.keys(request).stream().allMatch(key -> covers(permission, keyspace, key));
     }
     Bytes key = request.key();
     if (key != null) {

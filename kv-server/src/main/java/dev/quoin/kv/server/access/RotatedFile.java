@@ -49,13 +49,16 @@ final class RotatedFile implements AutoCloseable {
   static RotatedFile open(Path path, long maxBytes, int files, FileStore store) throws IOException {
     Path directory = path.toAbsolutePath().getParent();
     if (directory != null) {
-      store.createDirectories(directory);
+      store.createPrivateDirectory(directory);
     }
     return new RotatedFile(path, maxBytes, files, store);
   }
 
   private StorageFile open() throws IOException {
-    return store.open(path, store.exists(path) ? OpenMode.WRITE : OpenMode.CREATE);
+    if (!store.exists(path)) {
+      store.createPrivateFile(path);
+    }
+    return store.open(path, OpenMode.WRITE);
   }
 
   /** Appends a line, or returns false. Only the first of consecutive failures is logged. */

@@ -22,10 +22,12 @@ import java.util.regex.Pattern;
 import org.jose4j.jwk.EllipticCurveJsonWebKey;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.jwk.KeyOperations;
 import org.jose4j.jwk.OctetKeyPairJsonWebKey;
 import org.jose4j.jwk.OctetSequenceJsonWebKey;
 import org.jose4j.jwk.PublicJsonWebKey;
 import org.jose4j.jwk.RsaJsonWebKey;
+import org.jose4j.jwk.SimpleJwkFilter;
 import org.jose4j.jwk.Use;
 import org.jose4j.jws.AlgorithmIdentifiers;
 import org.jose4j.jws.JsonWebSignature;
@@ -150,19 +152,17 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
 
   /**
    * Returns the key that verifies a token's signature. A key is tried only if its type matches the
-   * token's algorithm, and its ID, algorithm and use match wherever they are specified.
+   * token's algorithm, and its ID, algorithm, use and operations match wherever they are specified.
    */
   Key find(JsonWebSignature token) throws UnresolvableKeyException {
     String algorithm = token.getAlgorithmHeaderValue();
-    String name = token.getKeyIdHeaderValue();
+    SimpleJwkFilter filter = withId(token.getKeyIdHeaderValue());
+    filter.setAlg(algorithm, SimpleJwkFilter.OMITTED_OKAY);
+    filter.setUse(Use.SIGNATURE, SimpleJwkFilter.OMITTED_OKAY);
+    filter.setKeyOperations(new String[] {KeyOperations.VERIFY}, SimpleJwkFilter.OMITTED_OKAY);
     try {
-      for (JsonWebKey each : keys) {
-        boolean isCandidate =
-            algorithmOf(each).equals(algorithm)
-                && (each.getAlgorithm() == null || each.getAlgorithm().equals(algorithm))
-                && (each.getUse() == null || each.getUse().equals(Use.SIGNATURE))
-                && matches(each, name);
-        if (isCandidate) {
+      for (JsonWebKey each : filter.filter(keys)) {
+        if (algorithmOf(each).equals(algorithm)) {
           token.setKey(each.getKey());
           if (token.verifySignature()) {
             return each.getKey();
@@ -177,11 +177,15 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
 
   /** Returns whether any key could belong to a token with the given key ID. */
   boolean hasCandidate(@Nullable String id) {
-    return keys.stream().anyMatch(each -> matches(each, id));
+    return !withId(id).filter(keys).isEmpty();
   }
 
-  private static boolean matches(JsonWebKey key, @Nullable String id) {
-    return id == null || key.getKeyId() == null || key.getKeyId().equals(id);
+  private static SimpleJwkFilter withId(@Nullable String id) {
+    SimpleJwkFilter filter = new SimpleJwkFilter();
+    if (id != null) {
+      filter.setKid(id, SimpleJwkFilter.OMITTED_OKAY);
+    }
+    return filter;
   }
 
   private static String algorithmOf(JsonWebKey key) {

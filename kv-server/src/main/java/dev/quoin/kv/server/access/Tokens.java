@@ -2,13 +2,17 @@ package dev.quoin.kv.server.access;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.server.config.JwksConfig;
 import dev.quoin.kv.server.config.SecurityConfig;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.tls.Tls;
 import java.nio.file.Path;
 import java.security.Key;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -24,6 +28,7 @@ import org.jose4j.jwt.consumer.JwtConsumer;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.jwt.consumer.JwtContext;
 import org.jose4j.lang.JoseException;
+import org.jose4j.lang.UnresolvableKeyException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +46,11 @@ final class Tokens {
   private static final int MAX_LENGTH = 15 << 10;
 
   private static final int MAX_SUBJECT_LENGTH = 255;
-  private static final Pattern FORM = Pattern.compile("eyJ[\\w-]*\\.[\\w-]+\\.[\\w-]*");
+
+  /** The default issuer of {@code kv token create}, whose tokens name local users. */
+  private static final String OWN_ISSUER = "quoin";
+
+  private static final Pattern LOGIN_TYPE = Pattern.compile("(?i)(.*[/.-])?(at|id_token)\\+jwt");
   private static final Pattern ROLE_SEPARATOR = Pattern.compile("[\\s,]+");
 
   private final SecurityConfig.Tokens config;
@@ -58,17 +67,43 @@ final class Tokens {
    * Returns null if tokens are disabled. Throws INVALID_ARGUMENT if a configured file is unusable.
    * Does not contact a JWKS URL.
    */
-  static @Nullable Tokens open(SecurityConfig.Tokens config, Platform platform) {
+  static @Nullable Tokens open(SecurityConfig.Tokens config, SavedCopy copy, Platform platform) {
     Path file = config.keys();
     if (file != null) {
       return new Tokens(config, new KeyFile(file, platform.files()), platform);
     }
     JwksConfig jwks = config.jwks();
-    return jwks == null ? null : new Tokens(config, new FetchedKeys(jwks, platform), platform);
+    return jwks == null
+        ? null
+        : new Tokens(config, new FetchedKeys(jwks, copy, platform), platform);
   }
 
   static boolean isToken(String text) {
-    return text.length() <= MAX_LENGTH && FORM.matcher(text).matches();
+    return parse(text) != null;
+  }
+
+  /** Returns null unless the text is a JWS in compact form. It may be a password instead. */
+  private static @Nullable JsonWebSignature parse(String text) {
+    if (text.length() > MAX_LENGTH) {
+      return null;
+    }
+    try {
+      JsonWebSignature signature = new JsonWebSignature();
+      signature.setCompactSerialization(text);
+      return signature.getAlgorithmHeaderValue() == null ? null : signature;
+    } catch (JoseException | RuntimeException malformed) {
+      return null;
+    }
+  }
+
+  /** See {@link KeySource#age}. */
+  Duration age() {
+    return source.age();
+  }
+
+  /** See {@link KeySource#isStale}. */
+  boolean isStale() {
+    return source.isStale();
   }
 
   /** See {@link KeySource#isLoaded}. */
@@ -91,22 +126,22 @@ final class Tokens {
    * fails with UNAVAILABLE or OVERLOADED if the source cannot. Does not block.
    */
   CompletableFuture<AuthenticatedUser> authenticate(String token) {
-    CompletableFuture<Void> ready =
-        needsUnknownKey(token) ? source.catchUp() : CompletableFuture.completedFuture(null);
-    return ready.thenApply(done -> check(token));
-  }
-
-  private boolean needsUnknownKey(String token) {
-    if (!isToken(token)) {
-      return false;
-    }
+    TokenKeys known = source.keys();
     try {
-      JsonWebSignature signature = new JsonWebSignature();
-      signature.setCompactSerialization(token);
-      return !source.keys().hasCandidate(signature.getKeyIdHeaderValue());
-    } catch (JoseException | RuntimeException e) {
-      // The check reports a malformed token.
-      return false;
+      return CompletableFuture.completedFuture(check(token));
+    } catch (KvException refusal) {
+      JsonWebSignature signature = parse(token);
+      String keyId =
+          signature != null && signature.getObjectHeader("kid") instanceof String id ? id : null;
+      boolean mayHaveNewKey =
+          signature != null
+              && (keyId == null
+                  ? Futures.hasCause(refusal, UnresolvableKeyException.class)
+                  : !known.hasCandidate(keyId));
+      if (!mayHaveNewKey) {
+        return CompletableFuture.failedFuture(refusal);
+      }
+      return source.catchUp(known, keyId).thenApply(done -> check(token));
     }
   }
 
@@ -121,28 +156,53 @@ final class Tokens {
       JwtClaims claims = read.getJwtClaims();
       String name = claims.getSubject();
       checkSubject(name);
+      checkType(read.getJoseObjects().get(0).getHeader("typ"), claims);
+      boolean isLocal =
+          config.issuer().equals(OWN_ISSUER)
+              || (claims.getClaimValue(Accounts.LOCAL_USER_CLAIM) instanceof Boolean marked
+                  && marked);
       List<String> bound = config.subjects().get(name);
       List<String> roles = bound != null ? bound : roles(claims);
       Key key = read.getJoseObjects().get(0).getKey();
       long untilMillis = claims.getExpirationTime().getValueInMillis() + SKEW_SECONDS * 1000L;
       return new AuthenticatedUser(
           name,
+          isLocal ? "" : config.issuer(),
           untilMillis,
           table -> {
             if (!source.keys().has(key)) {
               return null;
             }
-            AccountTable.User user = table.user(name);
+            AccountTable.User user = isLocal ? table.user(name) : null;
             return roles != null ? table.of(roles) : user != null ? user.rights() : Rights.NONE;
           });
     } catch (InvalidJwtException e) {
-      throw refusal(e);
+      // Other causes may quote the token.
+      throw new KvException(
+          ErrorCode.UNAUTHENTICATED,
+          Outcome.NOT_APPLIED,
+          "the token " + problem(e),
+          e.getCause() instanceof UnresolvableKeyException noKey ? noKey : null);
     } catch (KvException e) {
       throw e;
     } catch (MalformedClaimException | RuntimeException e) {
       // The input is untrusted, so any parser exception means that the token is malformed.
       LOG.log(System.Logger.Level.DEBUG, "rejected a malformed token", e);
       throw refused("is malformed; it needs a user name in 'sub' and an expiry time in 'exp'");
+    }
+  }
+
+  /**
+   * Rejects the tokens that a provider signs for other purposes (RFC 8725, section 3.11). Logout
+   * tokens and security events need not declare a type, but have the claim "events" (RFC 8417).
+   */
+  private static void checkType(@Nullable String type, JwtClaims claims) {
+    boolean isOtherType =
+        type != null
+            && type.toLowerCase(Locale.ROOT).endsWith("+jwt")
+            && !LOGIN_TYPE.matcher(type).matches();
+    if (isOtherType || claims.getClaimValue("events") instanceof Map) {
+      throw refused("is not an access token or an ID token");
     }
   }
 
@@ -176,7 +236,7 @@ final class Tokens {
         .build();
   }
 
-  /** Returns the token's roles, or null if it has no roles claim and the account's apply. */
+  /** Returns the token's roles, or null if it has no roles claim. */
   private @Nullable List<String> roles(JwtClaims claims) {
     List<Object> values = claims.flattenClaims().get(config.roles());
     if (values == null) {
@@ -202,31 +262,29 @@ final class Tokens {
     return null;
   }
 
-  private KvException refusal(InvalidJwtException e) {
+  private String problem(InvalidJwtException e) {
     if (e.hasErrorCode(ErrorCodes.EXPIRED)) {
-      return refused("has expired");
+      return "has expired";
     }
     if (e.hasErrorCode(ErrorCodes.NOT_YET_VALID)) {
-      return refused("is not valid yet according to this node's clock");
+      return "is not valid yet according to this node's clock";
     }
     if (e.hasErrorCode(ErrorCodes.ISSUER_INVALID) || e.hasErrorCode(ErrorCodes.ISSUER_MISSING)) {
-      return refused("has a wrong or missing issuer (expected: iss = " + config.issuer() + ")");
+      return "has a wrong or missing issuer (expected: iss = " + config.issuer() + ")";
     }
     if (e.hasErrorCode(ErrorCodes.AUDIENCE_INVALID)
         || e.hasErrorCode(ErrorCodes.AUDIENCE_MISSING)) {
-      return refused("has a wrong or missing audience (expected: aud = " + config.audience() + ")");
+      return "has a wrong or missing audience (expected: aud = " + config.audience() + ")";
     }
     if (e.hasErrorCode(ErrorCodes.EXPIRATION_MISSING)
         || e.hasErrorCode(ErrorCodes.SUBJECT_MISSING)
         || e.hasErrorCode(ErrorCodes.MALFORMED_CLAIM)) {
-      return refused(
-          "has missing or malformed claims; it needs a user name in 'sub' and an expiry time in"
-              + " 'exp'");
+      return "has missing or malformed claims; it needs a user name in 'sub' and an expiry time in"
+          + " 'exp'";
     }
-    return refused(
-        "is not signed with a trusted key (expected: RS256, ES256, EdDSA or HS256 with a key from"
-            + " quoin.security.tokens."
-            + (config.keys() != null ? "keys)" : "jwks.url)"));
+    return "is not signed with a trusted key (expected: RS256, ES256, EdDSA or HS256 with a key from"
+        + " quoin.security.tokens."
+        + (config.keys() != null ? "keys)" : "jwks.url)");
   }
 
   private static KvException refused(String problem) {

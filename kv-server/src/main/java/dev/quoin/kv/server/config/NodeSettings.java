@@ -47,6 +47,7 @@ public final class NodeSettings {
         .listeners()
         .forEach(
             it -> all.add(new Replaceable(it.transport(), "listeners", it.name(), "transport")));
+    all.add(new Replaceable(config.security().audit(), "security", "enabled"));
     all.add(new Replaceable(consensus, "cluster", CONSENSUS));
     if (config.cluster() != null) {
       all.add(new Replaceable(config.cluster().peerTransport(), "cluster", "peer", "transport"));
@@ -123,7 +124,7 @@ public final class NodeSettings {
 
   /**
    * Returns whether the user has set a value that code can also choose: the engine, the directory,
-   * a transport or the consensus.
+   * a transport or the consensus. Also answers for {@code quoin.security.enabled}.
    *
    * @param path the setting's name, such as {@code quoin.store.engine}
    */

@@ -100,6 +100,10 @@ public record SecurityConfig(
             audit.size("max-size", 1 << 10, 1L << 40),
             audit.number("files", 1, MAX_FILES));
     audit.rejectUnknown();
+    if (!settings.isSet("enabled")) {
+      // A boolean has no identity, so this component carries its mark.
+      auditConfig = DefaultValues.mark(auditConfig);
+    }
     Settings tokens = settings.block("tokens");
     Tokens tokenConfig =
         new Tokens(

@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Responder;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,6 +25,7 @@ final class Call implements RequestService.Write {
   private final Request request;
   private final Responder responder;
   private final RequestKind kind;
+  private final Identity identity;
   private final long bytes;
   private final long arrivedNanos;
   private final AtomicBoolean ended = new AtomicBoolean();
@@ -39,6 +41,7 @@ final class Call implements RequestService.Write {
       RequestContext context,
       Request request,
       Responder responder,
+      Identity identity,
       RequestKind kind,
       long bytes,
       long arrivedNanos) {
@@ -47,6 +50,7 @@ final class Call implements RequestService.Write {
     this.request = request;
     this.responder = responder;
     this.kind = kind;
+    this.identity = identity;
     this.bytes = bytes;
     this.arrivedNanos = arrivedNanos;
   }
@@ -68,6 +72,19 @@ final class Call implements RequestService.Write {
 
   Responder responder() {
     return responder;
+  }
+
+  @Override
+  public Identity identity() {
+    return identity;
+  }
+
+  String tenant() {
+    return tenantOf(identity);
+  }
+
+  static String tenantOf(Identity identity) {
+    return identity instanceof Tenant tenant ? tenant.qualifiedName() : "";
   }
 
   RequestKind kind() {
@@ -178,7 +195,7 @@ final class Call implements RequestService.Write {
     if (link != null) {
       link.remove();
     }
-    dispatcher.release(kind, bytes);
+    dispatcher.release(kind, tenant(), bytes);
     if (kind == RequestKind.WATCH) {
       dispatcher.ended(this);
     }
@@ -192,9 +209,7 @@ final class Call implements RequestService.Write {
   private void record(@Nullable ErrorCode failure) {
     long now = dispatcher.nanos();
     long nanos = now - arrivedNanos;
-    if (responder.wire().equals(Dispatcher.INTERNAL_TRANSPORT)) {
-      return;
-    }
+
     if (begun || failure == null) {
       dispatcher.listener().ended(kind, failure, queuedNanos, nanos);
       dispatcher.slow().ended(request, responder, failure, nanos, now);

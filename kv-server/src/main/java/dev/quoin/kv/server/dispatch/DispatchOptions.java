@@ -91,6 +91,9 @@ public record DispatchOptions(
   ExecutionModel newWatchModel() {
     return longThreads == 0
         ? new EventLoopModel()
-        : new PoolModel("quoin-watch", longThreads, Math.min(requestLimit, MAX_QUEUED_WATCHES));
+        : new PoolModel(
+            "quoin-watch",
+            longThreads,
+            (int) Math.min(Admission.withReserve(requestLimit), MAX_QUEUED_WATCHES));
   }
 }

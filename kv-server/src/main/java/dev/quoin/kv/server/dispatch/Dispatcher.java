@@ -13,6 +13,7 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Arrival;
+import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
 import java.time.Duration;
@@ -38,8 +39,6 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class Dispatcher implements RequestHandler {
-  /** The transport name of the node's internal requests, which metrics exclude. */
-  public static final String INTERNAL_TRANSPORT = "own";
 
   /** The overhead of a request beyond its keys and values. */
   private static final long OVERHEAD_BYTES = 128;
@@ -66,7 +65,7 @@ public final class Dispatcher implements RequestHandler {
   private final String waitedTooLong;
   private final boolean writesWait;
   private final ExecutionModel threads;
-  private final ExecutionModel longThreads;
+  private final LongRequests longThreads;
   private final ExecutionModel watchThreads;
   private final Set<ScanStream> streams = ConcurrentHashMap.newKeySet();
 
@@ -98,7 +97,7 @@ public final class Dispatcher implements RequestHandler {
             .formatted(options.queueDelay().toMillis());
     this.writesWait = options.writesWait();
     this.threads = options.newModel(clock);
-    this.longThreads = options.newLongModel();
+    this.longThreads = new LongRequests(options);
     this.watchThreads = options.newWatchModel();
     this.deadlines = new Deadlines(platform, this::wakeAbandonedScans);
   }
@@ -118,7 +117,7 @@ public final class Dispatcher implements RequestHandler {
   public void handle(RequestContext context, Request request, Responder responder) {
     Call call = admit(context, request, responder);
     if (call != null) {
-      submit(threadsFor(call.kind()), new CallBatch(this, call));
+      submitAlone(call);
     }
   }
 
@@ -133,10 +132,8 @@ public final class Dispatcher implements RequestHandler {
       if (call == null) {
         continue;
       }
-      if (service.takesLong(call.kind().type())) {
-        submit(threadsFor(call.kind()), new CallBatch(this, call));
-      } else if (!threads.allowsBatches()) {
-        submit(threads, new CallBatch(this, call));
+      if (service.takesLong(call.kind().type()) || !threads.allowsBatches()) {
+        submitAlone(call);
       } else if (!writesWait || !call.request().isWrite()) {
         run = add(run, call);
       } else if (call.isCombinable()) {
@@ -166,11 +163,25 @@ public final class Dispatcher implements RequestHandler {
     return null;
   }
 
-  private ExecutionModel threadsFor(RequestKind kind) {
-    if (kind == RequestKind.WATCH) {
-      return watchThreads;
+  private void submitAlone(Call call) {
+    if (call.kind() == RequestKind.WATCH) {
+      submit(watchThreads, new CallBatch(this, call));
+    } else if (service.takesLong(call.kind().type())) {
+      longThreads.execute(call.tenant(), () -> run(call), call);
+    } else {
+      submit(threads, new CallBatch(this, call));
     }
-    return service.takesLong(kind.type()) ? longThreads : threads;
+  }
+
+  /** Runs one step of a scan, or fails the scan. */
+  void submitStep(String tenant, Runnable step, ScanStream scan) {
+    if (service.takesLong(RequestType.SCAN)) {
+      longThreads.execute(tenant, step, scan);
+    } else if (!threads.execute(step)) {
+      scan.fail(
+          new RejectedRequestException(
+              ErrorCode.OVERLOADED, "too many requests are waiting for a thread"));
+    }
   }
 
   private void submit(ExecutionModel model, CallBatch run) {
@@ -199,17 +210,18 @@ public final class Dispatcher implements RequestHandler {
       return null;
     }
     long bytes = sizeOf(request);
-    if (!admissionFor(kind).tryAcquire(bytes)) {
+    Identity who = responder.identity();
+    if (!admissionFor(kind).tryAcquire(Call.tenantOf(who), bytes)) {
       delay.recordRejection(now);
       refuse(kind, responder, admission.rejectionMessage(), waited);
       return null;
     }
-    Call call = new Call(this, context, request, responder, kind, bytes, now - waited);
+    Call call = new Call(this, context, request, responder, who, kind, bytes, now - waited);
     call.watch(deadlines, now);
     if (closed) {
       call.fail(new RejectedRequestException(ErrorCode.UNAVAILABLE, "the node is stopping"));
     } else if (kind == RequestKind.SCAN) {
-      ScanStream stream = new ScanStream(this, call, threadsFor(kind));
+      ScanStream stream = new ScanStream(this, call);
       streams.add(stream);
       stream.start();
     } else {
@@ -396,8 +408,8 @@ public final class Dispatcher implements RequestHandler {
     return kind == RequestKind.WATCH ? watchAdmission : admission;
   }
 
-  void release(RequestKind kind, long bytes) {
-    admissionFor(kind).release(bytes);
+  void release(RequestKind kind, String tenant, long bytes) {
+    admissionFor(kind).release(tenant, bytes);
     if (closed && admission.requests() == 0) {
       idle.complete(null);
     }

@@ -1,6 +1,5 @@
 package dev.quoin.kv.server.dispatch;
 
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.spi.message.Request;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class ScanStream implements RequestService.Caller {
   private final Dispatcher dispatcher;
   private final Call call;
-  private final ExecutionModel threads;
 
   /**
    * The number of unprocessed wake-ups. While it is positive, a step is running or scheduled. A
@@ -29,10 +27,9 @@ final class ScanStream implements RequestService.Caller {
 
   private RequestService.@Nullable Pages pages;
 
-  ScanStream(Dispatcher dispatcher, Call call, ExecutionModel threads) {
+  ScanStream(Dispatcher dispatcher, Call call) {
     this.dispatcher = dispatcher;
     this.call = call;
-    this.threads = threads;
   }
 
   void start() {
@@ -62,11 +59,7 @@ final class ScanStream implements RequestService.Caller {
   }
 
   private void submit() {
-    if (!threads.execute(this::step)) {
-      fail(
-          new RejectedRequestException(
-              ErrorCode.OVERLOADED, "too many scans and counts are waiting for a thread"));
-    }
+    dispatcher.submitStep(call.tenant(), this::step, this);
   }
 
   private void step() {

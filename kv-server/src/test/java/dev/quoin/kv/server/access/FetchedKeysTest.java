@@ -4,20 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpHandler;
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.Entry;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadOptions;
-import dev.quoin.kv.Version;
 import dev.quoin.kv.server.config.JwksConfig;
 import dev.quoin.kv.server.config.SecurityConfig;
-import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.internal.FakeClock;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Logins with keys from a URL. The clock moves only when a test moves it. */
 class FetchedKeysTest {
@@ -37,6 +35,7 @@ class FetchedKeysTest {
   private static final Duration REFRESH = Duration.ofMinutes(5);
 
   private final FakeClock clock = new FakeClock();
+  @TempDir private Path directory;
   private JwksServer server;
   private PublicJsonWebKey one;
   private PublicJsonWebKey two;
@@ -56,14 +55,11 @@ class FetchedKeysTest {
     server.close();
   }
 
-  /** Starts access control for a store whose only user is the administrator "boss". */
+  /** Starts access control for a store with the administrators "boss" and "root". */
   private void start() {
-    List<Entry> accounts =
-        List.of(
-            new Entry(
-                Accounts.key(AccountCodec.USER, "boss"),
-                AccountCodec.encode(new AccountCodec.User("", List.of(Accounts.ADMIN))),
-                new Version(1, 0)));
+    FakeAccounts store = new FakeAccounts();
+    store.entries.addAll(
+        List.of(FakeAccounts.administrator("boss"), FakeAccounts.administrator("root")));
     SecurityConfig.Tokens tokens =
         new SecurityConfig.Tokens(
             null,
@@ -73,13 +69,11 @@ class FetchedKeysTest {
             new JwksConfig(server.url(), null, null, REFRESH, Duration.ofMinutes(1)),
             Map.of(CART, List.of(Accounts.ADMIN), "boss", List.of()));
     control =
-        AccessControl.start(
-            (context, request, responder) ->
-                responder.answer(new Response.Page(accounts, false), true),
+        store.start(
             new SecurityConfig(
                 true, "boss", "", new SecurityConfig.Audit(null, false, 1, 1), tokens),
-            Platform.system().withClock(clock),
-            DispatchListener.NONE);
+            directory,
+            Platform.system().withClock(clock));
   }
 
   private static Credentials token(PublicJsonWebKey key, String subject, String claims)
@@ -132,7 +126,7 @@ class FetchedKeysTest {
     assertThat(outcome(identify(one))).isEqualTo(CART);
     server.publish(one, two);
     for (int i = 0; i < 5; i++) {
-      assertThat(outcome(identify(two))).isEqualTo("UNAUTHENTICATED");
+      assertThat(outcome(identify(two))).isEqualTo("UNAVAILABLE");
     }
     clock.advance(FetchedKeys.MIN_PAUSE);
     assertThat(outcome(identify(JwksServer.key("one")))).isEqualTo("UNAUTHENTICATED");
@@ -205,5 +199,44 @@ class FetchedKeysTest {
     }
     assertThat(outcome(first)).isEqualTo(CART);
     assertThat(server.requests).hasSize(2);
+  }
+
+  @Test
+  void subjectOfAProviderGetsNothingFromTheLocalUserOfThatName() throws Exception {
+    start();
+    assertThat(access(control.identify(token(one, "root", ""), "").join())).isEqualTo("FORBIDDEN");
+    assertThat(access(control.identify(token(one, "root", ",\"quoin_user\":true"), "").join()))
+        .isEqualTo("OK");
+  }
+
+  @Test
+  void nodeRestartsWithItsLastKeysUnlessTheUrlHasChanged() throws Exception {
+    start();
+    assertThat(outcome(identify(one))).isEqualTo(CART);
+    control.close();
+    server.handler = JwksServer.response(503, "");
+    clock.advance(Duration.ofHours(1));
+    start();
+    assertThat(outcome(identify(one))).isEqualTo(CART);
+    assertThat(outcome(identify(two))).isEqualTo("UNAVAILABLE");
+    assertThat(control.tokenKeysAge()).isEqualTo(Duration.ofHours(1));
+    assertThat(control.facts("n1").get("warning_token_keys")).contains("3600 s");
+
+    control.close();
+    JwksServer other = JwksServer.plain();
+    server.close();
+    server = other;
+    start();
+    assertThat(outcome(identify(one))).isEqualTo("UNAVAILABLE");
+  }
+
+  @Test
+  void tokenWithoutAKeyIdFindsANewKey() throws Exception {
+    start();
+    assertThat(outcome(identify(one))).isEqualTo(CART);
+    two.setKeyId(null);
+    server.publish(one, two);
+    clock.advance(FetchedKeys.MIN_PAUSE);
+    assertThat(outcome(identify(two))).isEqualTo(CART);
   }
 }

@@ -35,6 +35,8 @@ import org.jose4j.keys.HmacKey;
 import org.jose4j.lang.JoseException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TokensTest {
   @TempDir private Path directory;
@@ -46,7 +48,7 @@ class TokensTest {
   private Tokens tokens(String content) throws IOException {
     Files.writeString(file(), content);
     SecurityConfig.Tokens config = new SecurityConfig.Tokens(file(), "us", "quoin", "realm.roles");
-    return Tokens.open(config, Platform.system());
+    return Tokens.open(config, new SavedCopy(null, Platform.system()), Platform.system());
   }
 
   private static String publicKeys(JsonWebKey... keys) {
@@ -285,5 +287,43 @@ class TokensTest {
       // A mutation may change only the unused bits of the signature's last character.
       assertThat(outcome(tokens, token.toString())).containsAnyOf("the token ", "accepted as ann");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "JWT, verify, accepted",
+    "application/AT+JWT, verify, accepted",
+    "logout+jwt, verify, not an access token",
+    "secevent+jwt, verify, not an access token",
+    "JWT, encrypt, is not signed"
+  })
+  void tokenIsJudgedByItsTypeAndItsKeysOperationsButNotByWhiteSpace(
+      String type, String operation, String expected) throws Exception {
+    JsonWebKey key = OctJwkGenerator.generateJwk(256);
+    key.setKeyOps(List.of(operation));
+    JsonWebSignature signature = new JsonWebSignature();
+    signature
+        .getHeaders()
+        .setFullHeaderAsJsonString("{ \"alg\": \"HS256\", \"typ\": \"" + type + "\" }");
+    signature.setPayload("{\"sub\":\"ann\",\"iss\":\"us\",\"aud\":\"quoin\",\"exp\":99999999999}");
+    signature.setKey(key.getKey());
+    String token = signature.getCompactSerialization();
+    assertThat(token).doesNotStartWith("eyJ");
+    assertThat(outcome(tokens(publicKeys(key)), token)).contains(expected);
+  }
+
+  @Test
+  void logoutTokenWithoutATypeIsRejected() throws Exception {
+    JsonWebKey key = OctJwkGenerator.generateJwk(256);
+    assertThat(
+            outcome(
+                tokens(publicKeys(key)),
+                signed(key, c -> c.setClaim("events", Map.of("logout", Map.of())))))
+        .contains("not an access token");
+  }
+
+  @Test
+  void passwordWithTwoDotsIsNotAToken() {
+    assertThat(Tokens.isToken("correct.horse.battery")).isFalse();
   }
 }

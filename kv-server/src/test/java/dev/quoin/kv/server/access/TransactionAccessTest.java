@@ -15,6 +15,7 @@ import dev.quoin.kv.server.dispatch.FakeResponder;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Responder;
@@ -81,7 +82,7 @@ final class TransactionAccessTest {
     Path file = directory.resolve("audit.log");
     try (AuditLog log =
         AuditLog.open(new SecurityConfig.Audit(file, false, 1 << 20, 1), Platform.system())) {
-      Responder audited = log.auditIfNeeded(request, new FakeResponder());
+      Responder audited = log.auditIfNeeded(RequestContext.until(0), request, new FakeResponder());
       if (answer instanceof Response.Failed failed) {
         audited.fail(failed.toException());
       } else {

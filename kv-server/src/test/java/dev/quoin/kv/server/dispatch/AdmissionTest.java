@@ -16,31 +16,31 @@ class AdmissionTest {
   @Test
   void admissionControlEnforcesRequestCountAndByteLimitsIndependently() {
     Admission admission = new Admission(3, 100);
-    assertThat(admission.tryAcquire(60)).isTrue();
-    assertThat(admission.tryAcquire(41)).as("too many bytes").isFalse();
-    assertThat(admission.tryAcquire(40)).isTrue();
-    assertThat(admission.tryAcquire(0)).isTrue();
-    assertThat(admission.tryAcquire(0)).as("too many requests").isFalse();
+    assertThat(admission.tryAcquire("", 60)).isTrue();
+    assertThat(admission.tryAcquire("", 41)).as("too many bytes").isFalse();
+    assertThat(admission.tryAcquire("", 40)).isTrue();
+    assertThat(admission.tryAcquire("", 0)).isTrue();
+    assertThat(admission.tryAcquire("", 0)).as("too many requests").isFalse();
     assertThat(admission.requests()).isEqualTo(3);
     assertThat(admission.bytes()).isEqualTo(100);
     assertThat(admission.rejectionMessage())
         .isEqualTo("too many requests are in flight (limits: 3 requests, 100 bytes)");
-    admission.release(60);
-    assertThat(admission.tryAcquire(60)).isTrue();
+    admission.release("", 60);
+    assertThat(admission.tryAcquire("", 60)).isTrue();
   }
 
   @Test
   void admissionControlCountersDoNotOverflowAtTheLargestAllowedLimits() {
     Admission admission = new Admission(Admission.MAX_REQUESTS, Admission.MAX_BYTES);
-    assertThat(admission.tryAcquire(Admission.MAX_BYTES)).isTrue();
-    assertThat(admission.tryAcquire(1)).isFalse();
+    assertThat(admission.tryAcquire("", Admission.MAX_BYTES)).isTrue();
+    assertThat(admission.tryAcquire("", 1)).isFalse();
     for (int i = 1; i < Admission.MAX_REQUESTS; i++) {
-      admission.tryAcquire(0);
+      admission.tryAcquire("", 0);
     }
     assertThat(admission.requests()).isEqualTo(Admission.MAX_REQUESTS);
     assertThat(admission.bytes()).isEqualTo(Admission.MAX_BYTES);
-    assertThat(admission.tryAcquire(0)).isFalse();
-    admission.release(Admission.MAX_BYTES);
+    assertThat(admission.tryAcquire("", 0)).isFalse();
+    admission.release("", Admission.MAX_BYTES);
     assertThat(admission.requests()).isEqualTo(Admission.MAX_REQUESTS - 1);
     assertThat(admission.bytes()).isZero();
   }
@@ -72,12 +72,12 @@ class AdmissionTest {
                 () -> {
                   for (int i = 0; i < 20_000; i++) {
                     long bytes = random.nextInt(400);
-                    if (admission.tryAcquire(bytes)) {
+                    if (admission.tryAcquire("", bytes)) {
                       maxRequests.accumulateAndGet(admitted.incrementAndGet(), Math::max);
                       maxBytes.accumulateAndGet(admittedBytes.addAndGet(bytes), Math::max);
                       admitted.decrementAndGet();
                       admittedBytes.addAndGet(-bytes);
-                      admission.release(bytes);
+                      admission.release("", bytes);
                     }
                   }
                 }));

@@ -3,6 +3,7 @@ package dev.quoin.kv.server.dispatch;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Responder;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ public final class FakeResponder implements Responder {
   private @Nullable Runnable onReady;
   private int credit = Integer.MAX_VALUE;
   private int ends;
+  private volatile Identity identity = Identity.NOBODY;
   private volatile int responseGroups;
   private volatile boolean cancelled;
   private volatile boolean sheddable = true;
@@ -69,6 +71,16 @@ public final class FakeResponder implements Responder {
   public FakeResponder waitingSince(long nanos) {
     arrivedNanos = nanos;
     return this;
+  }
+
+  public FakeResponder from(Identity who) {
+    identity = who;
+    return this;
+  }
+
+  @Override
+  public Identity identity() {
+    return identity;
   }
 
   /** Exempts the request from load shedding. */

@@ -49,6 +49,14 @@ public interface FileStore {
     createDirectories(directory);
   }
 
+  /**
+   * Creates an empty file, which must not exist yet, and restricts it to its owner if the file
+   * system supports permissions.
+   */
+  default void createPrivateFile(Path file) throws IOException {
+    open(file, OpenMode.CREATE).close();
+  }
+
   /** Deletes a file or an empty directory if it exists. */
   void delete(Path path) throws IOException;
 

@@ -48,6 +48,11 @@ public class ForwardingFiles implements FileStore {
   }
 
   @Override
+  public void createPrivateFile(Path file) throws IOException {
+    files.createPrivateFile(file);
+  }
+
+  @Override
   public void delete(Path path) throws IOException {
     files.delete(path);
   }

@@ -8,6 +8,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -72,17 +73,33 @@ final class SystemFileStore implements FileStore {
     boolean isNew = !Files.exists(directory);
     createDirectories(directory);
     if (isNew) {
-      try {
-        OwnerOnly.restrict(directory);
-      } catch (UnsupportedOperationException | FileSystemException e) {
-        System.getLogger(SystemFileStore.class.getName())
-            .log(
-                System.Logger.Level.WARNING,
-                "cannot restrict the permissions of "
-                    + directory
-                    + ", so other users may be able to read it: "
-                    + e);
-      }
+      restrict(directory);
+    }
+  }
+
+  @Override
+  public void createPrivateFile(Path file) throws IOException {
+    if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      // In one step, because a reader who opens the file before a change of mode keeps its access.
+      var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+      DiskSpace.runChecked(file, () -> Files.createFile(file, mode));
+    } else {
+      open(file, OpenMode.CREATE).close();
+      restrict(file);
+    }
+  }
+
+  private static void restrict(Path path) throws IOException {
+    try {
+      OwnerOnly.restrict(path);
+    } catch (UnsupportedOperationException | FileSystemException e) {
+      System.getLogger(SystemFileStore.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "cannot restrict the permissions of "
+                  + path
+                  + ", so other users may be able to read it: "
+                  + e);
     }
   }
 

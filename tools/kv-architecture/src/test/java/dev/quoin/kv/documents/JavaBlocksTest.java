@@ -128,16 +128,18 @@ final class JavaBlocksTest {
   private Node secureNode() {
     String certs = directory.resolve("certs").toString();
     assertThat(Commands.all().execute("certs", "create", "--dir", certs)).isZero();
-    assertThat(Commands.all().execute("certs", "client", "alice", "--dir", certs)).isZero();
+    String clients = directory.resolve("clients").toString();
+    assertThat(Commands.all().execute("certs", "create", "--dir", clients)).isZero();
+    assertThat(Commands.all().execute("certs", "client", "alice", "--dir", clients)).isZero();
     String settings =
         """
         quoin.store.data = "%1$s/../secure"
         quoin.listeners.main {
           endpoint = "localhost:0"
-          tls { certificate = "%1$s/node.pem", key = "%1$s/node.key", client-ca = "%1$s/ca.pem" }
+          tls { certificate = "%1$s/node.pem", key = "%1$s/node.key", client-ca = "%2$s/ca.pem" }
         }
         """;
-    return Node.start(NodeConfig.parse(settings.formatted(certs), "test", Map.of()));
+    return Node.start(NodeConfig.parse(settings.formatted(certs, clients), "test", Map.of()));
   }
 
   private void run(Block block, String endpoint) throws Exception {

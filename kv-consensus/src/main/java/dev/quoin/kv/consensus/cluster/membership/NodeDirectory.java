@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.internal.IgnoredFiles;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.runtime.Closers;
+import dev.quoin.kv.spi.runtime.DataDirectories;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -76,6 +77,7 @@ public final class NodeDirectory implements AutoCloseable {
                   + " cluster")
               .formatted(path, engine, path));
     }
+    DataDirectories.create(files, path);
     EngineDirectory directory = EngineDirectory.open(files, path, KIND, FORMAT_WITH_CONSENSUS);
     boolean opened = false;
     try {

@@ -118,7 +118,7 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
                   .formatted(data)
               + " directory, or serve the store with 'kv server'");
     }
-    files.createDirectories(data);
+    files.createPrivateDirectory(data);
     DevSecurity security = secure ? DevSecurity.in(data.resolve("certs")) : DevSecurity.NONE;
     if (nodes == 1) {
       return runStandalone(security);

@@ -86,7 +86,8 @@ public final class TokenCommand {
         names = "--role",
         paramLabel = "ROLE",
         description = {
-          "Role to include in the token; repeatable (default: the roles of the user NAME)."
+          "Role to include in the token; repeatable (default: the roles of the user NAME).",
+          "Such a token outlives its user. Only its expiry, or removing its roles or its signing key, revokes it."
         })
     List<String> roles = List.of();
 

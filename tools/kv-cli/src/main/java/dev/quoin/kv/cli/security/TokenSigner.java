@@ -1,6 +1,7 @@
 package dev.quoin.kv.cli.security;
 
 import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.server.access.Accounts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -112,6 +113,7 @@ public final class TokenSigner {
     claims.setSubject(name);
     claims.setIssuer(issuer);
     claims.setAudience(audience);
+    claims.setClaim(Accounts.LOCAL_USER_CLAIM, true);
     claims.setIssuedAtToNow();
     NumericDate end = NumericDate.now();
     end.addSeconds(validity.toSeconds());

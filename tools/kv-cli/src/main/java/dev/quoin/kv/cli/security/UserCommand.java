@@ -126,8 +126,14 @@ public final class UserCommand {
     }
   }
 
-  @Command(name = "remove", description = "Remove a user.")
+  @Command(
+      name = "remove",
+      description = {"Remove a user, except the last administrator.", Remove.TOKENS})
   static final class Remove extends SingleUserCommand {
+    static final String TOKENS =
+        "Tokens created with --role stay valid until they expire. To revoke them, remove their"
+            + " signing key from quoin.security.tokens.keys.";
+
     Remove(Terminal terminal) {
       super(terminal);
     }
@@ -138,6 +144,7 @@ public final class UserCommand {
         throw new UsageException("user " + name + " does not exist; see 'kv user list'");
       }
       printer().result("OK", Map.of("removed", name));
+      terminal().err().println("kv: " + TOKENS);
     }
   }
 }

@@ -7,14 +7,17 @@ import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
+import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Lease;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.cli.command.TransportKind;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.server.access.Accounts;
+import dev.quoin.kv.server.access.Grant;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.tck.Awaits;
@@ -25,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
@@ -186,6 +190,38 @@ class AccessTest {
           });
       assertThat(failure(client, "r get")).isNull();
       accounts.removeUser("temp");
+    }
+  }
+
+  @Test
+  void prefixGrantOnLocksCoversOnlyTheTenantsOwnLocks() throws Exception {
+    try (KvClient admin = node.client(TransportKind.NETTY, user("admin"));
+        KvClient shop = node.client(TransportKind.NETTY, user("shop"))) {
+      Accounts accounts = new Accounts(admin);
+      accounts.putRole("shop", List.of(Grant.parse("read,write:locks/lock:{shop-")));
+      accounts.putUser("shop", SecureNode.PASSWORD, List.of("shop"));
+      Awaits.until("the user to exist", () -> failure(shop, "r get") == ErrorCode.FORBIDDEN);
+      try (Lease lease = shop.lease(Duration.ofMinutes(1));
+          Lease rival = shop.lease(Duration.ofMinutes(1))) {
+        CompletableFuture<Hold> waiter;
+        long token;
+        try (Hold hold = lease.lock("shop-orders").tryLock().orElseThrow()) {
+          token = hold.token();
+          waiter =
+              CompletableFuture.supplyAsync(
+                  () -> rival.lock("shop-orders").lock(Duration.ofMinutes(1)));
+          Awaits.until(
+              () ->
+                  admin.keyspace("locks").count(KeyRange.prefix(Bytes.utf8("lock:{shop-orders}/")))
+                      == 2);
+        }
+        assertThat(waiter.join().token()).isGreaterThan(token);
+        assertThatThrownBy(() -> lease.lock("pay-run").tryLock())
+            .hasMessageContaining("permission denied");
+        assertThatThrownBy(() -> shop.keyspace("locks").deleteRange(KeyRange.all()))
+            .hasMessageContaining("permission denied");
+      }
+      accounts.removeUser("shop");
     }
   }
 

@@ -53,8 +53,13 @@ class AccountCommandsTest {
     assertThat(run("user", "list").out()).isEqualTo("ann\tclerk,admin\n");
 
     assertOk("role", "remove", "clerk");
-    assertOk("user", "remove", "ann");
-    assertThat(run("user", "list").out() + run("role", "list").out()).isEmpty();
+    assertThat(run("user", "remove", "ann").err()).contains("last administrator");
+    kv.withInput("three");
+    assertOk("user", "create", "bob", "--role", "admin");
+    Answer removed = run("user", "remove", "ann");
+    assertThat(removed.out()).isEqualTo("OK\n");
+    assertThat(removed.err()).contains("--role stay valid", "signing key");
+    assertThat(run("user", "list").out() + run("role", "list").out()).isEqualTo("bob\tadmin\n");
   }
 
   @Test
