@@ -1,6 +1,7 @@
 package dev.quoin.kv.documents;
 
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.released.SecureSetup;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
@@ -9,7 +10,6 @@ import dev.quoin.kv.spi.runtime.ForwardingFiles;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.tck.internal.FakeClock;
-import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,19 +21,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Three founders and later nodes in this process, with a clock and a disk that a test controls. */
+/**
+ * Three founders and later nodes in this process, with TLS and users, and with a clock and a disk
+ * that a test controls.
+ */
 final class RunbookCluster implements AutoCloseable {
   private static final int MAX_NODES = 6;
 
   final FakeClock clock = new FakeClock(Platform.system().clock());
   volatile boolean diskFull;
+  final SecureSetup security;
 
   private final Path directory;
   private final int port = FreePorts.next(2 * MAX_NODES);
   private final Map<Integer, Node> running = new TreeMap<>();
   private volatile CompletableFuture<Boolean> newReplicas = CompletableFuture.completedFuture(true);
 
-  RunbookCluster(Path directory) {
+  RunbookCluster(Path directory) throws IOException {
+    this.security = new SecureSetup(directory.resolve("certs")).create();
     this.directory = directory;
   }
 
@@ -66,7 +71,7 @@ final class RunbookCluster implements AutoCloseable {
                 peerPort(2),
                 peerPort(3),
                 settings);
-    return Files.writeString(config(node), text);
+    return Files.writeString(config(node), text + security.settings(List.of("main")));
   }
 
   private int peerPort(int node) {
@@ -131,8 +136,9 @@ final class RunbookCluster implements AutoCloseable {
   }
 
   KvClient client() {
-    return KvClient.builder()
-        .transport(NettyTransport.client())
+    return security
+        .client()
+        .transport(security.transport())
         .endpoints(endpoints().split(",", -1))
         .timeout(Duration.ofSeconds(30))
         .build();

@@ -7,6 +7,8 @@ import dev.quoin.kv.cli.Commands;
 import dev.quoin.kv.cli.Commands.Result;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.released.Release;
+import dev.quoin.kv.server.config.ListenerConfig;
+import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
@@ -21,6 +23,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -32,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Causes each failure of the runbook, runs the commands of its entry as they stand there, and
- * checks the promised result. Only file names and endpoints are replaced.
+ * checks the promised result. Only file names and endpoints are replaced, and credentials added.
  */
 @Tag("campaign")
 final class RunbookTest {
@@ -49,7 +52,7 @@ final class RunbookTest {
   private final Deque<String> remaining = new ArrayDeque<>();
 
   @BeforeEach
-  void createCluster() {
+  void createCluster() throws IOException {
     cluster = new RunbookCluster(directory);
   }
 
@@ -182,10 +185,10 @@ final class RunbookTest {
   @Test
   void documentedProcedureReplacesAnExpiredCertificate() throws Exception {
     Path certs = directory.resolve("certs");
-    succeed("certs create --days 1 --dir " + certs);
-    String tls = "{ certificate = \"%1$s/node.pem\", key = \"%1$s/node.key\"".formatted(certs);
+    succeed("certs create --force --days 1 --dir " + certs);
+
     read(9);
-    cluster.found("old", "listeners.main.tls " + tls + " }");
+    cluster.found("old", "");
     repeat("status --ca certs/ca.pem", result -> result.code() == 0);
     replaceWithExpired(certs);
     repeat(
@@ -227,7 +230,13 @@ final class RunbookTest {
     read(10);
     List<Path> configs = Release.SECOND.unpackCluster(directory);
     for (int node = 1; node <= 3; node++) {
-      cluster.start(node, configs.get(node - 1));
+      Path config = configs.get(node - 1);
+      List<String> listeners =
+          NodeConfig.read(config, Map.of()).listeners().stream().map(ListenerConfig::name).toList();
+      cluster.start(
+          node,
+          Files.writeString(
+              config, Files.readString(config) + cluster.security.settings(listeners)));
     }
     repeatNext(
         result -> result.code() == 0 && result.text().matches("(?s).*ready to finish: +yes.*"));
@@ -490,6 +499,10 @@ final class RunbookTest {
     }
     if (command.matches(ASKS_NODES)) {
       words.addAll(List.of("--endpoints", cluster.endpoints()));
+      words.addAll(cluster.security.login());
+      if (!words.contains("--ca")) {
+        words.addAll(List.of("--ca", directory + "/certs/ca.pem"));
+      }
     }
     return Commands.run("yes\nyes\n", words);
   }

@@ -25,7 +25,6 @@ import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.watch.WatchToken;
 import dev.quoin.kv.tck.FreePorts;
-import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,13 +39,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests rolling upgrades and rollbacks: nodes and clients of the latest release and of this build
- * work together in one cluster.
+ * work together in one cluster, with TLS, peer TLS and users.
  */
 @Tag("integration")
 class MixedClusterTest {
@@ -60,9 +60,20 @@ class MixedClusterTest {
   @TempDir Path directory;
   Release release = Release.LATEST;
 
+  private SecureSetup security;
   private final int port = FreePorts.next(2 * NODES);
   private final Process[] old = new Process[NODES];
   private final Map<Integer, Node> current = new HashMap<>();
+
+  @BeforeEach
+  void createCertificates() throws IOException {
+    security = new SecureSetup(directory.resolve("certs")).create();
+  }
+
+  /** Preview 1 has neither TLS nor users. */
+  private boolean isSecure() {
+    return release != Release.FIRST;
+  }
 
   @AfterEach
   void stop() {
@@ -314,11 +325,7 @@ class MixedClusterTest {
   }
 
   private KvClient connect() {
-    return KvClient.builder()
-        .transport(NettyTransport.client())
-        .endpoints(endpoints().split(","))
-        .timeout(Duration.ofSeconds(30))
-        .build();
+    return ClusterAddress.parse(endpoints()).client().timeout(Duration.ofSeconds(30)).build();
   }
 
   /** A client of this build and one of the earlier build write, and read each other's entries. */
@@ -366,7 +373,9 @@ class MixedClusterTest {
         """
             .formatted(
                 node, String.join(", ", founders), directory.resolve("n" + node), port + node);
-    return Files.writeString(directory.resolve("n" + node + ".conf"), text);
+    return Files.writeString(
+        directory.resolve("n" + node + ".conf"),
+        isSecure() ? text + security.settings(List.of("main")) : text);
   }
 
   private String endpoints() {
@@ -374,6 +383,6 @@ class MixedClusterTest {
     for (int i = 0; i < NODES; i++) {
       endpoints.add("localhost:" + (port + i));
     }
-    return String.join(",", endpoints);
+    return String.join(",", endpoints) + (isSecure() ? "@" + security.certs() : "");
   }
 }

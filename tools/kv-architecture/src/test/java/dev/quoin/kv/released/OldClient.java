@@ -4,8 +4,6 @@ import static dev.quoin.kv.Bytes.utf8;
 
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.transport.netty.NettyTransport;
 
 /**
  * A client that runs on the jars of an earlier build, writes entries and reads another client's.
@@ -20,11 +18,7 @@ final class OldClient {
    *     read, and the number of keys
    */
   public static void main(String[] arguments) {
-    try (Kv kv =
-        KvClient.builder()
-            .transport(NettyTransport.client())
-            .endpoints(arguments[0].split(","))
-            .build()) {
+    try (Kv kv = ClusterAddress.parse(arguments[0]).client().build()) {
       Keyspace keyspace = kv.keyspace("default");
       for (int i = 0; i < Integer.parseInt(arguments[3]); i++) {
         keyspace.put(utf8(arguments[1] + i), utf8("" + i));

@@ -12,7 +12,6 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,12 +32,7 @@ public final class TokenClient {
   public static void main(String[] arguments) throws IOException {
     Path file = Path.of(arguments[2]);
     String token = Files.readString(file);
-    try (KvClient kv =
-        KvClient.builder()
-            .transport(NettyTransport.client())
-            .endpoints(arguments[0].split(","))
-            .timeout(TIMEOUT)
-            .build()) {
+    try (KvClient kv = ClusterAddress.parse(arguments[0]).client().timeout(TIMEOUT).build()) {
       Keyspace keyspace = kv.keyspace("default");
       for (int i = 0; i < WRITES; i++) {
         Bytes key = utf8(arguments[1] + i);

@@ -8,9 +8,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
-import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.spi.transport.ClientTransport;
-import dev.quoin.kv.transport.netty.NettyTransport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +31,7 @@ final class UpgradeLoad implements AutoCloseable {
   /** The longest pause between two writes of a client; 0 saturates the machine. */
   static final long PACE_MILLIS = Long.getLong("quoin.upgrade.pace", 1_000);
 
-  private final ClientTransport transport = NettyTransport.client();
+  private final ClientTransport transport;
   private final List<Thread> threads = new ArrayList<>();
   private final Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -41,6 +39,7 @@ final class UpgradeLoad implements AutoCloseable {
   private final AtomicLong slowestNanos = new AtomicLong();
 
   UpgradeLoad(String endpoints, String prefix, long paceMillis) {
+    transport = ClusterAddress.parse(endpoints).transport();
     for (int i = 0; i < CLIENTS; i++) {
       String own = prefix + i + "/";
       threads.add(new Thread(() -> run(endpoints, own, paceMillis), own));
@@ -67,10 +66,9 @@ final class UpgradeLoad implements AutoCloseable {
 
   private void run(String endpoints, String prefix, long paceMillis) {
     try (Kv kv =
-        KvClient.builder()
-            .transport(transport)
+        ClusterAddress.parse(endpoints)
+            .client(transport)
             .keepTransport()
-            .endpoints(endpoints.split(","))
             .timeout(Duration.ofSeconds(30))
             .build()) {
       Keyspace keyspace = kv.keyspace("default");
