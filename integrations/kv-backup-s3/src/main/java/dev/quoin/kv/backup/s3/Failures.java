@@ -113,7 +113,14 @@ record Failures(String action, Location location, boolean mutates) {
           new Diagnosis(ErrorCode.IO_ERROR, CHECK_NETWORK);
       case "RequestTimeout" -> diagnose(408);
       case "EntityTooLarge" -> diagnose(413);
-      case "SlowDown" -> diagnose(429);
+      case "TokenRefreshRequired" ->
+          new Diagnosis(ErrorCode.UNAVAILABLE, "try again with renewed credentials");
+      case "SlowDown",
+          "Throttling",
+          "ThrottlingException",
+          "RequestThrottled",
+          "RequestLimitExceeded" ->
+          diagnose(429);
       default -> diagnose(status);
     };
   }

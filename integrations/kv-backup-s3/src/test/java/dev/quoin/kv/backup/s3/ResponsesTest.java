@@ -58,6 +58,8 @@ class ResponsesTest {
     "507, XMinioStorageFull, NO_SPACE",
     "403, QuotaExceeded, NO_SPACE",
     "503, SlowDown, OVERLOADED",
+    "400, ThrottlingException, OVERLOADED",
+    "400, TokenRefreshRequired, UNAVAILABLE",
     "500, InternalError, UNAVAILABLE",
     "400, RequestTimeout, DEADLINE_EXCEEDED",
     "400, BadDigest, IO_ERROR",
