@@ -177,7 +177,7 @@ final class KeyspaceDirectory {
     lock.lock();
     try {
       found = byName.get(name);
-      return found == null ? createLocked(name, route) : found;
+      return found == null ? createLocked(name, route, valueLimitBytes) : found;
     } finally {
       lock.unlock();
     }
@@ -185,13 +185,17 @@ final class KeyspaceDirectory {
 
   /** Like {@link #findOrCreate}, but throws CONDITION_FAILED if the keyspace exists. */
   void create(String name, RouteRule rule) {
+    create(name, rule, valueLimitBytes);
+  }
+
+  void create(String name, RouteRule rule, int valueLimit) {
     lock.lock();
     try {
       if (byName.containsKey(name)) {
         throw KvException.notApplied(
             ErrorCode.CONDITION_FAILED, "keyspace " + name + " already exists");
       }
-      createLocked(name, rule);
+      createLocked(name, rule, valueLimit);
     } finally {
       lock.unlock();
     }
@@ -240,7 +244,7 @@ final class KeyspaceDirectory {
   }
 
   /** Creates a keyspace. A crash can leave an empty table, which the next open removes. */
-  private KeyspaceTable createLocked(String name, RouteRule rule) {
+  private KeyspaceTable createLocked(String name, RouteRule rule, int valueLimit) {
     // The internal keyspace of locks is exempt from the limit.
     if (byName.size() >= limit && !name.equals(Leases.KEYSPACE)) {
       throw KvException.notApplied(
@@ -249,7 +253,7 @@ final class KeyspaceDirectory {
               .formatted(name, byName.size(), limit));
     }
     try {
-      KeyspaceTable created = write(name, rule);
+      KeyspaceTable created = write(name, rule, valueLimit);
       add(created);
       return created;
     } catch (KvException e) {
@@ -258,11 +262,11 @@ final class KeyspaceDirectory {
     }
   }
 
-  private KeyspaceTable write(String name, RouteRule rule) {
+  private KeyspaceTable write(String name, RouteRule rule, int valueLimit) {
     int number = lastNumber + 1;
     int keyLimit = EngineLimits.GUARANTEED_KEY_BYTES;
     KeyspaceTable created =
-        table(new KeyspaceRoute(name, number, NO_POOL, rule, keyLimit, valueLimitBytes));
+        table(new KeyspaceRoute(name, number, NO_POOL, rule, keyLimit, valueLimit));
     save(engine, meta, List.of(created.definition()), number);
     lastNumber = number;
     return created;

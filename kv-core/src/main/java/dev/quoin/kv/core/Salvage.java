@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.export.EngineImport;
+import dev.quoin.kv.core.export.VersionFloor;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
@@ -127,7 +128,7 @@ public final class Salvage {
 
   private SalvageReport copy(SalvageReader reader, StorageEngine copy) {
     StoreLayout.RESTORING.mark(copy);
-    EngineImport rows = new EngineImport(copy, platform.random());
+    EngineImport rows = new EngineImport(copy, VersionFloor.NONE, platform.random());
     SalvageReport report = reader.readEntries(rows::add);
     rows.flush();
     SalvagedMetadata metadata = reader.metadata();

@@ -12,6 +12,7 @@ import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.KeyspaceLifetimes;
 import dev.quoin.kv.core.export.Layout;
+import dev.quoin.kv.core.export.Witness;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -112,6 +113,10 @@ public final class StoreExport implements Export, AutoCloseable {
         Math.max(lifetimes.now(), now()));
   }
 
+  private Witness witness() {
+    return new Witness(store.revisions.ceiling(), 0);
+  }
+
   private long now() {
     return HybridLogicalClock.millis(store.revisions.time().now());
   }
@@ -119,12 +124,12 @@ public final class StoreExport implements Export, AutoCloseable {
   @Override
   public Mark seal(long group, long millis) {
     if (frozen != null) {
-      return new Mark(0, frozen.layout().millis());
+      return new Mark(0, frozen.layout().millis(), witness());
     }
     return withAllLocks(
         () -> {
           EngineExport.advance(store.revisions.time(), millis);
-          return new Mark(store.feed.enable(), now());
+          return new Mark(store.feed.enable(), now(), witness());
         });
   }
 
@@ -187,7 +192,7 @@ public final class StoreExport implements Export, AutoCloseable {
           "cannot restore into an engine that already holds data; choose a new directory");
     }
     StoreLayout.RESTORING.mark(engine);
-    EngineImport rows = new EngineImport(engine, random);
+    EngineImport rows = new EngineImport(engine, image.reserveVersions(), random);
     image.replay(rows::add);
     rows.flush();
     Table meta = engine.table(MetaRecord.TABLE);

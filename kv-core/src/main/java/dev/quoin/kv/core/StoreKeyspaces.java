@@ -12,11 +12,13 @@ import java.util.List;
 public final class StoreKeyspaces {
   private StoreKeyspaces() {}
 
-  /** Creates a keyspace with a route rule. Throws CONDITION_FAILED if it exists. */
-  public static void create(EmbeddedKv kv, String name, RouteRule rule) {
+  /**
+   * Creates a keyspace with a route rule and a value limit. Throws CONDITION_FAILED if it exists.
+   */
+  public static void create(EmbeddedKv kv, String name, RouteRule rule, int valueLimitBytes) {
     Arguments.checkKeyspace(name);
     kv.store().checkOpen();
-    kv.store().directory.create(name, rule);
+    kv.store().directory.create(name, rule, valueLimitBytes);
   }
 
   public static List<KeyspaceRoute> routes(EmbeddedKv kv) {

@@ -6,7 +6,6 @@ import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.LayoutSupplement;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -29,10 +28,14 @@ final class Archiver {
    */
   private static final Duration SEAL_INTERVAL = Duration.ofSeconds(1);
 
+  /** A gap-free part of the archive, in epoch milliseconds. */
+  record Span(long from, long until) {}
+
   private final AtomicLong gaps = new AtomicLong();
   private final Export source;
   private final Repository repository;
   private final Duration interval;
+  private final Runnable checkOwner;
   private @Nullable ChangeCapture capture;
   private @Nullable Manifest last;
 
@@ -43,9 +46,11 @@ final class Archiver {
   private long dueNanos;
   private long sealedNanos;
   private volatile long runFrom = NO_RUN;
-  private volatile long archivedMillis;
+  private volatile @Nullable Span archived;
 
-  Archiver(Export source, Repository repository, Duration interval) {
+  /** {@code checkOwner} runs before each commit, and throws if the location has another owner. */
+  Archiver(Export source, Repository repository, Duration interval, Runnable checkOwner) {
+    this.checkOwner = checkOwner;
     this.source = source;
     this.repository = repository;
     this.interval = interval;
@@ -57,9 +62,9 @@ final class Archiver {
     return runFrom;
   }
 
-  /** Returns the last archived time in epoch milliseconds, or 0 if there is none. */
-  long archivedMillis() {
-    return archivedMillis;
+  /** Returns the run that this archiver last extended or resumed, or null. */
+  @Nullable Span archived() {
+    return archived;
   }
 
   /** Fetches new changes, and finishes the segment if it is due or {@code isLast} is true. */
@@ -89,12 +94,15 @@ final class Archiver {
       if (e.code() != ErrorCode.HISTORY_GONE) {
         throw e;
       }
-      hasGap = true;
-      gaps.incrementAndGet();
-      repository.warnings.accept(
-          "the nodes no longer have the changes after %s; the archive has a gap from then until the new backup that starts now"
-              .formatted(Instant.ofEpochMilli(archivedMillis)));
+      recordGap("the nodes no longer have the latest changes");
     }
+  }
+
+  private void recordGap(String cause) {
+    hasGap = true;
+    gaps.incrementAndGet();
+    repository.warnings.accept(
+        cause + "; the archive has a gap until the new backup that starts now");
   }
 
   private void commitUpToLastSeal(ChangeCapture open, KvException failure) {
@@ -107,7 +115,7 @@ final class Archiver {
     sealed.ifPresentOrElse(this::commit, () -> open.upload().abandon(failure));
   }
 
-  /** Returns how many times the nodes discarded changes before they could be archived. */
+  /** Returns how many times the archive could not be continued. */
   long gaps() {
     return gaps.get();
   }
@@ -123,8 +131,9 @@ final class Archiver {
     Layout layout = repository.retries.callNodes(source::layout);
     repository.newestOf(layout.store());
     dueNanos = repository.platform.clock().nanos();
+    Timelines timelines = Timelines.of(repository);
     Optional<Timelines.Run> run =
-        Timelines.of(repository).runs().stream()
+        timelines.runs().stream()
             .filter(each -> !hasGap && each.timeline().equals(layout.timeline()))
             .max(Comparator.comparingLong(Timelines.Run::until));
     Manifest newest =
@@ -133,14 +142,36 @@ final class Archiver {
                 name ->
                     Repository.unlessDamaged(() -> repository.segment(name), repository.warnings))
             .orElse(null);
-    if (newest == null) {
+    if (newest == null || !canContinue(newest, timelines)) {
+      if (!hasGap && !timelines.runs().isEmpty()) {
+        recordGap(
+            "the store does not continue the archived changes, as after a restart, a restore or a rollback of its disks");
+      }
       ChangeCapture begun = ChangeCapture.begin(source, repository, Repository.CHANGES);
       runFrom = begun.layout().millis();
       return begun;
     }
     runFrom = run.orElseThrow().from();
-    archivedMillis = newest.layout().millis();
+    archived = new Span(runFrom, newest.layout().millis());
     return ChangeCapture.after(newest, source, repository);
+  }
+
+  /**
+   * Returns whether the store descends from a segment, and from the backups that the next one would
+   * reach.
+   */
+  private boolean canContinue(Manifest segment, Timelines timelines) {
+    return descendsFrom(segment)
+        && timelines.backups().stream()
+            .filter(
+                name ->
+                    name.timeline().equals(segment.name().timeline())
+                        && name.until() >= segment.name().until())
+            .allMatch(name -> repository.intactBackup(name).filter(this::descendsFrom).isPresent());
+  }
+
+  private boolean descendsFrom(Manifest manifest) {
+    return manifest.cut().isAncestorOf(source, repository.retries);
   }
 
   /** Writes a segment's manifest. Consecutive empty segments are merged into one file. */
@@ -162,12 +193,8 @@ final class Archiver {
         idle == null
             ? ended
             : new Manifest(
-                ended.layout(),
-                idle.from(),
-                idle.continues(),
-                ended.positions(),
-                List.of(),
-                List.of());
+                ended.layout(), idle.from(), idle.continues(), ended.cut(), List.of(), List.of());
+    checkOwner.run();
     SupplementFile supplement = SupplementFile.ofSegment(segment.name());
     if (last == null
         && !redefines
@@ -184,7 +211,7 @@ final class Archiver {
     last = segment;
     lastRedefines = redefines;
     hasGap = false;
-    archivedMillis = segment.layout().millis();
+    archived = new Span(runFrom, segment.layout().millis());
     capture = ChangeCapture.after(segment, source, repository);
     dueNanos = repository.platform.clock().nanos() + interval.toNanos();
   }

@@ -5,6 +5,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.StoreExport;
+import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.RemoteExport;
 import dev.quoin.kv.spi.backup.BackupSource;
 import java.nio.file.Path;
@@ -40,8 +41,10 @@ public final class Backup {
   private final Kv kv;
   private final long rate;
   private final boolean full;
+  private final boolean takesOver;
 
-  private Backup(Kv kv, long rate, boolean full) {
+  private Backup(Kv kv, long rate, boolean full, boolean takesOver) {
+    this.takesOver = takesOver;
     this.kv = kv;
     this.rate = rate;
     this.full = full;
@@ -59,7 +62,7 @@ public final class Backup {
           ErrorCode.UNSUPPORTED,
           "cannot back up a " + kv.getClass().getName() + "; use an EmbeddedKv or a KvClient");
     }
-    return new Backup(kv, DEFAULT_RATE, false);
+    return new Backup(kv, DEFAULT_RATE, false, false);
   }
 
   /**
@@ -68,7 +71,7 @@ public final class Backup {
    * @throws KvException INVALID_ARGUMENT if the rate is below {@link #MIN_RATE}
    */
   public Backup rate(long bytesPerSecond) {
-    return new Backup(kv, checkRate(bytesPerSecond), full);
+    return new Backup(kv, checkRate(bytesPerSecond), full, takesOver);
   }
 
   static long checkRate(long rate) {
@@ -82,7 +85,15 @@ public final class Backup {
 
   /** Returns a copy of this backup that writes all entries and reuses no earlier files. */
   public Backup full() {
-    return new Backup(kv, rate, true);
+    return new Backup(kv, rate, true, takesOver);
+  }
+
+  /**
+   * Returns a copy of this backup that takes the location from another copy of the same store,
+   * whose scheduled backups are refused from then on.
+   */
+  public Backup takingOver() {
+    return new Backup(kv, rate, full, true);
   }
 
   /** Writes the backup to a directory. Otherwise behaves like {@link #to(Backups)}. */
@@ -96,17 +107,18 @@ public final class Backup {
    * Writes the backup, blocking until it is durable. Interrupting the thread cancels it. An
    * incomplete backup is never listed.
    *
-   * @throws KvException INVALID_ARGUMENT if the location holds the backups of another store, or
-   *     another code if the backup fails despite retries
+   * @throws KvException INVALID_ARGUMENT if the location holds the backups of another store; IN_USE
+   *     if another copy of this store runs scheduled backups there, which can take 25 seconds to
+   *     find out; or another code if the backup fails despite retries
    */
   public BackupInfo to(Backups backups) {
     if (kv instanceof EmbeddedKv embedded) {
       try (StoreExport frozen = StoreExport.frozen(embedded)) {
-        return BackupRun.run(frozen, backups.repository(), rate, full);
+        return run(frozen, backups.repository());
       }
     }
     RemoteExport source = new RemoteExport(((BackupSource) kv)::export);
-    BackupInfo info = BackupRun.run(source, backups.repository(), rate, full);
+    BackupInfo info = run(source, backups.repository());
     if (source.lacksSupplement()) {
       backups
           .repository()
@@ -115,5 +127,15 @@ public final class Backup {
               "a node runs an earlier release, so the backup may lack quotas, capacities and numbers of replicas");
     }
     return info;
+  }
+
+  private BackupInfo run(Export source, Repository repository) {
+    Ownership ownership = new Ownership(source, repository, Claim.MAX_RENEWAL);
+    if (takesOver) {
+      ownership.takeOver();
+    } else {
+      ownership.awaitAdmission();
+    }
+    return BackupRun.run(source, repository, rate, full, ownership::check);
   }
 }

@@ -9,6 +9,7 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Row;
+import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
@@ -28,7 +29,15 @@ final class BackupRun {
   /** Limits the work of a restore, and the number of index parts in memory at once. */
   private static final int MAX_LAYERS = 32;
 
-  private record SliceId(long group, int keyspace) {}
+  /**
+   * Includes what decides the keys of a group, because a restored cluster uses its number for
+   * others.
+   */
+  private record SliceId(long group, int keyspace, RouteRule rule, List<Long> shards) {
+    static SliceId of(long group, KeyspaceRoute keyspace, Layout layout) {
+      return new SliceId(group, keyspace.number(), keyspace.rule(), layout.pool(keyspace).groups());
+    }
+  }
 
   private final Export source;
   private final Repository repository;
@@ -51,11 +60,14 @@ final class BackupRun {
     this.nextPageNanos = polledNanos;
   }
 
-  static BackupInfo run(Export source, Repository repository, long rate, boolean full) {
+  /** {@code checkOwner} runs before the commit, and throws if the location has another owner. */
+  static BackupInfo run(
+      Export source, Repository repository, long rate, boolean full, Runnable checkOwner) {
     BackupRun run = new BackupRun(source, repository, rate);
     Manifest manifest;
     try {
       manifest = run.writeParts(full);
+      checkOwner.run();
       SupplementFile.ofBackup(manifest.name()).write(repository, manifest.layout());
     } catch (KvException e) {
       run.capture.upload().abandon(e);
@@ -83,16 +95,18 @@ final class BackupRun {
     List<Manifest.Slice> slices = new ArrayList<>();
     for (KeyspaceRoute keyspace : layout.routes().values()) {
       capture.acrossSplits(
-          () ->
-              slices.addAll(
-                  capture.layout().pool(keyspace).groups().stream()
-                      .map(group -> slice(new SliceId(group, keyspace.number())))
-                      .toList()));
+          () -> {
+            Layout now = capture.layout();
+            slices.addAll(
+                now.pool(keyspace).groups().stream()
+                    .map(group -> slice(SliceId.of(group, keyspace, now)))
+                    .toList());
+          });
     }
     slices.removeIf(slice -> slice.layers().isEmpty());
     Manifest manifest = capture.end().withSlices(slices);
     Map<String, Long> files = repository.list(Repository.DATA);
-    if (!manifest.parts().allMatch(part -> isIntact(part, files))) {
+    if (!manifest.parts().allMatch(part -> Coverage.isIntact(part, files))) {
       throw KvException.notApplied(
           ErrorCode.UNAVAILABLE,
           "files in "
@@ -100,11 +114,6 @@ final class BackupRun {
               + " disappeared or were damaged during the backup; start it again");
     }
     return manifest;
-  }
-
-  private static boolean isIntact(Manifest.Part part, Map<String, Long> files) {
-    return files.getOrDefault(part.name(), -1L) == part.bytes()
-        && !files.containsKey(part.name() + Repository.DAMAGED);
   }
 
   private void buildOn(Manifest last) {
@@ -120,8 +129,8 @@ final class BackupRun {
       long added = layers.stream().skip(1).mapToLong(Manifest.Layer::bytes).sum();
       if (layers.size() < MAX_LAYERS
           && added <= layers.get(0).bytes()
-          && slice.parts().allMatch(part -> isIntact(part, files))) {
-        reusable.put(new SliceId(slice.group(), slice.keyspace()), layers);
+          && slice.parts().allMatch(part -> Coverage.isIntact(part, files))) {
+        reusable.put(SliceId.of(slice.group(), last.keyspace(slice), last.layout()), layers);
       }
     }
   }

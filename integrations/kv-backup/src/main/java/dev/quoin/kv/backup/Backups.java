@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -124,9 +125,12 @@ public final class Backups implements AutoCloseable {
         .toList();
   }
 
-  /** Returns the time ranges that can be restored, oldest first. */
+  /**
+   * Returns the time ranges that can be restored, oldest first. Damage inside a file counts once
+   * {@link #verify}, a restore or pruning has found it.
+   */
   public List<Window> windows() {
-    return Timelines.of(repository).windows();
+    return Coverage.of(repository).intact().windows();
   }
 
   /**
@@ -141,7 +145,7 @@ public final class Backups implements AutoCloseable {
 
   /**
    * Deletes the backups and archived changes that {@code retention} does not keep. The newest
-   * backup is always kept.
+   * backup is always kept, as is whatever a running restore uses, or replaces a damaged file.
    *
    * @throws KvException NOT_FOUND if there are no backups
    */
@@ -161,8 +165,10 @@ public final class Backups implements AutoCloseable {
    *     dated the latest moment in the future
    */
   public Restore latest() {
+    Optional<Claim> claim = Claim.current(repository);
     Timelines timelines = Timelines.of(repository);
     Instant latest = timelines.latest();
+    claim.flatMap(owner -> owner.lossIn(timelines)).ifPresent(repository.warnings);
     if (Timelines.isFuture(latest.toEpochMilli(), repository.platform.clock())) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,

@@ -4,15 +4,18 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Layout;
+import dev.quoin.kv.core.export.LayoutSupplement;
 import dev.quoin.kv.core.export.Row;
+import dev.quoin.kv.core.export.Witness;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +29,11 @@ import org.jspecify.annotations.Nullable;
 final class ChangeCapture {
   /** Nodes keep changes only in memory, so they are polled far more often than segments end. */
   static final Duration POLL = Duration.ofMillis(200);
+
+  /**
+   * How far a store's time is advanced to follow another store's backups. Nodes accept a minute.
+   */
+  private static final long MAX_ADVANCE_MILLIS = 50_000;
 
   private final Export source;
   private final Retries retries;
@@ -44,6 +52,9 @@ final class ChangeCapture {
   /** Changes up to this time have already been captured. */
   private long capturedMillis;
 
+  /** The layout at {@link #capturedMillis}. Pools that it lacks were not sealed at that time. */
+  private Layout captured;
+
   private boolean hasUnsealed;
 
   private ChangeCapture(
@@ -57,6 +68,7 @@ final class ChangeCapture {
     this.retries = repository.retries;
     this.continues = continues;
     this.layout = layout;
+    this.captured = layout;
     this.from = layout.millis();
     this.capturedMillis = continues ? from : 0;
     this.positions = new TreeMap<>(positions);
@@ -86,8 +98,9 @@ final class ChangeCapture {
     Retries retries = repository.retries;
     Map<Long, Long> positions = new TreeMap<>();
     long from = 0;
+    long floor = floor(repository, before);
     for (long group : before.orderedGroups()) {
-      Export.Mark mark = retries.callNodes(() -> source.seal(group, 0));
+      Export.Mark mark = sealAfterBackups(source, repository, group, floor);
       positions.put(group, mark.position());
       from = Math.max(from, mark.millis());
     }
@@ -98,9 +111,40 @@ final class ChangeCapture {
         source, repository, folder, layout.at(Math.max(from, layout.millis())), positions, false);
   }
 
+  /**
+   * Returns the time after which a capture must begin. A store that was rolled back, and whose
+   * clock is behind, would otherwise write a second history for moments that the location already
+   * holds.
+   */
+  private static long floor(Repository repository, Layout layout) {
+    return Stream.concat(repository.backups().stream(), repository.segments().stream())
+        .filter(
+            name ->
+                name.timeline().equals(layout.timeline())
+                    || name.until() - layout.millis() < MAX_ADVANCE_MILLIS)
+        .mapToLong(ManifestName::until)
+        .max()
+        .orElse(0);
+  }
+
+  private static Export.Mark sealAfterBackups(
+      Export source, Repository repository, long group, long floor) {
+    try {
+      return repository.retries.callNodes(() -> source.seal(group, floor));
+    } catch (KvException e) {
+      throw e.code() != ErrorCode.CONDITION_FAILED
+          ? e
+          : KvException.notApplied(
+              e.code(),
+              "the backups in %s end at %s, more than a minute ahead of this store's time; correct the clocks, or use a new location"
+                  .formatted(repository.target, Instant.ofEpochMilli(floor)),
+              e);
+    }
+  }
+
   static ChangeCapture after(Manifest segment, Export source, Repository repository) {
     return new ChangeCapture(
-        source, repository, Repository.CHANGES, segment.layout(), segment.positions(), true);
+        source, repository, Repository.CHANGES, segment.layout(), segment.cut().positions(), true);
   }
 
   private static Layout next(Layout before, Export source, Retries retries) {
@@ -187,8 +231,7 @@ final class ChangeCapture {
     return Optional.ofNullable(lastSeal)
         .map(
             last ->
-                new Manifest(
-                    last.layout(), from, continues, last.positions(), List.of(), rows.finish()));
+                new Manifest(last.layout(), from, continues, last.cut(), List.of(), rows.finish()));
   }
 
   /**
@@ -200,23 +243,14 @@ final class ChangeCapture {
   }
 
   private void sealGroups() {
-    long latest = Math.max(from, capturedMillis);
-    for (long group : layout.orderedGroups()) {
-      latest = Math.max(latest, retries.callNodes(() -> source.seal(group, 0)).millis());
-    }
-    refresh();
-    long until = Math.max(latest, layout.millis());
-    // Let that millisecond pass, so that sealing it does not push a node's clock forward.
-    retries.pause(Duration.ofMillis(1));
-    Set<Long> sealed = new HashSet<>();
-    while (!sealed.containsAll(layout.orderedGroups())) {
-      for (long group : layout.orderedGroups()) {
-        if (sealed.add(group)) {
-          fetch(group, until, retries.callNodes(() -> source.seal(group, until)).position());
-        }
-      }
+    Map<Long, Witness> witnesses = new TreeMap<>();
+    long until;
+    // A pool that appears meanwhile needs a later moment than any manifest that lacks it.
+    do {
+      witnesses.clear();
+      until = sealKnownGroups(witnesses);
       refresh();
-    }
+    } while (!witnesses.keySet().equals(Set.copyOf(layout.orderedGroups())));
     // A node may learn of a keyspace after its first write, so backdate the creation time.
     firstChanges.forEach(
         (number, millis) ->
@@ -227,16 +261,45 @@ final class ChangeCapture {
                         known.definition(),
                         Math.min(millis, known.createdMillis()),
                         known.droppedMillis())));
+    captured = layout.withKeyspaces(keyspaces.values()).at(until);
+    boolean hasSupplement = !LayoutSupplement.of(captured).equals(LayoutSupplement.NONE);
     lastSeal =
         new Manifest(
-            layout.withKeyspaces(keyspaces.values()).at(until),
+            captured,
             from,
             continues,
-            new TreeMap<>(positions),
+            new Cut(new TreeMap<>(positions), witnesses, hasSupplement),
             List.of(),
             List.of());
     capturedMillis = until;
     hasUnsealed = false;
+  }
+
+  /** Seals the groups of the current layout, and returns the moment. */
+  private long sealKnownGroups(Map<Long, Witness> witnesses) {
+    refresh();
+    long latest = Math.max(layout.millis(), Math.max(from, capturedMillis + 1));
+    for (long group : layout.orderedGroups()) {
+      latest = Math.max(latest, retries.callNodes(() -> source.seal(group, 0)).millis());
+    }
+    long until = latest;
+    // Let that millisecond pass, so that sealing it does not push a node's clock forward.
+    retries.pause(Duration.ofMillis(1));
+    for (long group : layout.orderedGroups()) {
+      Export.Mark mark = retries.callNodes(() -> source.seal(group, until));
+      witnesses.put(group, mark.witness());
+      fetch(group, until, mark.position());
+    }
+    return until;
+  }
+
+  /**
+   * Returns whether a group's pool is newer than the last seal, so that its time may be behind it.
+   */
+  private boolean isInNewPool(long group) {
+    return layout.pools().stream()
+        .filter(pool -> captured.pools().stream().noneMatch(old -> old.name().equals(pool.name())))
+        .anyMatch(pool -> pool.groups().contains(group));
   }
 
   /**
@@ -245,13 +308,15 @@ final class ChangeCapture {
    * the first page with a later change, and the next segment rereads from there.
    */
   private void fetch(long group, long until, long reached) {
+    long earliest = isInNewPool(group) ? capturedMillis + 1 : 0;
     boolean allCaptured = true;
     long next = position(group);
     boolean more = true;
     while (more) {
       long position = next;
       Export.Changes page = retries.callNodes(() -> source.changes(group, position, reached));
-      for (Row row : page.rows()) {
+      for (Row fetched : page.rows()) {
+        Row row = fetched.notBefore(earliest);
         if (row.millis() > until) {
           allCaptured = false;
         } else if (row.millis() > capturedMillis) {
@@ -284,11 +349,14 @@ final class ChangeCapture {
       }
     }
     // If the node does not list a keyspace, it was dropped at some time before the node started.
+    // Whatever its clock says, that was after the last seal, which has seen the keyspace.
     keyspaces.replaceAll(
         (number, known) ->
             known.droppedMillis() != Layout.Lifetime.NEVER
                 ? known
                 : new Layout.Lifetime(
-                    known.definition(), known.createdMillis(), ends.getOrDefault(number, from)));
+                    known.definition(),
+                    known.createdMillis(),
+                    Math.max(capturedMillis + 1, ends.getOrDefault(number, from))));
   }
 }

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores backups in a directory. A file gets its final name only after it is fully synced. */
 final class DirectoryTarget implements BackupTarget {
+  private static final int LIST_ATTEMPTS = 3;
+
   private final FileStore files;
   private final Path root;
   private final Set<String> seen = ConcurrentHashMap.newKeySet();
@@ -77,13 +79,20 @@ final class DirectoryTarget implements BackupTarget {
 
   @Override
   public SortedMap<String, Long> list(String folder) {
+    return list(folder, LIST_ATTEMPTS);
+  }
+
+  private SortedMap<String, Long> list(String folder, int attempts) {
     SortedMap<String, Long> found = new TreeMap<>();
     try {
       for (Path file : IgnoredFiles.exclude(files.list(root.resolve(folder)))) {
         try {
           found.put(file.getFileName().toString(), files.size(file));
         } catch (NoSuchFileException e) {
-          // The file was renamed or pruned after the directory was listed.
+          // The file was pruned, or replaced by one that this listing lacks.
+          if (attempts > 1) {
+            return list(folder, attempts - 1);
+          }
         }
       }
       seen.add(folder);

@@ -8,8 +8,7 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -22,17 +21,12 @@ import org.jspecify.annotations.Nullable;
  * @param layout the store's layout as of the last millisecond covered
  * @param from see {@link ManifestName#from}
  * @param continues whether this segment starts where another one ended
- * @param positions for each group, the position at which the next segment starts reading
+ * @param cut where it ends in the history of the store
  * @param slices the data scanned by a backup; empty for a segment
  * @param changes the changes made during a backup's scan, or the changes in a segment
  */
 record Manifest(
-    Layout layout,
-    long from,
-    boolean continues,
-    Map<Long, Long> positions,
-    List<Slice> slices,
-    List<Part> changes) {
+    Layout layout, long from, boolean continues, Cut cut, List<Slice> slices, List<Part> changes) {
   private static final int FORMAT = 1;
   private static final int MAX_NAME_BYTES = 255;
 
@@ -59,22 +53,36 @@ record Manifest(
   }
 
   Manifest withSlices(List<Slice> scanned) {
-    return new Manifest(layout, from, continues, Map.of(), scanned, changes);
+    return new Manifest(layout, from, continues, cut, scanned, changes);
   }
 
   Stream<Part> parts() {
     return Stream.concat(slices.stream().flatMap(Slice::parts), changes.stream());
   }
 
+  /** Returns the parts without which some keyspaces of a backup cannot be restored. */
+  List<Part> requiredParts(IntPredicate keyspaces) {
+    return Stream.concat(
+            slices.stream()
+                .filter(slice -> keyspaces.test(slice.keyspace()))
+                .flatMap(slice -> slice.layers().stream())
+                .flatMap(layer -> layer.rows().stream()),
+            changes.stream())
+        .toList();
+  }
+
+  KeyspaceRoute keyspace(Slice slice) {
+    return layout.keyspaces().stream()
+        .map(Layout.Lifetime::route)
+        .filter(route -> route.number() == slice.keyspace())
+        .findFirst()
+        .orElseThrow();
+  }
+
   String describe(Slice slice) {
-    String name =
-        layout.keyspaces().stream()
-            .map(Layout.Lifetime::route)
-            .filter(route -> route.number() == slice.keyspace())
-            .map(KeyspaceRoute::name)
-            .findFirst()
-            .orElseThrow();
-    return "keyspace " + name + (layout.isCluster() ? " in group " + slice.group() : "");
+    return "keyspace "
+        + keyspace(slice).name()
+        + (layout.isCluster() ? " in group " + slice.group() : "");
   }
 
   BackupInfo info() {
@@ -91,7 +99,7 @@ record Manifest(
     BinaryWriter out = new BinaryWriter().octet(FORMAT);
     layout.write(out);
     out.number(from).flag(continues);
-    out.list(positions.entrySet(), each -> out.number(each.getKey()).number(each.getValue()));
+    cut.write(out);
     out.list(
         slices,
         slice -> {
@@ -144,18 +152,11 @@ record Manifest(
             Layout.read(in),
             in.number(),
             in.flag("continues"),
-            readPositions(in),
+            Cut.read(in),
             in.list("slices", Manifest::readSlice),
             readParts(in));
     in.end();
     return manifest;
-  }
-
-  private static Map<Long, Long> readPositions(BinaryReader in) {
-    Map<Long, Long> positions = new TreeMap<>();
-    in.list("groups", each -> Map.entry(each.number(), each.number()))
-        .forEach(each -> positions.put(each.getKey(), each.getValue()));
-    return positions;
   }
 
   private static Slice readSlice(BinaryReader in) {

@@ -14,18 +14,21 @@ final class PastLayout {
   private PastLayout() {}
 
   /**
-   * Returns the layout at {@code millis}. A manifest has the quotas and capacities as of its end.
-   * If they changed during the segment that contains the moment, the larger ones apply, so that a
-   * restore to just before a capacity was lowered does not evict the same entries again.
+   * Returns the layout at the end of a route. A manifest has the quotas and capacities as of its
+   * end. If they changed during the segment that contains the moment, the larger ones apply, so
+   * that a restore to just before a capacity was lowered does not evict the same entries again.
    */
-  static Layout at(long millis, Repository repository, Manifest base, List<ManifestName> path) {
-    Layout after = newest(repository, base, path);
+  static Layout at(Repository repository, Route route, Inspection found) {
+    long millis = route.moment().toEpochMilli();
+    Manifest base = route.base();
+    List<ManifestName> path = route.path();
+    Layout after = newest(repository, base, path, found);
     if (after.millis() <= millis || path.isEmpty()) {
       return after.at(millis);
     }
 
     Map<Integer, KeyspaceDefinition> earlier = new HashMap<>();
-    newest(repository, base, path.subList(0, path.size() - 1))
+    newest(repository, base, path.subList(0, path.size() - 1), found)
         .keyspaces()
         .forEach(keyspace -> earlier.put(keyspace.route().number(), keyspace.definition()));
 
@@ -43,12 +46,14 @@ final class PastLayout {
     return after.withKeyspaces(keyspaces).at(millis);
   }
 
-  /** Skips damaged segments. Replay reports them, and lets the caller skip them. */
-  private static Layout newest(Repository repository, Manifest base, List<ManifestName> path) {
+  /** Skips damaged segments, and records them in {@code found}. */
+  private static Layout newest(
+      Repository repository, Manifest base, List<ManifestName> path, Inspection found) {
     for (int i = path.size() - 1; i >= 0; i--) {
       ManifestName name = path.get(i);
       Optional<Manifest> segment =
-          Repository.unlessDamaged(() -> repository.segment(name), problem -> {});
+          Repository.unlessDamaged(
+              () -> repository.segment(name), problem -> found.damaged(name, problem));
       if (segment.isPresent()) {
         return complete(repository, segment.get(), SupplementFile.ofSegment(name));
       }
@@ -57,7 +62,7 @@ final class PastLayout {
   }
 
   private static Layout complete(Repository repository, Manifest manifest, SupplementFile file) {
-    return Repository.unlessDamaged(() -> file.read(repository), repository.warnings)
+    return Repository.unlessDamaged(() -> file.read(repository, manifest), repository.warnings)
         .orElse(LayoutSupplement.NONE)
         .applyTo(manifest.layout());
   }

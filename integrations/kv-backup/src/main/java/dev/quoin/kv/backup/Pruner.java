@@ -1,10 +1,11 @@
 package dev.quoin.kv.backup;
 
 import java.time.Duration;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -29,29 +30,49 @@ final class Pruner {
     this.deletes = deletes;
   }
 
-  Backups.Pruned run() {
-    Timelines timelines = Timelines.of(repository).nonEmpty();
-    long latest =
-        Math.min(timelines.latest().toEpochMilli(), repository.platform.clock().wallMillis());
-    Set<ManifestName> kept = new HashSet<>();
-    // Backups dated in the future by a wrong clock must not displace current ones.
-    timelines.backups().stream()
-        .collect(
-            Collectors.partitioningBy(
-                name -> Timelines.isFuture(name.until(), repository.platform.clock())))
-        .values()
-        .forEach(some -> kept.addAll(retention.select(some)));
-    Set<ManifestName> oldSegments = new HashSet<>();
-    timelines
-        .runs()
-        .forEach(
-            run ->
-                oldSegments.addAll(
-                    expired(run, timelines.backups(), latest - retention.log().toMillis(), kept)));
-    List<ManifestName> oldBackups =
-        timelines.backups().stream().filter(name -> !kept.contains(name)).toList();
+  /** Deletes only the files that failed backups have left. */
+  static void sweep(Repository repository) {
+    new Pruner(repository, new Retention(0, 0, 0, 0, Duration.ZERO), true)
+        .removeData(List.of(), Set.of());
+  }
 
-    Set<String> needed = partsOf(kept);
+  Backups.Pruned run() {
+    Inspection found = new Inspection(repository);
+    Set<ManifestName> restoring;
+    PrunePlan plan;
+    do {
+      restoring = restoring();
+      plan = PrunePlan.of(repository, retention, restoring, found);
+    } while (!restoring.containsAll(restoring()));
+    if (found.damage() > 0) {
+      repository.warnings.accept(
+          "%s files in %s are damaged, so pruning keeps what can replace them; verify the backups"
+              .formatted(found.damage(), repository.target));
+      if (deletes) {
+        found.publish();
+      }
+    }
+    Backups.Pruned pruned = execute(plan, restoring);
+    if (pruned.files() == 0) {
+      plan.all().nonEmpty();
+    }
+    return pruned;
+  }
+
+  private long abandonedBefore() {
+    return repository.platform.clock().wallMillis() - ORPHAN_AGE.toMillis();
+  }
+
+  /** Returns the backups that running restores use. */
+  private Set<ManifestName> restoring() {
+    return repository.pinned(Repository.RESTORE_PIN, abandonedBefore()).stream()
+        .map(Manifest::name)
+        .collect(Collectors.toSet());
+  }
+
+  private Backups.Pruned execute(PrunePlan plan, Set<ManifestName> restoring) {
+    Timelines timelines = plan.all();
+    List<ManifestName> oldBackups = plan.oldBackups();
     Set<String> released = new HashSet<>();
     oldBackups.forEach(
         name ->
@@ -61,31 +82,28 @@ final class Pruner {
     remove(
         Repository.BACKUPS,
         file -> ManifestName.parse(file).filter(oldBackups::contains).isPresent());
+    // A restore that has just begun holds its backup's manifest, but has yet to read the segments.
+    Set<ManifestName> oldSegments =
+        restoring.containsAll(restoring()) ? plan.oldSegments() : Set.of();
+    Set<ManifestName> segments = new HashSet<>(timelines.segments());
     remove(
-        Repository.LOG, file -> ManifestName.parse(file).filter(oldSegments::contains).isPresent());
-
-    // Backups in progress, or completed since the listing, may share parts with the deleted ones.
-    long abandoned = latest - ORPHAN_AGE.toMillis();
-    repository
-        .pinned(abandoned)
-        .forEach(pinned -> pinned.parts().forEach(part -> needed.add(part.name())));
-    needed.addAll(
-        partsOf(
-            repository.backups().stream()
-                .filter(name -> !timelines.backups().contains(name))
-                .toList()));
-
-    remove(
-        Repository.DATA,
+        Repository.LOG,
         file ->
-            !needed.contains(partOf(file))
-                && (released.contains(partOf(file))
-                    || ManifestName.originOf(file).filter(from -> from < abandoned).isPresent()));
+            ManifestName.parse(Repository.withoutMarker(file))
+                .filter(
+                    name ->
+                        oldSegments.contains(name)
+                            || (file.endsWith(Repository.DAMAGED)
+                                && !segments.contains(name)
+                                && name.until() < timelines.end()))
+                .isPresent());
+    removeData(oldBackups, released);
 
+    // An open segment is named after the end of the archive, however long ago that was.
+    long abandoned = Math.min(abandonedBefore(), timelines.end() - ORPHAN_AGE.toMillis());
     // The name of a part contains the start time of its segment.
     Set<Long> keptStarts =
-        timelines.runs().stream()
-            .flatMap(run -> run.segments().stream())
+        segments.stream()
             .filter(name -> !oldSegments.contains(name))
             .map(ManifestName::from)
             .collect(Collectors.toSet());
@@ -128,49 +146,32 @@ final class Pruner {
         });
   }
 
-  /** Returns a run's expired segments, and adds the base backup of the others to {@code kept}. */
-  private static List<ManifestName> expired(
-      Timelines.Run run, List<ManifestName> backups, long horizon, Set<ManifestName> kept) {
-    List<ManifestName> bases = backups.stream().filter(run::reaches).toList();
-    ManifestName newest = backups.get(backups.size() - 1);
-    // The archive may lag behind a backup that has just finished.
-    boolean mayGrow =
-        run.timeline().equals(newest.timeline())
-            && run.until() >= newest.from() - BackupSchedule.MAX_LOG_INTERVAL.toMillis();
-    if (run.until() < horizon && !mayGrow) {
-      return run.segments();
-    } else if (bases.isEmpty()) {
-      return List.of();
-    }
-    ManifestName base =
-        bases.stream()
-            .filter(name -> name.until() <= horizon)
-            .max(ManifestName.BY_END)
-            .orElse(bases.get(0));
-    kept.add(base);
-    return run.segments().stream().filter(segment -> segment.until() < base.until()).toList();
-  }
-
-  /** Strips the damage marker's suffix, so that a marker is kept or deleted along with its part. */
-  private static String partOf(String file) {
-    return file.replace(Repository.DAMAGED, "");
-  }
-
-  private Set<String> partsOf(Collection<ManifestName> backups) {
-    Set<String> parts = new HashSet<>();
-    for (ManifestName name : backups) {
-      repository
-          .intactBackup(name)
-          .orElseThrow(
-              () ->
-                  repository.damaged(
-                      Repository.BACKUPS,
-                      name.file(),
-                      "and its copy are both unreadable; remove both before pruning"))
-          .parts()
-          .forEach(part -> parts.add(part.name()));
-    }
-    return parts;
+  /** Removes the parts that no other backup needs, if they are released or abandoned. */
+  private void removeData(List<ManifestName> oldBackups, Set<String> released) {
+    long abandoned = abandonedBefore();
+    // Backups in progress, or completed since the plan, may share parts with the deleted ones.
+    Set<String> needed = new HashSet<>();
+    Consumer<Manifest> keep = manifest -> manifest.parts().forEach(part -> needed.add(part.name()));
+    repository.pinned(Repository.PIN, abandoned).forEach(keep);
+    List<ManifestName> unreadable = new ArrayList<>();
+    repository.backups().stream()
+        .filter(name -> !oldBackups.contains(name))
+        .forEach(
+            name ->
+                repository.intactBackup(name).ifPresentOrElse(keep, () -> unreadable.add(name)));
+    // A manifest may become readable again, and can then need any older part.
+    long unknownUntil =
+        unreadable.stream().mapToLong(ManifestName::until).max().orElse(Long.MIN_VALUE);
+    remove(
+        Repository.DATA,
+        file -> {
+          String part = Repository.withoutMarker(file);
+          return !needed.contains(part)
+              && ManifestName.originOf(file)
+                  .filter(
+                      from -> from > unknownUntil && (from < abandoned || released.contains(part)))
+                  .isPresent();
+        });
   }
 
   private void remove(String folder, Predicate<String> which) {

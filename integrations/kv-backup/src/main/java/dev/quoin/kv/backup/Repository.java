@@ -3,14 +3,13 @@ package dev.quoin.kv.backup;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.export.Row;
 import dev.quoin.kv.spi.backup.BackupTarget;
-import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.runtime.Platform;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -31,13 +30,19 @@ final class Repository {
   /** Suffix of a copy of the manifest that a running backup builds on. Pruning keeps its parts. */
   static final String PIN = ".pin";
 
-  /** Suffix of an empty marker file that stops later backups from reusing a damaged part. */
+  /** Suffix of the pin of a running restore. Pruning keeps its backup and the archive after it. */
+  static final String RESTORE_PIN = "_1" + PIN;
+
+  /** Suffix of an empty file that marks a part of a backup, or a segment, as damaged. */
   static final String DAMAGED = ".damaged";
 
   final BackupTarget target;
   final Platform platform;
   final Retries retries;
   final Consumer<String> warnings;
+
+  /** The segments that are known to have no changes. */
+  final Set<ManifestName> emptySegments = ConcurrentHashMap.newKeySet();
 
   Repository(BackupTarget target, Platform platform, Consumer<String> warnings) {
     this.target = target;
@@ -58,22 +63,38 @@ final class Repository {
     retries.run(() -> target.delete(folder, name));
   }
 
+  /**
+   * Reads a file if it exists. Throws DAMAGED if it stays unreadable while its folder can be
+   * listed.
+   */
   Optional<Bytes> find(String folder, String name) {
-    return retries.call(() -> Optional.ofNullable(target.read(folder, name)));
+    try {
+      return retries.call(() -> Optional.ofNullable(target.read(folder, name)));
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.IO_ERROR && e.code() != ErrorCode.FORBIDDEN) {
+        throw e;
+      } else if (!list(folder).containsKey(name)) {
+        // S3 denies access to an absent key if the right to list is limited to a prefix.
+        return Optional.empty();
+      }
+      throw e.code() == ErrorCode.FORBIDDEN
+          ? e
+          : damaged(folder, name, "is unreadable (" + e.getMessage() + ")");
+    }
   }
 
   /** Returns the backups, oldest first. */
   List<ManifestName> backups() {
-    return names(BACKUPS);
+    return names(list(BACKUPS).keySet());
   }
 
   /** Returns the archive segments, ordered by end time. */
   List<ManifestName> segments() {
-    return names(LOG);
+    return names(list(LOG).keySet());
   }
 
-  private List<ManifestName> names(String folder) {
-    return list(folder).keySet().stream()
+  static List<ManifestName> names(Set<String> files) {
+    return files.stream()
         .flatMap(file -> ManifestName.parse(file).stream())
         .distinct()
         .sorted(ManifestName.BY_END)
@@ -101,8 +122,12 @@ final class Repository {
 
   /** Reads a backup's manifest, falling back to its copy. Damage is reported as a warning. */
   Optional<Manifest> intactBackup(ManifestName name) {
-    return unlessDamaged(() -> manifest(BACKUPS, name.file()), warnings)
-        .or(() -> unlessDamaged(() -> manifest(BACKUPS, name.copy()), warnings));
+    return intactBackup(name, warnings);
+  }
+
+  Optional<Manifest> intactBackup(ManifestName name, Consumer<String> damage) {
+    return unlessDamaged(() -> manifest(BACKUPS, name.file()), damage)
+        .or(() -> unlessDamaged(() -> manifest(BACKUPS, name.copy()), damage));
   }
 
   /** Reads a segment's manifest, or that of the longer empty segment that has just replaced it. */
@@ -141,22 +166,20 @@ final class Repository {
     return newest;
   }
 
-  /** Returns the manifests that are pinned by backups started at or after {@code since}. */
-  List<Manifest> pinned(long since) {
+  /**
+   * Returns the manifests in the pins with a suffix that were written at or after {@code since}.
+   */
+  List<Manifest> pinned(String suffix, long since) {
     return list(DATA).keySet().stream()
-        .filter(file -> file.endsWith(PIN) && ManifestName.originOf(file).orElse(0L) >= since)
-        .flatMap(file -> find(DATA, file).map(Manifest::decode).stream())
+        .filter(file -> file.endsWith(suffix) && ManifestName.originOf(file).orElse(0L) >= since)
+        .flatMap(file -> unlessDamaged(() -> find(DATA, file), warnings).stream())
+        .flatMap(content -> content.map(Manifest::decode).stream())
         .toList();
   }
 
-  /** Marks a part as damaged, or warns if the target is not writable. */
-  void markDamaged(String part) {
-    try {
-      target.write(DATA, part + DAMAGED, Bytes.EMPTY);
-    } catch (KvException e) {
-      warnings.accept(
-          "cannot mark a file as damaged, so make the next backup a full one: " + e.getMessage());
-    }
+  /** Returns the file that a marker belongs to, or else the file itself. */
+  static String withoutMarker(String file) {
+    return file.replace(DAMAGED, "");
   }
 
   /** Reads a part, throwing DAMAGED if it is missing or does not match its manifest entry. */
@@ -173,16 +196,6 @@ final class Repository {
       throw damaged(folder, part.name(), "has a wrong checksum");
     }
     return content;
-  }
-
-  /** Reads a part like {@link #read}, and decodes its rows. */
-  List<Row> rows(String folder, Manifest.Part part) {
-    BinaryReader in = new BinaryReader(read(folder, part), part.name());
-    List<Row> rows = new ArrayList<>();
-    while (in.remaining() > 0) {
-      rows.add(Row.read(in));
-    }
-    return rows;
   }
 
   KvException damaged(String folder, String file, String how) {

@@ -14,6 +14,7 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Row;
+import dev.quoin.kv.core.export.VersionFloor;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -22,67 +23,86 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A restorable image of a store at one moment, consisting of a backup and the archived changes from
- * that backup to the moment. Immutable. Obtained from {@link Backups#at} or {@link Backups#latest}.
+ * that backup to the moment. Thread-safe. Obtained from {@link Backups#at} or {@link
+ * Backups#latest}.
  *
- * <p>Restoring blocks. If a required file is missing or corrupt, it fails with DAMAGED and names
- * the file, unless {@link #skippingDamaged} is used. Entries keep their expiry times.
+ * <p>Restoring blocks. If a required file is missing or corrupt, it uses an earlier backup and the
+ * archive. If those cannot replace the file, it fails with DAMAGED and names the file, unless
+ * {@link #skippingDamaged} is used. Entries keep their expiry times. If the location is writable,
+ * pruning leaves a running restore alone for two days.
  */
 public final class Restore implements Image {
   private static final int MAX_PENDING_WRITES = 256;
   private static final int MAX_PENDING_BYTES = 4 << 20;
 
   private final Repository repository;
-  private final Manifest base;
-  private final List<ManifestName> path;
+  private final Route route;
   private final Layout layout;
-  private final Consumer<String> damage;
+
+  /** Why the layout may be out of date, or null. */
+  private final @Nullable String layoutProblem;
+
+  private final @Nullable Consumer<String> skipped;
+  private volatile Instant backup;
 
   private Restore(
       Repository repository,
-      Manifest base,
-      List<ManifestName> path,
+      Route route,
       Layout layout,
-      Consumer<String> damage) {
+      @Nullable String layoutProblem,
+      @Nullable Consumer<String> skipped) {
     this.repository = repository;
-    this.base = base;
-    this.path = path;
+    this.route = route;
     this.layout = layout;
-    this.damage = damage;
+    this.layoutProblem = layoutProblem;
+    this.skipped = skipped;
+    this.backup = route.base().name().moment();
   }
 
   static Restore plan(Repository repository, Timelines timelines, Instant requested) {
-    Instant moment = requested.truncatedTo(ChronoUnit.MILLIS);
-    List<ManifestName> bases = timelines.basesOf(moment);
-    Manifest base =
-        bases.stream()
-            .flatMap(name -> repository.intactBackup(name).stream())
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    repository.damaged(
-                        Repository.BACKUPS,
-                        bases.get(0).file(),
-                        "and its copy are both unreadable"));
-    List<ManifestName> path = timelines.path(base.name(), moment.toEpochMilli());
+    Route route = Route.shortest(repository, timelines, requested.truncatedTo(ChronoUnit.MILLIS));
+    Inspection found = new Inspection(repository);
+    Layout layout = PastLayout.at(repository, route, found);
+    if (layoutProblem(route, found) != null) {
+      route = route.detour(repository, found, keyspace -> true).orElse(route);
+      layout = PastLayout.at(repository, route, found);
+      found.publish();
+    }
+    String problem = layoutProblem(route, found);
     return new Restore(
         repository,
-        base,
-        path,
-        PastLayout.at(moment.toEpochMilli(), repository, base, path),
-        problem -> {
-          throw KvException.notApplied(ErrorCode.DAMAGED, problem);
-        });
+        route,
+        layout,
+        problem == null
+            ? null
+            : "%s; it holds the changes up to %s, and %s"
+                .formatted(
+                    problem,
+                    route.moment(),
+                    Coverage.of(repository, found, keyspace -> true).describeNear(route.moment())),
+        null);
+  }
+
+  private static @Nullable String layoutProblem(Route route, Inspection found) {
+    List<ManifestName> path = route.path();
+    return path.isEmpty()
+        ? null
+        : found.problems(path.get(path.size() - 1)).stream().findFirst().orElse(null);
+  }
+
+  private void checkLayout() {
+    if (layoutProblem != null && skipped == null) {
+      throw KvException.notApplied(ErrorCode.DAMAGED, layoutProblem);
+    }
   }
 
   /**
@@ -92,7 +112,7 @@ public final class Restore implements Image {
    * @param skipped receives a description of each skipped file and its content
    */
   public Restore skippingDamaged(Consumer<String> skipped) {
-    return new Restore(repository, base, path, layout, skipped);
+    return new Restore(repository, route, layout, layoutProblem, skipped);
   }
 
   /** Returns the point in time that is restored. */
@@ -101,11 +121,12 @@ public final class Restore implements Image {
   }
 
   /**
-   * Returns the moment of the base backup. Keyspaces in eventual pools are restored as that backup
-   * found them, because their changes are not archived.
+   * Returns the moment of the base backup, which is an earlier one after a restore has had to avoid
+   * damage. Keyspaces in eventual pools are restored as that backup found them, because their
+   * changes are not archived.
    */
   public Instant backup() {
-    return base.name().moment();
+    return backup;
   }
 
   /**
@@ -115,8 +136,9 @@ public final class Restore implements Image {
    *     moment at which it did, if known
    */
   public KeyspaceRoute keyspace(String name) {
-    KeyspaceRoute route = layout.routes().get(name);
-    if (route == null) {
+    checkLayout();
+    KeyspaceRoute found = layout.routes().get(name);
+    if (found == null) {
       throw KvException.notApplied(
           ErrorCode.NOT_FOUND,
           "there was no keyspace %s at %s (available: %s)%s"
@@ -129,7 +151,7 @@ public final class Restore implements Image {
                       .map(last -> "; the last moment before it was dropped is " + last)
                       .orElse("")));
     }
-    return route;
+    return found;
   }
 
   /**
@@ -161,7 +183,7 @@ public final class Restore implements Image {
    * @throws KvException CONDITION_FAILED if {@code target} has such a key; it may have others
    */
   public void into(Keyspace target, String keyspace, Predicate<Bytes> keys) {
-    KeyspaceRoute route = keyspace(keyspace);
+    int number = keyspace(keyspace).number();
     for (ScanIterator all = new ScanIterator(target, Scan.all().keysOnly()); all.hasNext(); ) {
       Bytes key = all.next().key();
       if (keys.test(key)) {
@@ -173,7 +195,7 @@ public final class Restore implements Image {
     }
     KeyspaceWriter writer = new KeyspaceWriter(target);
     replay(
-        Set.of(route.number()),
+        Set.of(number),
         row -> {
           if (keys.test(row.key())) {
             writer.add(row);
@@ -195,82 +217,25 @@ public final class Restore implements Image {
   }
 
   private void replay(Set<Integer> keyspaces, Consumer<Row> sink) {
-    for (Manifest.Slice slice : base.slices()) {
-      if (keyspaces.contains(slice.keyspace())) {
-        List<Manifest.Layer> layers = slice.layers();
-        for (int i = 0; i < layers.size(); i++) {
-          replay(
-              Repository.DATA,
-              layers.get(i).rows(),
-              "entries of " + base.describe(slice),
-              new NotDeletedLater(layers.subList(i + 1, layers.size())),
-              sink);
-        }
-      }
-    }
-    Predicate<Row> wanted = row -> keyspaces.contains(row.keyspace());
-    replay(Repository.DATA, base.changes(), "changes made during the backup", wanted, sink);
-    long reached = base.layout().millis();
-    for (ManifestName segment : path) {
-      long after = reached;
-      long until = Math.min(segment.until(), layout.millis());
-      Predicate<Row> due = wanted.and(row -> after < row.millis() && row.millis() <= until);
-      String content = "changes after " + Instant.ofEpochMilli(after);
-      read(() -> repository.segment(segment), content)
-          .ifPresent(
-              manifest -> replay(Repository.CHANGES, manifest.changes(), content, due, sink));
-      reached = segment.until();
-    }
+    checkLayout();
+    backup =
+        new Replay(repository, route, keyspaces::contains, sink, this::damaged)
+            .run()
+            .base()
+            .name()
+            .moment();
   }
 
-  private void replay(
-      String folder,
-      List<Manifest.Part> parts,
-      String content,
-      Predicate<Row> wanted,
-      Consumer<Row> sink) {
-    for (Manifest.Part part : parts) {
-      read(() -> repository.rows(folder, part), content)
-          .ifPresent(rows -> rows.stream().filter(wanted).forEach(sink));
+  private void damaged(String problem) {
+    if (skipped == null) {
+      throw KvException.notApplied(ErrorCode.DAMAGED, problem);
     }
+    skipped.accept(problem);
   }
 
-  private <T> Optional<T> read(Supplier<T> file, String content) {
-    return Repository.unlessDamaged(
-        file, problem -> damage.accept(problem + "; it holds " + content));
-  }
-
-  /**
-   * Rejects the rows of a layer whose keys later layers delete. The target would otherwise hold old
-   * and new keys at once, which the store never did.
-   */
-  private final class NotDeletedLater implements Predicate<Row> {
-    private final List<Manifest.Layer> laterLayers;
-    private @Nullable KeyIndex index;
-    private boolean unreadable;
-
-    NotDeletedLater(List<Manifest.Layer> laterLayers) {
-      this.laterLayers = laterLayers;
-    }
-
-    @Override
-    public boolean test(Row row) {
-      if (unreadable) {
-        return true;
-      }
-      try {
-        if (index == null) {
-          index = new KeyIndex(repository, laterLayers);
-        }
-        return !index.isRemoved(row.key());
-      } catch (KvException e) {
-        if (e.code() != ErrorCode.DAMAGED && e.code() != ErrorCode.IO_ERROR) {
-          throw e;
-        }
-        unreadable = true; // the rows of the later layers still delete the keys
-        return true;
-      }
-    }
+  @Override
+  public VersionFloor reserveVersions() {
+    return RestoreCounter.next(repository);
   }
 
   /** Writes rows concurrently through the keyspace API, never two for the same key at once. */

@@ -5,16 +5,14 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.StoreExport;
 import dev.quoin.kv.core.export.Export;
-import dev.quoin.kv.spi.internal.retry.Backoff;
+import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -24,23 +22,29 @@ import org.jspecify.annotations.Nullable;
  * Backs up a store on a schedule and archives its changes, in the background, until closed. The
  * next due time is derived from the backups in the target, so a missed backup starts immediately.
  * Failures are reported as warnings of the {@link Backups}, appear in {@link #status}, and are
- * retried indefinitely. Thread-safe.
+ * retried indefinitely. While another copy of the store writes to the location, this one is
+ * refused. Thread-safe.
  */
 public final class ScheduledBackups implements AutoCloseable {
-  /** How often the target is listed even when no backup is due, to detect lost files. */
-  private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(10);
+  /** The target is listed once per so many archive intervals, to detect lost files. */
+  private static final int INTERVALS_PER_REFRESH = 60;
 
-  private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
-  private static final Duration MAX_RETRY = Duration.ofMinutes(1);
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration MIN_REFRESH = Duration.ofSeconds(5);
+  private static final Duration MAX_REFRESH = Duration.ofMinutes(10);
+  private static final String ARCHIVING = "archiving";
+  private static final String CLAIMING = "claiming the location";
+  private static final String WATCHING = "checking the backups";
+  private static final String TRIAL = "the trial restore";
 
   /**
    * The state of scheduled backups.
    *
-   * @param backup the moment of the newest backup, or null if none is known
-   * @param archived the time up to which changes are archived, or null if none is known
-   * @param gaps how many times the nodes discarded changes before they could be archived
-   * @param failures the error message of each task whose latest attempt failed
+   * @param backup the moment of the newest intact backup, or null if none is known
+   * @param archived the latest moment that the backups and the archive restore, or null if none is
+   *     known
+   * @param gaps how many times this process could not continue the archive
+   * @param failures the error message of each task whose latest attempt failed, and a message while
+   *     new changes cannot be restored
    */
   public record Status(
       @Nullable Instant backup, @Nullable Instant archived, long gaps, List<String> failures) {}
@@ -53,23 +57,48 @@ public final class ScheduledBackups implements AutoCloseable {
    */
   public record Trial(UnaryOperator<Instant> next, Consumer<Restore> restore) {}
 
+  /**
+   * What the {@link Coverage} of the location was at the last listing.
+   *
+   * @param newest the newest intact backup of this store's timeline
+   * @param intactFrom the time after which this timeline's archive has no gap or damage
+   * @param end the latest restorable moment of any timeline, or 0
+   * @param hasBackups whether there is any backup, intact or not
+   */
+  private record Survey(
+      @Nullable ManifestName newest, long intactFrom, long end, boolean hasBackups) {
+    /** Returns whether a run of the archive that began at a time can be restored to its end. */
+    boolean restores(long runFrom) {
+      return newest != null && newest.until() >= Math.max(runFrom, intactFrom);
+    }
+  }
+
   private final Export source;
   private final Backups backups;
   private final Repository repository;
   private final BackupSchedule schedule;
   private final BooleanSupplier isOnDuty;
   private final @Nullable Archiver archiver;
-  private final Map<String, String> failures = new ConcurrentSkipListMap<>();
-  private final List<CountDownLatch> tasks = new ArrayList<>();
-  private volatile @Nullable ManifestName newest;
-  private volatile boolean closing;
+  private final Clock clock;
+  private final RepeatedTasks tasks;
+  private final Ownership ownership;
+  private final OwnerWatch watch;
+  private final Duration renewal;
+  private final Duration refreshInterval;
+
+  /** Null until this node has listed the location as its owner. */
+  private volatile @Nullable Survey survey;
+
+  // Accessed only by the task that claims or watches the location.
+  private long renewalNanos;
+  private boolean wasOnDuty;
 
   // Accessed only by the backup task.
-  private Instant nextRefresh = Instant.MIN;
+  private long refreshNanos;
+  private @Nullable ManifestName newest;
   private Instant lastTrial;
   private boolean needsFull;
   private Instant lastBackup = Instant.EPOCH;
-  private long lastRunFrom;
 
   private ScheduledBackups(
       Export source, Backups backups, BackupSchedule schedule, BooleanSupplier isOnDuty) {
@@ -79,7 +108,17 @@ public final class ScheduledBackups implements AutoCloseable {
     this.schedule = schedule;
     this.isOnDuty = isOnDuty;
     Duration interval = schedule.logInterval();
-    this.archiver = interval == null ? null : new Archiver(source, repository, interval);
+    Duration pace = interval == null ? Claim.MAX_RENEWAL : interval;
+    this.renewal = clamp(pace, Claim.MIN_RENEWAL, Claim.MAX_RENEWAL);
+    this.refreshInterval =
+        clamp(pace.multipliedBy(INTERVALS_PER_REFRESH), MIN_REFRESH, MAX_REFRESH);
+    this.clock = repository.platform.clock();
+    this.renewalNanos = clock.nanos();
+    this.tasks = new RepeatedTasks(repository);
+    this.ownership = new Ownership(source, repository, renewal);
+    this.watch = new OwnerWatch(source, repository, Claim.timeout(renewal).plus(pace));
+    this.archiver =
+        interval == null ? null : new Archiver(source, repository, interval, ownership::check);
     this.lastTrial = Instant.ofEpochMilli(repository.platform.clock().wallMillis());
   }
 
@@ -105,80 +144,112 @@ public final class ScheduledBackups implements AutoCloseable {
       BooleanSupplier isOnDuty,
       @Nullable Trial trial) {
     ScheduledBackups started = new ScheduledBackups(source, backups, schedule, isOnDuty);
-    started.repeat("archiving", started::archive);
-    started.repeat(
+    started.tasks.repeat(ARCHIVING, started::archive);
+    started.tasks.repeat(
         "the backup",
         isLast -> {
           if (!isLast) {
             started.backUp(trial);
           }
         });
+    started.tasks.repeat(
+        "coordinating backups",
+        isLast -> {
+          if (!isLast) {
+            started.claimOrWatch(trial != null);
+          }
+        });
     return started;
   }
 
-  /** Runs {@code step} repeatedly. Its argument is true for the last run before closing. */
-  private void repeat(String taskName, Consumer<Boolean> step) {
-    CountDownLatch ended = new CountDownLatch(1);
-    tasks.add(ended);
-    repository.platform.scheduler().execute(() -> runStep(taskName, step, ended, 0, Duration.ZERO));
+  private static Duration clamp(Duration value, Duration min, Duration max) {
+    return value.compareTo(min) < 0 ? min : Collections.min(List.of(value, max));
   }
 
-  private void runStep(
-      String taskName, Consumer<Boolean> step, CountDownLatch ended, int failed, Duration wait) {
-    boolean isLast = closing;
-    boolean isOver = isLast;
-    Runnable next;
-    if (!isLast && wait.compareTo(Duration.ZERO) > 0) {
-      next = () -> runStep(taskName, step, ended, failed, wait.minus(ChangeCapture.POLL));
-    } else if (attempt(taskName, () -> step.accept(isLast))) {
-      next = () -> runStep(taskName, step, ended, 0, Duration.ZERO);
-    } else {
-      isOver = closing;
-      Backoff backoff = new Backoff(FIRST_RETRY, MAX_RETRY, repository.platform.random());
-      next = () -> runStep(taskName, step, ended, failed + 1, backoff.pause(failed + 1));
+  private void claimOrWatch(boolean hasTrials) {
+    boolean onDuty = isOnDuty.getAsBoolean();
+    if (onDuty == wasOnDuty && clock.nanos() - renewalNanos < 0) {
+      return;
     }
-    if (isOver) {
-      ended.countDown();
+    long began = clock.nanos();
+    boolean stepsDown = wasOnDuty && !onDuty;
+    wasOnDuty = onDuty;
+    if (onDuty) {
+      tasks.failures.remove(WATCHING);
+      tasks.attempt(
+          CLAIMING,
+          () ->
+              withRoom(
+                  () ->
+                      ownership.renew(this::ownReport, previous -> inherit(previous, hasTrials))));
+    } else if (stepsDown) {
+      Claim.Report last = ownReport();
+      watch.update(last);
+      tasks.attempt(WATCHING, () -> ownership.release(last));
     } else {
-      repository.platform.scheduler().schedule(next, ChangeCapture.POLL);
+      tasks.failures.keySet().retainAll(Set.of(WATCHING));
+      tasks.attempt(WATCHING, watch::look);
+    }
+    renewalNanos =
+        began
+            + (stepsDown || (onDuty && ownership.isWaiting()) ? Claim.MIN_RENEWAL : renewal)
+                .toNanos();
+  }
+
+  /** A failed trial is reported until one succeeds, whichever node runs it. */
+  private void inherit(Claim.Report previous, boolean hasTrials) {
+    String failure = previous.failures().get(TRIAL);
+    if (hasTrials && failure != null) {
+      tasks.failures.put(TRIAL, failure);
     }
   }
 
-  private boolean attempt(String taskName, Runnable work) {
+  /**
+   * Pruning follows a successful backup, so a location that failed backups have filled needs this.
+   */
+  private void withRoom(Runnable write) {
     try {
-      work.run();
-      failures.remove(taskName);
-      return true;
-    } catch (RuntimeException | Error e) {
-      String failure = taskName + " failed: " + (e instanceof KvException ? e.getMessage() : e);
-      failures.put(taskName, failure);
-      repository.warnings.accept(
-          closing
-              ? taskName
-                  + " did not finish before shutdown, and will run again after the next start: "
-                  + e.getMessage()
-              : failure);
-      return false;
+      write.run();
+    } catch (KvException e) {
+      if (e.code() == ErrorCode.NO_SPACE) {
+        try {
+          Pruner.sweep(repository);
+        } catch (KvException second) {
+          e.addSuppressed(second);
+        }
+      }
+      throw e;
     }
+  }
+
+  private boolean isOwner() {
+    return ownership.isHeld() && isOnDuty.getAsBoolean();
   }
 
   private void archive(boolean isLast) {
-    if (archiver != null && isOnDuty.getAsBoolean()) {
-      archiver.step(isLast);
-    } else if (archiver != null) {
-      archiver.stop();
+    try {
+      if (archiver != null && isOwner()) {
+        archiver.step(isLast);
+      } else if (archiver != null) {
+        archiver.stop();
+      }
+    } finally {
+      if (isLast) {
+        ownership.close(ownReport());
+      }
     }
   }
 
   private void backUp(@Nullable Trial trial) {
-    Instant now = Instant.ofEpochMilli(repository.platform.clock().wallMillis());
-    if (!isOnDuty.getAsBoolean()) {
-      nextRefresh = Instant.MIN;
+    Instant now = Instant.ofEpochMilli(clock.wallMillis());
+    if (!isOwner()) {
+      survey = null;
       lastTrial = now;
-      failures.clear();
       return;
     }
-    if (archiver != null && archiver.runFrom() == Archiver.NO_RUN && failures.isEmpty()) {
+    if (archiver != null
+        && archiver.runFrom() == Archiver.NO_RUN
+        && !tasks.failures.containsKey(ARCHIVING)) {
       // Wait for archiving to start, because the archive cannot build on an earlier backup.
       return;
     }
@@ -190,42 +261,50 @@ public final class ScheduledBackups implements AutoCloseable {
       lastBackup = now;
       lastTrial = now;
     }
-    if (now.isAfter(nextRefresh) || isDue(now)) {
+    if (clock.nanos() - refreshNanos >= 0 || isDue(now)) {
       refresh(now);
     }
     if (isDue(now)) {
-      BackupRun.run(source, repository, schedule.rate(), needsFull);
+      withRoom(
+          () -> BackupRun.run(source, repository, schedule.rate(), needsFull, ownership::check));
       needsFull = false;
       refresh(now);
-      attempt("pruning", () -> backups.prune(schedule.retention()));
+      tasks.attempt("pruning", () -> backups.prune(schedule.retention()));
+      refresh(now);
     }
     if (trial != null && !trial.next().apply(lastTrial).isAfter(now)) {
       lastTrial = now;
-      attempt("the trial restore", () -> runTrial(trial));
+      tasks.attempt(TRIAL, () -> runTrial(trial));
+      refresh(now);
     }
   }
 
   private void refresh(Instant now) {
     String timeline = repository.retries.callNodes(source::layout).timeline();
-    Timelines found = Timelines.of(repository);
-    ManifestName last =
-        found.backups().stream()
-            .filter(name -> name.timeline().equals(timeline))
-            .max(ManifestName.BY_END)
-            .orElse(null);
+    Coverage coverage = Coverage.of(repository);
+    Timelines intact = coverage.intact().only(timeline);
+    ManifestName last = intact.newest().orElse(null);
     if (last != null && !last.equals(newest)) {
       // A store's timestamps never go back, so they stay ahead after its clock is corrected.
-      boolean isAhead = !attempt("checking the backup's timestamp", () -> checkNotFuture(last));
+      boolean isAhead =
+          !tasks.attempt("checking the backup's timestamp", () -> checkNotFuture(last));
       lastBackup = isAhead ? now : last.moment();
     }
     newest = last;
-    lastRunFrom =
-        found.runs().stream()
-            .filter(run -> run.timeline().equals(timeline))
-            .mapToLong(Timelines.Run::from)
+    long written =
+        coverage.all().only(timeline).runs().stream()
+            .mapToLong(Timelines.Run::until)
             .max()
             .orElse(0);
-    nextRefresh = now.plus(REFRESH_INTERVAL);
+    long intactFrom =
+        intact.runs().stream()
+            .filter(run -> run.until() == written)
+            .mapToLong(Timelines.Run::from)
+            .max()
+            .orElse(written);
+    survey =
+        new Survey(last, intactFrom, coverage.intact().end(), !coverage.all().backups().isEmpty());
+    refreshNanos = clock.nanos() + refreshInterval.toNanos();
   }
 
   private void checkNotFuture(ManifestName backup) {
@@ -238,12 +317,13 @@ public final class ScheduledBackups implements AutoCloseable {
   }
 
   private boolean isDue(Instant now) {
-    ManifestName last = newest;
+    Survey known = survey;
     long runFrom = archiver == null ? Archiver.NO_RUN : archiver.runFrom();
-    return last == null
+    return known == null
+        || newest == null
         || needsFull
         || !schedule.next().apply(lastBackup).isAfter(now)
-        || (runFrom != Archiver.NO_RUN && last.until() < Math.max(runFrom, lastRunFrom));
+        || (runFrom != Archiver.NO_RUN && !known.restores(runFrom));
   }
 
   private void runTrial(Trial trial) {
@@ -252,8 +332,15 @@ public final class ScheduledBackups implements AutoCloseable {
     } catch (KvException e) {
       // An incremental backup would reuse the damaged file.
       needsFull = e.code() == ErrorCode.DAMAGED;
+      if (e.code() == ErrorCode.NO_SPACE) {
+        verify();
+      }
       throw e;
     }
+    verify();
+  }
+
+  private void verify() {
     List<String> problems = backups.verify().problems();
     if (!problems.isEmpty()) {
       throw KvException.notApplied(
@@ -262,15 +349,48 @@ public final class ScheduledBackups implements AutoCloseable {
     }
   }
 
-  /** Returns the current status. Does not block. */
+  /** Returns the status that this node publishes as the owner. */
+  private Claim.Report ownReport() {
+    Map<String, String> failures = new TreeMap<>(tasks.failures);
+    failures.remove(CLAIMING);
+    Survey known = survey;
+    if (known == null) {
+      return new Claim.Report(0, 0, failures);
+    }
+    ManifestName last = known.newest();
+    long backup = last == null ? 0 : last.until();
+    Archiver.Span run = archiver == null ? null : archiver.archived();
+    if (run == null) {
+      return new Claim.Report(backup, 0, failures);
+    } else if (known.restores(run.from())) {
+      return new Claim.Report(backup, Math.max(backup, run.until()), failures);
+    } else if (known.hasBackups()) {
+      failures.put(
+          "restoring",
+          "nothing %scan be restored until the next backup has finished"
+              .formatted(
+                  known.end() == 0 ? "" : "after " + Instant.ofEpochMilli(known.end()) + " "));
+    }
+    return new Claim.Report(backup, known.end(), failures);
+  }
+
+  /**
+   * Returns the current status. A node that is not on duty repeats that of the one that is. Does
+   * not block.
+   */
   public Status status() {
-    ManifestName last = newest;
-    long archived = archiver == null ? 0 : archiver.archivedMillis();
+    Claim.Report report = isOnDuty.getAsBoolean() ? ownReport() : watch.report();
+    Map<String, String> failures = new TreeMap<>(report.failures());
+    failures.putAll(tasks.failures);
     return new Status(
-        last == null ? null : last.moment(),
-        archived == 0 ? null : Instant.ofEpochMilli(archived),
+        moment(report.backupMillis()),
+        moment(report.archivedMillis()),
         archiver == null ? 0 : archiver.gaps(),
         List.copyOf(failures.values()));
+  }
+
+  private static @Nullable Instant moment(long millis) {
+    return millis == 0 ? null : Instant.ofEpochMilli(millis);
   }
 
   /**
@@ -279,20 +399,8 @@ public final class ScheduledBackups implements AutoCloseable {
    */
   @Override
   public void close() {
-    closing = true;
-    repository.retries.stopRetrying();
     try {
-      for (CountDownLatch task : tasks) {
-        if (!task.await(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-          repository.warnings.accept(
-              "the latest changes may not be archived: "
-                  + repository.target
-                  + " or the nodes did not respond in time");
-        }
-        repository.retries.cancel();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      tasks.close();
     } finally {
       backups.close();
     }

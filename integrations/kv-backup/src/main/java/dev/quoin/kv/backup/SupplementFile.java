@@ -42,19 +42,21 @@ record SupplementFile(String name) {
   }
 
   /**
-   * Returns the supplement, which is empty if there is no file. Throws DAMAGED if it is corrupt.
+   * Returns the supplement, which is empty if the manifest has none. Throws DAMAGED if it is
+   * corrupt or lost.
    */
-  LayoutSupplement read(Repository repository) {
+  LayoutSupplement read(Repository repository, Manifest manifest) {
     Bytes content = repository.find(FOLDER, name).orElse(null);
-    if (content == null) {
+    if (content == null && !manifest.cut().hasSupplement()) {
       return LayoutSupplement.NONE;
     }
-    Bytes fields = Manifest.unseal(content);
+    Bytes fields = content == null ? null : Manifest.unseal(content);
     if (fields == null) {
       throw repository.damaged(
           FOLDER,
           name,
-          "has a wrong checksum, so quotas, capacities and numbers of replicas cannot be restored from it");
+          (content == null ? "is missing" : "has a wrong checksum")
+              + ", so quotas, capacities and numbers of replicas cannot be restored from it");
     }
     return LayoutSupplement.read(new BinaryReader(fields, name));
   }

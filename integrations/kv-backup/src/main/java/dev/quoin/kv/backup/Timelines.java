@@ -33,8 +33,12 @@ record Timelines(String location, List<ManifestName> backups, List<Run> runs) {
   }
 
   static Timelines of(Repository repository) {
-    List<ManifestName> backups = repository.backups();
-    List<ManifestName> segments = new ArrayList<>(repository.segments());
+    return of(repository, repository.backups(), repository.segments());
+  }
+
+  static Timelines of(
+      Repository repository, List<ManifestName> backups, List<ManifestName> archive) {
+    List<ManifestName> segments = new ArrayList<>(archive);
     segments.sort(
         Comparator.comparing(ManifestName::timeline)
             .thenComparingLong(ManifestName::from)
@@ -64,7 +68,27 @@ record Timelines(String location, List<ManifestName> backups, List<Run> runs) {
     return this;
   }
 
-  private Optional<Run> runOf(ManifestName backup) {
+  Timelines only(String timeline) {
+    return new Timelines(
+        location,
+        backups.stream().filter(name -> name.timeline().equals(timeline)).toList(),
+        runs.stream().filter(run -> run.timeline().equals(timeline)).toList());
+  }
+
+  Optional<ManifestName> newest() {
+    return backups.stream().max(ManifestName.BY_END);
+  }
+
+  List<ManifestName> segments() {
+    return runs.stream().flatMap(run -> run.segments().stream()).toList();
+  }
+
+  /** Returns the latest restorable moment in epoch milliseconds, or 0 if there is none. */
+  long end() {
+    return backups.isEmpty() ? 0 : latest().toEpochMilli();
+  }
+
+  Optional<Run> runOf(ManifestName backup) {
     return runs.stream().filter(run -> run.reaches(backup)).findFirst();
   }
 
@@ -95,25 +119,21 @@ record Timelines(String location, List<ManifestName> backups, List<Run> runs) {
     return millis - clock.wallMillis() > Duration.ofMinutes(5).toMillis();
   }
 
-  /** Returns the backups from which a moment can be restored, newest first, or throws NOT_FOUND. */
+  /** Returns the backups from which a moment can be restored, newest first. */
   List<ManifestName> basesOf(Instant moment) {
-    List<ManifestName> bases =
-        nonEmpty().backups.stream()
-            .filter(backup -> !backup.moment().isAfter(moment) && !reach(backup).isBefore(moment))
-            .sorted(ManifestName.BY_END.reversed())
-            .toList();
-    if (bases.isEmpty()) {
-      List<Backups.Window> all = windows();
-      int next = (int) all.stream().filter(window -> window.last().isBefore(moment)).count();
-      String nearest =
-          all.subList(Math.max(0, next - 1), Math.min(all.size(), next + 1)).stream()
-              .map(Object::toString)
-              .collect(Collectors.joining(", or "));
-      throw KvException.notApplied(
-          ErrorCode.NOT_FOUND,
-          "the backups in %s do not cover %s (nearest: %s)".formatted(location, moment, nearest));
-    }
-    return bases;
+    return backups.stream()
+        .filter(backup -> !backup.moment().isAfter(moment) && !reach(backup).isBefore(moment))
+        .sorted(ManifestName.BY_END.reversed())
+        .toList();
+  }
+
+  /** Describes the windows before and after a moment. */
+  String nearest(Instant moment) {
+    List<Backups.Window> all = windows();
+    int next = (int) all.stream().filter(window -> window.last().isBefore(moment)).count();
+    return all.subList(Math.max(0, next - 1), Math.min(all.size(), next + 1)).stream()
+        .map(Object::toString)
+        .collect(Collectors.joining(", or "));
   }
 
   /** Returns the segments that roll a backup forward to {@code millis}, ordered by end time. */

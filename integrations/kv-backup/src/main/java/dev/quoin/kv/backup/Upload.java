@@ -20,8 +20,12 @@ final class Upload {
   Upload(Repository repository, String folder, long from) {
     this.repository = repository;
     this.folder = folder;
-    this.prefix =
-        "%s_%016x_".formatted(ManifestName.stamp(from), repository.platform.random().nextLong());
+    this.prefix = prefix(repository, from) + "_";
+  }
+
+  /** Returns a unique start for the names of parts. */
+  static String prefix(Repository repository, long from) {
+    return "%s_%016x".formatted(ManifestName.stamp(from), repository.platform.random().nextLong());
   }
 
   Manifest.Part write(String extension, Bytes content) {

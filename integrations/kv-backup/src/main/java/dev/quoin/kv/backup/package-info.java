@@ -16,6 +16,9 @@
  * written in full again after 32 layers, or when the increments outweigh it. Pruning deletes the
  * files of failed backups after two days.
  *
+ * <p>A manifest names the log entries at which it ends, by index and time. The archive continues
+ * only in a cluster that has those entries.
+ *
  * <h2>The files of format 1</h2>
  *
  * <ul>
@@ -23,9 +26,10 @@
  *   <li>{@code data/NAME.keys}: the keys and checksums of those entries, which the next backup
  *       compares with the store. A restore uses them, if intact, to skip entries that a later layer
  *       deletes.
- *   <li>{@code data/NAME.pin}: the files that a backup in progress builds on, which pruning must
+ *   <li>{@code data/NAME.pin}: the files that a running backup or restore uses, which pruning must
  *       keep.
- *   <li>{@code data/NAME.damaged}: a marker that verification writes for a damaged file.
+ *   <li>{@code data/NAME.damaged} and {@code log/NAME.damaged}: markers for a damaged file or
+ *       segment. Verification removes a marker if it reads the file intact.
  *   <li>{@code backups/}: one manifest per backup, and a copy of it. A manifest lists the pools,
  *       the keyspaces, and every required file with its length and CRC32C. It is written last, so
  *       an incomplete backup is never listed.
@@ -34,6 +38,8 @@
  *       interval of the restored time, the larger one applies.
  *   <li>{@code changes/}: the rows of the archive's segments.
  *   <li>{@code log/}: the manifests of the archive's segments.
+ *   <li>{@code owner/}: the claim and status of the store that runs scheduled backups.
+ *   <li>{@code restores/}: the number of stores restored since the newest backup.
  * </ul>
  *
  * <p>A directory that a backup creates is accessible only to its owner.

@@ -31,17 +31,6 @@ final class ArchiveTest extends BackupFixture {
           new Retention(2, 0, 0, 0, Duration.ZERO),
           Backup.DEFAULT_RATE);
 
-  private Archiver archiver() {
-    return new Archiver(StoreExport.live(kv), backups.repository(), Duration.ZERO);
-  }
-
-  /** Returns an instant that is after all earlier writes and before all later ones. */
-  private Instant moment() {
-    Instant now = Instant.ofEpochMilli(clock.wallMillis() + 50);
-    clock.shiftWallTime(Duration.ofMillis(100));
-    return now;
-  }
-
   @Test
   @Tag("integration")
   void everyPointInTimeIsRestorableWhenTwoArchiversRecordTheSameChanges() {
@@ -191,6 +180,7 @@ final class ArchiveTest extends BackupFixture {
       flip(files(Repository.DATA).get(0));
       clock.shiftWallTime(Duration.ofHours(2));
       Awaits.until(() -> backups.list().size() == 2);
+      Awaits.until(() -> backups.list().get(1).moment().equals(scheduled.status().backup()));
       assertThat(scheduled.status().failures())
           .singleElement()
           .asString()
@@ -211,7 +201,7 @@ final class ArchiveTest extends BackupFixture {
   @Test
   void archivedChangesStayRestorableWhenLaterChangesAreLostBeforeArchiving() {
     Archiver archiver =
-        new Archiver(StoreExport.live(kv), backups.repository(), Duration.ofMinutes(10));
+        new Archiver(StoreExport.live(kv), backups.repository(), Duration.ofMinutes(10), () -> {});
     archiver.step(false);
     backUp();
     users.put(key(1), utf8("before"));

@@ -14,6 +14,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
+import dev.quoin.kv.core.StoreExport;
 import dev.quoin.kv.spi.backup.BackupTarget;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -25,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +51,9 @@ abstract class BackupFixture {
 
   /** Runs before each write to the target, with the name of the file. */
   volatile Consumer<String> beforeWrite = name -> {};
+
+  /** Runs before each read from the target, with the name of the file. */
+  volatile Consumer<String> beforeRead = name -> {};
 
   EmbeddedKv kv;
   Keyspace users;
@@ -94,6 +99,17 @@ abstract class BackupFixture {
 
   BackupInfo backUp() {
     return Backup.of(kv).to(backups);
+  }
+
+  Archiver archiver() {
+    return new Archiver(StoreExport.live(kv), backups.repository(), Duration.ZERO, () -> {});
+  }
+
+  /** Returns an instant that is after all earlier writes and before all later ones. */
+  Instant moment() {
+    Instant now = Instant.ofEpochMilli(clock.wallMillis() + 50);
+    clock.shiftWallTime(Duration.ofMillis(100));
+    return now;
   }
 
   void fill(Keyspace keyspace, int count) {
@@ -168,6 +184,7 @@ abstract class BackupFixture {
 
     @Override
     public Bytes read(String folder, String name) {
+      beforeRead.accept(name);
       Bytes content = real.read(folder, name);
       readBytes.addAndGet(content == null ? 0 : content.length());
       return content;

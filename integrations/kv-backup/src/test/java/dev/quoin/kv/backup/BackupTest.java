@@ -93,6 +93,23 @@ final class BackupTest extends BackupFixture {
   }
 
   @Test
+  void eachRestoreIssuesGreaterVersionsThanTheStoresBeforeIt() {
+    Version last = users.put(key(1), utf8("first"));
+    Instant moment = backUp().moment();
+    for (int i = 0; i < 8; i++) {
+      try (EmbeddedKv copy = restored(backups.at(moment))) {
+        Version next = copy.keyspace("users").put(key(1), utf8("again"));
+        assertThat(next).isGreaterThan(last);
+        last = next;
+        if (i == 4) {
+          moment();
+          Backup.of(copy).to(backups);
+        }
+      }
+    }
+  }
+
+  @Test
   void backupOfARemoteStoreIncludesWritesMadeWhileItRuns() {
     fill(users, 10_000);
     fill(kv.keyspace("zebras"), 3);
@@ -105,7 +122,7 @@ final class BackupTest extends BackupFixture {
           kv.dropKeyspace("zebras");
         };
     Export remote = new RemoteExport(call -> RemoteExport.serve(StoreExport.live(kv), call));
-    BackupRun.run(remote, backups.repository(), Backup.DEFAULT_RATE, false);
+    BackupRun.run(remote, backups.repository(), Backup.DEFAULT_RATE, false, () -> {});
     assertThat(content(backups.latest())).containsOnlyKeys("new", "users").isEqualTo(content(kv));
   }
 

@@ -21,19 +21,12 @@ final class DefinitionsTest extends BackupFixture {
   private static final Capacity SMALL = new Capacity(5, 1 << 16);
 
   private Archiver archive() {
-    Archiver archiver = new Archiver(StoreExport.live(kv), backups.repository(), Duration.ZERO);
+    Archiver archiver = archiver();
     archiver.step(false);
     backUp();
     moment();
     archiver.step(false);
     return archiver;
-  }
-
-  /** Returns an instant that is after all earlier changes and before all later ones. */
-  private Instant moment() {
-    Instant now = Instant.ofEpochMilli(clock.wallMillis() + 50);
-    clock.shiftWallTime(Duration.ofMillis(100));
-    return now;
   }
 
   private Capacity capacity(Restore restore) {

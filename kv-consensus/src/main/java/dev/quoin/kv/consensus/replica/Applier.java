@@ -76,6 +76,7 @@ final class Applier {
   private final Damage damage = new Damage();
   private final Freezes freezes = new Freezes();
   private final EntryTraces traces;
+  private final SealTimes seals;
   private final IntSupplier pendingCommands;
 
   /** The tasks that need the engine to themselves. They run between two batches. */
@@ -120,6 +121,7 @@ final class Applier {
       Consumer<Throwable> onFailure) {
     this.machine = machine;
     this.log = parts.log();
+    this.seals = new SealTimes(log);
     this.waiters = waiters;
     this.history = history;
     this.hybridClock = hybridClock;
@@ -351,7 +353,9 @@ final class Applier {
     List<LogEntry> entries = new ArrayList<>(batch.size());
     long bytes = postponedBytes;
     for (Committed committed : batch) {
-      entries.add(decode(committed));
+      LogEntry entry = decode(committed);
+      seals.record(entry);
+      entries.add(entry);
       bytes += committed.length();
     }
     boolean postpones = bytes < MAX_POSTPONED_BYTES && mayPostpone(batch, began);
@@ -478,6 +482,10 @@ final class Applier {
       machine = fresh;
     }
     return true;
+  }
+
+  SealTimes seals() {
+    return seals;
   }
 
   Damage damage() {

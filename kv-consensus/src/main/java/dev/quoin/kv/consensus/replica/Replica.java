@@ -344,6 +344,11 @@ public final class Replica implements AutoCloseable {
     return submit(Submission.of(new Command.ExpireSessions(0)), deadlineNanos);
   }
 
+  /** Returns the hybrid time of an applied entry of {@link #advance}, or 0 if it is unknown. */
+  public long sealTime(long index) {
+    return applier.seals().at(index);
+  }
+
   /** Records the trace contexts of an entry that has not arrived yet. */
   public void traced(TracedEntry entry) {
     traces.expect(entry);

@@ -22,15 +22,9 @@ public final class EngineImport {
   /** An engine may reserve memory for every key of a batch before it accepts the batch. */
   private static final int BATCH_ROWS = 1024;
 
-  /**
-   * The minimum gap between restored and new versions. Clients may hold versions that the old store
-   * issued after the restore point, and conditions on those must fail. A random amount of up to the
-   * same size is added, so that two restores of one backup also differ.
-   */
-  private static final long SKIPPED_VERSIONS = 1L << 32;
-
   private final StorageEngine engine;
   private final long skipped;
+  private final long floorIndex;
   private final Map<Integer, Table> tables = new HashMap<>();
   private final Set<Integer> keyspacesWithExpiries = new HashSet<>();
 
@@ -40,8 +34,9 @@ public final class EngineImport {
   private long pendingBytes;
   private long lastIndex;
 
-  public EngineImport(StorageEngine engine, RandomSource random) {
-    this.skipped = SKIPPED_VERSIONS + Math.floorMod(random.nextLong(), SKIPPED_VERSIONS);
+  public EngineImport(StorageEngine engine, VersionFloor floor, RandomSource random) {
+    this.skipped = floor.gap(random);
+    this.floorIndex = floor.index();
     this.engine = engine;
   }
 
@@ -114,6 +109,6 @@ public final class EngineImport {
 
   /** Returns the index above which the versions of new writes must start. */
   public long nextIndex() {
-    return lastIndex + skipped;
+    return Math.max(lastIndex, floorIndex) + skipped;
   }
 }

@@ -19,7 +19,7 @@ public interface Export {
   int PAGE_BYTES = 256 << 10;
 
   /** A position in a group's history, and an upper bound on the times of changes up to it. */
-  record Mark(long position, long millis) {}
+  record Mark(long position, long millis, Witness witness) {}
 
   /**
    * An entry found by a scan.
@@ -50,6 +50,14 @@ public interface Export {
    * @param millis the time to seal, or 0 to read only the current position
    */
   Mark seal(long group, long millis);
+
+  /**
+   * Returns whether a group's history is known to contain an earlier seal of the same timeline. If
+   * not, the positions that were read with that seal mean nothing here.
+   */
+  default boolean contains(long group, Witness seal) {
+    return true;
+  }
 
   /**
    * Reads the next page of a keyspace's entries in one group.

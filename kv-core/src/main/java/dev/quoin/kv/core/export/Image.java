@@ -11,4 +11,9 @@ public interface Image {
 
   /** Emits the rows that, applied in order to an empty store, produce the entries. Blocks. */
   void replay(Consumer<Row> sink);
+
+  /** Records that a new store is created from this image, and returns the floor of its versions. */
+  default VersionFloor reserveVersions() {
+    return VersionFloor.NONE;
+  }
 }

@@ -1,6 +1,8 @@
 package dev.quoin.kv.core.export;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import java.util.function.UnaryOperator;
@@ -17,6 +19,7 @@ public final class RemoteExport implements Export {
   private static final int SEAL = 2;
   private static final int SCAN = 3;
   private static final int CHANGES = 4;
+  private static final int CONTAINS = 5;
 
   private final UnaryOperator<Bytes> transport;
   private volatile boolean lacksSupplement;
@@ -45,7 +48,25 @@ public final class RemoteExport implements Export {
   @Override
   public Mark seal(long group, long millis) {
     BinaryReader in = send(call(SEAL).number(group).number(millis));
-    return new Mark(in.number(), in.number());
+    return new Mark(in.number(), in.number(), in.remaining() == 0 ? Witness.NONE : witness(in));
+  }
+
+  @Override
+  public boolean contains(long group, Witness seal) {
+    try {
+      return send(call(CONTAINS).number(group).number(seal.index()).number(seal.time()))
+          .flag("contains");
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.INVALID_ARGUMENT) {
+        throw e;
+      }
+      // A node of an earlier release lacks the method, and trusts every position.
+      return true;
+    }
+  }
+
+  private static Witness witness(BinaryReader in) {
+    return new Witness(in.number(), in.number());
   }
 
   @Override
@@ -94,7 +115,10 @@ public final class RemoteExport implements Export {
       case SEAL -> {
         Mark mark = export.seal(in.number(), in.number());
         out.number(mark.position()).number(mark.millis());
+        // Earlier releases ignore the witness.
+        out.number(mark.witness().index()).number(mark.witness().time());
       }
+      case CONTAINS -> out.flag(export.contains(in.number(), witness(in)));
       case SCAN -> {
         Entries page =
             export.scan(
@@ -115,7 +139,7 @@ public final class RemoteExport implements Export {
         Changes page = export.changes(in.number(), in.number(), in.number());
         out.list(page.rows(), row -> row.write(out)).number(page.position()).flag(page.more());
       }
-      default -> throw in.malformed("method: " + method + " (expected: 1 to 4)");
+      default -> throw in.malformed("method: " + method + " (expected: 1 to 5)");
     }
     return out.finish();
   }

@@ -23,6 +23,11 @@ public record Row(long group, int keyspace, Bytes key, long millis, @Nullable By
     return FIXED_BYTES + key.length() + (stored == null ? 0 : stored.length());
   }
 
+  /** Returns this change, moved to a time if it is earlier. */
+  public Row notBefore(long earliest) {
+    return millis >= earliest ? this : new Row(group, keyspace, key, earliest, stored);
+  }
+
   public void write(BinaryWriter out) {
     out.number(group).number(keyspace).bytes(key).number(millis).optional(stored);
   }

@@ -7,6 +7,7 @@ import dev.quoin.kv.backup.ScheduledBackups;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.spi.message.Feature;
@@ -60,7 +61,7 @@ public final class NodeBackups implements AutoCloseable {
             nextTrial == null
                 ? null
                 : new ScheduledBackups.Trial(
-                    nextTrial, restore -> trialRestore(restore, scratch, storage)));
+                    nextTrial, restore -> trialRestore(restore, data, scratch, storage)));
   }
 
   private static boolean isResponsible(@Nullable Cluster cluster) {
@@ -75,17 +76,27 @@ public final class NodeBackups implements AutoCloseable {
     return cluster == null || cluster.catalog().featureLevel() >= Feature.POINT_IN_TIME.level();
   }
 
-  private static void trialRestore(Restore restore, Path path, NodeStorage storage) {
+  private long diskRoomBytes() {
+    Fullness own = cluster == null ? null : cluster.fullness().get(cluster.node());
+    return own == null
+        ? Long.MAX_VALUE
+        : Math.max(0, own.disk().limitBytes() - own.disk().usedBytes());
+  }
+
+  private void trialRestore(Restore restore, Path data, Path path, NodeStorage storage) {
     try (NewDirectory scratch = NewDirectory.replacing(storage.platform().files(), path)) {
-      scratch.fill(restore, List.of("trial"), storage);
+      scratch.fill(
+          new TrialImage(restore, storage.platform().files(), data, path, diskRoomBytes()),
+          List.of("trial"),
+          storage);
     }
     System.getLogger(NodeBackups.class.getName())
         .log(System.Logger.Level.INFO, "the trial restore of " + restore.moment() + " succeeded");
   }
 
-  /** Returns the status of the backups, which is empty while another node runs them. */
+  /** Returns the status of the backups, whichever node runs them. */
   public ScheduledBackups.Status status() {
-    if (!isResponsible(cluster)) {
+    if (!isResponsible(cluster) && !isUpgraded(cluster)) {
       return new ScheduledBackups.Status(null, null, 0, List.of());
     }
     return isUpgraded(cluster)

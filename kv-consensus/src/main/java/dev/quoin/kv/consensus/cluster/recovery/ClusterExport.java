@@ -20,6 +20,8 @@ import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.RemoteExport;
 import dev.quoin.kv.core.export.Row;
+import dev.quoin.kv.core.export.Witness;
+import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -119,6 +121,40 @@ public final class ClusterExport implements Export {
     checkServing(group);
     return callAny(
         group, Stream.ofNullable(leads.of(group)).toList(), node -> node.seal(group, millis));
+  }
+
+  @Override
+  public boolean contains(long group, Witness seal) {
+    CatalogState state = view.state();
+    Lineage lineage = state.lineage();
+    if (!state.groups().containsKey(group)
+        || lineage.isFilling(group)
+        || lineage.afterRecoveries(group) != group) {
+      return false;
+    }
+    long end = lineage.isRetired(group) ? lineage.end(group) : seal(group, 0).position();
+    if (StoredChange.writeOf(end) < seal.index()) {
+      return false;
+    } else if (seal.time() == 0) {
+      return true;
+    }
+    // A replica that has restarted may have forgotten the entry, so one that knows it is enough.
+    try {
+      return callAny(
+          group,
+          replicas(group),
+          node -> {
+            if (!node.contains(group, seal)) {
+              throw KvException.notApplied(ErrorCode.HISTORY_GONE, "the seal is unknown");
+            }
+            return true;
+          });
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.HISTORY_GONE) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   @Override

@@ -22,6 +22,7 @@ import dev.quoin.kv.core.export.EngineImport;
 import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Row;
+import dev.quoin.kv.core.export.VersionFloor;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.state.LastWriteWinsStore;
 import dev.quoin.kv.spi.consensus.NodeId;
@@ -166,6 +167,7 @@ public final class ClusterImport {
   }
 
   private void openSeeds(CatalogState state, Closers opened) {
+    VersionFloor floor = image.reserveVersions();
     for (Layout.Pool pool : image.layout().pools()) {
       List<Long> numbers = Objects.requireNonNull(state.pools().get(pool.name())).groups();
       List<Seed> shards = new ArrayList<>();
@@ -175,7 +177,10 @@ public final class ClusterImport {
         opened.add(engine::close);
         shards.add(
             new Seed(
-                group, pool.mode(), engine, new EngineImport(engine, storage.platform().random())));
+                group,
+                pool.mode(),
+                engine,
+                new EngineImport(engine, floor, storage.platform().random())));
       }
       seeds.addAll(shards);
       state.keyspaces().values().stream()

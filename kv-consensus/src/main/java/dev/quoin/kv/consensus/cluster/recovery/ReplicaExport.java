@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.replica.Replica;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Layout;
+import dev.quoin.kv.core.export.Witness;
 import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
@@ -37,6 +38,7 @@ public record ReplicaExport(
     long deadline = clock.nanos() + SEAL_TIMEOUT.toNanos();
     long index =
         Failure.await(scheduler, replica.advance(millis, clock.latestMillis(), deadline)).index();
+    Witness witness = new Witness(index, replica.sealTime(index));
     // Wait for transactions prepared before the seal: they may still commit with an earlier time.
     long sealed = HybridLogicalClock.at(millis + 1);
     while (replica.read(machine -> !machine.preparedBefore(sealed).isEmpty())) {
@@ -46,7 +48,13 @@ public record ReplicaExport(
         machine ->
             new Mark(
                 StoredChange.endOf(machine.appliedIndex()),
-                HybridLogicalClock.millis(machine.appliedTimestamp())));
+                HybridLogicalClock.millis(machine.appliedTimestamp()),
+                witness));
+  }
+
+  @Override
+  public boolean contains(long group, Witness seal) {
+    return caughtUp(group, StoredChange.endOf(seal.index())).sealTime(seal.index()) == seal.time();
   }
 
   @Override

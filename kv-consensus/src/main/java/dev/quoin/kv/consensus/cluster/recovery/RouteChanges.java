@@ -7,6 +7,7 @@ import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Row;
+import dev.quoin.kv.core.export.VersionFloor;
 import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -88,6 +89,11 @@ public record RouteChanges(Map<String, RouteRule> rules) {
       @Override
       public void replay(Consumer<Row> sink) {
         image.replay(sink);
+      }
+
+      @Override
+      public VersionFloor reserveVersions() {
+        return image.reserveVersions();
       }
     };
   }

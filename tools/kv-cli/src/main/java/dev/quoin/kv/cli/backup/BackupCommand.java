@@ -76,6 +76,12 @@ public final class BackupCommand {
     boolean full;
 
     @Option(
+        names = "--take-over",
+        description =
+            "Take the location from another copy of this store, whose scheduled backups are then refused.")
+    boolean takeOver;
+
+    @Option(
         names = "--rate",
         paramLabel = "SIZE",
         converter = RateConverter.class,
@@ -131,6 +137,9 @@ public final class BackupCommand {
       }
       long defaultRate = opened.embedded() == null ? Backup.DEFAULT_RATE : Long.MAX_VALUE;
       Backup backup = Backup.of(opened.kv()).rate(rate == null ? defaultRate : rate);
+      if (takeOver) {
+        backup = backup.takingOver();
+      }
       try (Backups backups = open(to, terminal())) {
         BackupInfo created = (full ? backup.full() : backup).to(backups);
         printer()
@@ -230,7 +239,13 @@ public final class BackupCommand {
                 .map(Backups.Window::last)
                 .filter(last -> !last.isBefore(each.moment()))
                 .reduce((earlier, later) -> later)
-                .orElse(each.moment());
+                .orElse(null);
+        if (until == null) {
+          terminal()
+              .err()
+              .println("kv: the backup of " + each.moment() + " is damaged; verify the backups");
+          continue;
+        }
         rows.add(
             each.moment().toString(),
             until.toString(),
@@ -268,7 +283,7 @@ public final class BackupCommand {
         terminal()
             .err()
             .println(
-                "kv: the next backup will not depend on these files; use '%s restore --skip-damaged' to restore the undamaged data"
+                "kv: the next backup will not depend on these files; a restore avoids them if it can, and otherwise '%s restore --skip-damaged' restores the rest"
                     .formatted(Terminal.commandName()));
       }
       printResult(

@@ -67,7 +67,11 @@ final class RestoredKeyspace {
           .admin()
           .createKeyspace(name, map != null && map.pools().containsKey(pool) ? pool : "", chosen);
     } else {
-      StoreKeyspaces.create(Objects.requireNonNull(store.embedded()), name, chosen);
+      StoreKeyspaces.create(
+          Objects.requireNonNull(store.embedded()),
+          name,
+          chosen,
+          original.route().valueLimitBytes());
     }
   }
 
@@ -146,12 +150,20 @@ final class RestoredKeyspace {
     }
   }
 
-  /** Warns if the pool differs from the backup's, or the route does although no rule was chosen. */
+  /**
+   * Warns if the pool or value limit differs from the backup's, or the route does although no rule
+   * was chosen.
+   */
   void warnAboutDifferences(@Nullable RouteRule chosen) {
     attempt(
         "check the definition",
         () -> {
-          Definitions.Visible own = new Definitions(store).of(name);
+          Definitions definitions = new Definitions(store);
+          definitions
+              .valueLimitBytes(name)
+              .ifPresent(
+                  limit -> compare("value limit", limit, original.route().valueLimitBytes()));
+          Definitions.Visible own = definitions.of(name);
           if (!original.route().pool().isEmpty()) {
             compare(
                 "pool", Objects.requireNonNullElse(own.pool(), "none"), original.route().pool());

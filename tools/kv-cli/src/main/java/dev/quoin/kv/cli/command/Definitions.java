@@ -14,6 +14,7 @@ import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,11 @@ public final class Definitions {
       }
       return Capacity.UNLIMITED;
     }
+  }
+
+  /** Returns a keyspace's value limit, which a standalone node does not report. */
+  public Optional<Integer> valueLimitBytes(String keyspace) {
+    return Optional.ofNullable(routes.get(keyspace)).map(KeyspaceRoute::valueLimitBytes);
   }
 
   public Visible of(String keyspace) {

@@ -1,15 +1,23 @@
 package dev.quoin.kv.cli.backup;
 
+import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import dev.quoin.kv.cli.dev.LocalNodes;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.storage.mmap.MmapEngine;
+import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,6 +61,25 @@ final class BackupCommandsTest {
         .contains("removed the backup of " + first);
     run(0, "restore --from ~/b --keyspace default --as late --data ~/early");
     assertThat(run(0, "get a --keyspace late --data ~/early")).startsWith("2");
+  }
+
+  @Test
+  void restoredKeyspaceKeepsItsValueLimit() {
+    MmapOptions store = MmapOptions.at(directory.resolve("store"));
+    Bytes large = Bytes.copyOf(new byte[2 << 20]);
+    try (Kv kv =
+        EmbeddedKv.open(
+            MmapEngine.open(store), EmbeddedOptions.defaults().valueLimitBytes(3 << 20))) {
+      kv.keyspace("scans").put(utf8("a"), large);
+    }
+    run(0, "backup create --data ~/store --to ~/b --take-over");
+
+    assertThat(run(0, "restore --from ~/b --keyspace scans --as before --data ~/store"))
+        .doesNotContain("warning");
+
+    try (Kv kv = EmbeddedKv.open(MmapEngine.open(store))) {
+      assertThat(kv.keyspace("before").get(utf8("a"))).map(Entry::value).contains(large);
+    }
   }
 
   @Test

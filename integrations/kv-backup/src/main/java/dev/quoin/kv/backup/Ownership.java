@@ -1,0 +1,301 @@
+package dev.quoin.kv.backup;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.core.export.Layout;
+import dev.quoin.kv.core.export.Witness;
+import dev.quoin.kv.spi.runtime.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a store may write to a location, which copies of one store would otherwise share.
+ *
+ * <p>A store that descends from the current {@link Claim}, such as the same cluster under another
+ * leader, may write. Any other waits until the owner has released the claim or let it time out,
+ * which it measures on its own monotonic clock. If the owner writes meanwhile, the two run side by
+ * side. The newcomer then stays refused, because it would otherwise take over at the owner's next
+ * restart or outage, which is when the backups are needed.
+ *
+ * <p>{@link #isHeld}, {@link #check} and {@link #close} are thread-safe. Other calls must be
+ * serialized.
+ */
+final class Ownership {
+  private static final long MAX_SKEW_MILLIS = 60_000;
+
+  /**
+   * The latest sign of life of another store.
+   *
+   * @param folder where it was found. Earlier releases write no claims, only segments
+   * @param state changes with each write
+   */
+  private record Rival(String name, String folder, String state, Duration timeout) {}
+
+  private final Export source;
+  private final Repository repository;
+  private final Clock clock;
+  private final Duration renewal;
+  private final long startNanos;
+  private final String writer;
+
+  /** The last claim that allowed this store to write. */
+  private volatile String accepted = "";
+
+  private volatile boolean isHeld;
+  private @Nullable Rival rival;
+  private long rivalSeenNanos;
+  private @Nullable String refusedBy;
+
+  @GuardedBy("this")
+  private @Nullable Claim written;
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  Ownership(Export source, Repository repository, Duration renewal) {
+    this.source = source;
+    this.repository = repository;
+    this.clock = repository.platform.clock();
+    this.renewal = renewal;
+    this.startNanos = clock.nanos();
+    this.writer = "started " + Instant.ofEpochMilli(clock.wallMillis());
+  }
+
+  boolean isHeld() {
+    return isHeld;
+  }
+
+  /** Returns whether the outcome is open, so that {@link #renew} should be called again soon. */
+  boolean isWaiting() {
+    return !isHeld && refusedBy == null;
+  }
+
+  /**
+   * Acquires or renews the claim of scheduled backups.
+   *
+   * @param inherit receives the status of the previous owner
+   * @throws KvException IN_USE while another store owns the location
+   */
+  void renew(Supplier<Claim.Report> report, Consumer<Claim.Report> inherit) {
+    Layout layout = repository.retries.callNodes(source::layout);
+    String file = Claim.currentFile(repository);
+    if (isHeld && file.compareTo(accepted) <= 0) {
+      write(accepted, claim(layout, report.get()));
+      return;
+    }
+    Claim current = Claim.read(repository, file).orElse(null);
+    boolean isOwn = current != null && descendsFrom(current, layout);
+    if (isHeld && current != null && !isOwn) {
+      refusedBy = current.owner();
+    }
+    isHeld = false;
+    if (current != null && isOwn) {
+      refusedBy = null;
+      if (mayBeFreshCopy(current, layout)) {
+        return;
+      }
+    } else if (!isVacant(layout, file, current)) {
+      throw KvException.notApplied(
+          ErrorCode.IN_USE,
+          "%s belongs to %s; this %s takes over if that has stopped writing"
+              .formatted(repository.target, Objects.requireNonNull(rival).name(), name(layout)));
+    }
+    if (current != null) {
+      inherit.accept(current.report());
+    }
+    succeed(file, layout, claim(layout, report.get()));
+    isHeld = true;
+  }
+
+  /** A copy of a running cluster's disks descends from its claim until that is renewed. */
+  private boolean mayBeFreshCopy(Claim current, Layout layout) {
+    return layout.isCluster()
+        && !current.isReleased()
+        && clock.nanos() - startNanos < current.renewal().toNanos() * 3 / 2;
+  }
+
+  /** Waits until a single backup may be written. Throws IN_USE if another store is writing. */
+  void awaitAdmission() {
+    Layout layout = repository.retries.callNodes(source::layout);
+    for (boolean hasWaited = false; ; hasWaited = true) {
+      accepted = Claim.currentFile(repository);
+      Claim current = Claim.read(repository, accepted).orElse(null);
+      if (current != null && descendsFrom(current, layout)) {
+        return;
+      } else if (isVacant(layout, accepted, current)) {
+        if (hasWaited) {
+          succeed(accepted, layout, claim(layout, Claim.Report.NONE).released(Claim.Report.NONE));
+        }
+        return;
+      } else if (!hasWaited) {
+        repository.warnings.accept(
+            "waiting to see whether %s still writes to %s"
+                .formatted(Objects.requireNonNull(rival).name(), repository.target));
+      }
+      repository.retries.pause(Claim.MIN_RENEWAL);
+    }
+  }
+
+  /** Makes this store the owner, whether or not another copy of it is writing. */
+  void takeOver() {
+    Layout layout = repository.retries.callNodes(source::layout);
+    succeed(Claim.currentFile(repository), layout, claim(layout, Claim.Report.NONE));
+  }
+
+  /** Throws IN_USE if another store has claimed the location since this one was admitted. */
+  void check() {
+    String file = Claim.currentFile(repository);
+    if (file.compareTo(accepted) > 0) {
+      Layout layout = repository.retries.callNodes(source::layout);
+      Optional<Claim> current = Claim.read(repository, file);
+      if (current.filter(claim -> descendsFrom(claim, layout)).isEmpty()) {
+        throw refusal(current.map(Claim::owner).orElse("another store"), layout);
+      }
+    }
+  }
+
+  private boolean descendsFrom(Claim claim, Layout layout) {
+    return claim.timeline().equals(layout.timeline())
+        && repository.retries.callNodes(() -> source.contains(claim.group(), claim.seal()));
+  }
+
+  /**
+   * Returns whether no other store writes, or false if it is too early to say. Throws IN_USE if one
+   * does.
+   */
+  private boolean isVacant(Layout layout, String file, @Nullable Claim current) {
+    if (refusedBy != null) {
+      throw refusal(refusedBy, layout);
+    }
+    Rival found = findRival(layout, file, current);
+    if (found == null) {
+      return true;
+    }
+    if (rival == null || !rival.folder().equals(found.folder())) {
+      repository.newestOf(layout.store());
+      rival = found;
+      rivalSeenNanos = clock.nanos();
+    } else if (!rival.state().equals(found.state())) {
+      refusedBy = found.name();
+      throw refusal(found.name(), layout);
+    }
+    return clock.nanos() - rivalSeenNanos >= found.timeout().toNanos();
+  }
+
+  private @Nullable Rival findRival(Layout layout, String file, @Nullable Claim current) {
+    // An owner that stops while it is being watched may only be restarting.
+    boolean isWatched = rival != null && rival.folder().equals(Claim.FOLDER);
+    if (current != null && (isWatched || !current.isReleased())) {
+      return new Rival(
+          current.owner(),
+          Claim.FOLDER,
+          file + current.seal() + current.millis(),
+          Claim.timeout(current.renewal()));
+    }
+    Duration timeout = Claim.timeout(renewal);
+    if (current == null && !file.isEmpty()) {
+      return new Rival("a store whose claim is damaged", "", "", timeout);
+    }
+    long since =
+        Math.max(
+            clock.wallMillis() - MAX_SKEW_MILLIS - timeout.toMillis(),
+            current == null ? 0 : current.millis() + MAX_SKEW_MILLIS);
+    return repository.segments().stream()
+        .max(ManifestName.BY_END)
+        .filter(
+            last ->
+                last.until() > since
+                    && (current == null || !last.timeline().equals(current.timeline()))
+                    && !wrote(last, layout))
+        .map(
+            last -> new Rival("store " + last.timeline(), Repository.LOG, last.toString(), timeout))
+        .orElse(null);
+  }
+
+  private boolean wrote(ManifestName segment, Layout layout) {
+    return segment.timeline().equals(layout.timeline())
+        && Repository.unlessDamaged(() -> repository.segment(segment), repository.warnings)
+            .filter(manifest -> manifest.cut().isAncestorOf(source, repository.retries))
+            .isPresent();
+  }
+
+  private KvException refusal(String owner, Layout layout) {
+    return KvException.notApplied(
+        ErrorCode.IN_USE,
+        "%s belongs to %s, not to this %s; give this copy its own location or, if it replaces the other, run 'kv backup create --take-over' on it"
+            .formatted(repository.target, owner, name(layout)));
+  }
+
+  private String name(Layout layout) {
+    return layout.isCluster()
+        ? "cluster %s (nodes %s; %s)"
+            .formatted(layout.timeline(), String.join(", ", layout.nodes()), writer)
+        : "store %s (%s)".formatted(layout.timeline(), writer);
+  }
+
+  private Claim claim(Layout layout, Claim.Report report) {
+    long group = layout.orderedGroups().get(0);
+    // The timeline of a single store already changes whenever it is opened.
+    Witness seal =
+        layout.isCluster()
+            ? repository.retries.callNodes(() -> source.seal(group, 0)).witness()
+            : Witness.NONE;
+    return new Claim(
+        layout.timeline(), name(layout), group, seal, layout.millis(), renewal, false, report);
+  }
+
+  private void succeed(String file, Layout layout, Claim claim) {
+    repository.newestOf(layout.store());
+    String next = Claim.fileAfter(file, repository.platform.random());
+    write(next, claim);
+    rival = null;
+    try {
+      Claim.files(repository).stream()
+          .filter(old -> old.compareTo(next) < 0)
+          .forEach(old -> repository.delete(Claim.FOLDER, old));
+    } catch (KvException e) {
+      repository.warnings.accept("cannot delete the claims of earlier owners: " + e.getMessage());
+    }
+  }
+
+  private void write(String file, Claim claim) {
+    repository.retries.run(
+        () -> {
+          synchronized (this) {
+            if (!closed) {
+              repository.target.write(Claim.FOLDER, file, claim.encode());
+              accepted = file;
+              written = claim;
+            }
+          }
+        });
+  }
+
+  /** Gives up the claim, if it is held, so that the next owner need not wait. */
+  void release(Claim.Report report) {
+    rival = null;
+    writeRelease(report);
+  }
+
+  /** Releases the claim for good. */
+  synchronized void close(Claim.Report report) {
+    closed = true;
+    writeRelease(report);
+  }
+
+  private synchronized void writeRelease(Claim.Report report) {
+    Claim last = written;
+    written = null;
+    isHeld = false;
+    if (last != null) {
+      repository.target.write(Claim.FOLDER, accepted, last.released(report).encode());
+    }
+  }
+}

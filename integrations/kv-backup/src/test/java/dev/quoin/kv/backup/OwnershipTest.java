@@ -1,0 +1,202 @@
+package dev.quoin.kv.backup;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.StoreExport;
+import dev.quoin.kv.storage.mmap.MmapEngine;
+import dev.quoin.kv.storage.mmap.MmapOptions;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.FakeClock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Several stores or nodes with one location, and what each reports. */
+final class OwnershipTest extends BackupFixture {
+  private static final BackupSchedule DAILY =
+      new BackupSchedule(
+          last -> last.plus(Duration.ofDays(1)),
+          Duration.ZERO,
+          new Retention(2, 0, 0, 0, Duration.ofDays(1)),
+          Backup.DEFAULT_RATE);
+
+  /** Stands still, so that no claim times out on a slow machine. */
+  private final FakeClock claimClock = new FakeClock();
+
+  private Ownership ownership(EmbeddedKv store) {
+    return new Ownership(
+        StoreExport.live(store),
+        new Repository(backups.repository().target, platform.withClock(claimClock), warnings::add),
+        Claim.MAX_RENEWAL);
+  }
+
+  private void renew(Ownership ownership) {
+    moment();
+    ownership.renew(() -> Claim.Report.NONE, previous -> {});
+  }
+
+  private EmbeddedKv copy() {
+    fill(users, 1);
+    backUp();
+    return restored(backups.latest());
+  }
+
+  private static String name(EmbeddedKv store) {
+    return StoreExport.live(store).layout().timeline();
+  }
+
+  /** Waits for a condition while the renewals of claims fall due. */
+  private void await(BooleanSupplier condition) throws Exception {
+    Awaits.until(
+        () -> {
+          clock.advance(Claim.MIN_RENEWAL);
+          return condition.getAsBoolean();
+        });
+  }
+
+  @Test
+  void secondWriterIsRefusedWithBothNamesEvenAfterTheOwnerHasStopped() {
+    try (EmbeddedKv copy = copy()) {
+      Ownership owner = ownership(kv);
+      Ownership second = ownership(copy);
+      renew(owner);
+      assertFails(ErrorCode.IN_USE, "if that has stopped", () -> renew(second));
+      renew(owner);
+      assertFails(ErrorCode.IN_USE, name(kv), () -> renew(second));
+      owner.close(Claim.Report.NONE);
+      claimClock.advance(Duration.ofDays(1));
+      assertFails(ErrorCode.IN_USE, name(copy), () -> renew(second));
+    }
+  }
+
+  @Test
+  void copyTakesOverFromASilentOwnerWhichIsThenRefused() {
+    try (EmbeddedKv copy = copy()) {
+      Ownership owner = ownership(kv);
+      Ownership second = ownership(copy);
+      renew(owner);
+      assertFails(ErrorCode.IN_USE, name(kv), () -> renew(second));
+      claimClock.advance(Duration.ofSeconds(25));
+      renew(second);
+
+      assertThat(second.isHeld()).isTrue();
+      assertFails(ErrorCode.IN_USE, "--take-over", owner::check);
+      assertFails(ErrorCode.IN_USE, "--take-over", () -> renew(owner));
+    }
+  }
+
+  @Test
+  void ownerOfAnEarlierReleaseIsRecognizedByItsArchive() {
+    try (EmbeddedKv copy = copy()) {
+      claimClock.setWallMillis(clock.wallMillis());
+      Archiver withoutClaim = archiver();
+      Ownership second = ownership(copy);
+      withoutClaim.step(false);
+      assertFails(ErrorCode.IN_USE, name(kv), () -> renew(second));
+      withoutClaim.step(false);
+      assertFails(ErrorCode.IN_USE, "--take-over", () -> renew(second));
+    }
+  }
+
+  @Test
+  void manualBackupOfACopyIsRefusedUnlessItTakesOver() {
+    try (EmbeddedKv copy = copy()) {
+      Ownership owner = ownership(kv);
+      renew(owner);
+      beforeRead =
+          name -> {
+            if (name.endsWith(".claim")) {
+              renew(owner);
+            }
+          };
+      assertFails(ErrorCode.IN_USE, "--take-over", () -> Backup.of(copy).to(backups));
+      beforeRead = name -> {};
+      copy.keyspace("users").put(key(2), utf8("new"));
+
+      Backup.of(copy).takingOver().to(backups);
+
+      assertThat(content(backups.latest())).isEqualTo(content(copy));
+      assertFails(ErrorCode.IN_USE, name(copy), () -> renew(owner));
+    }
+  }
+
+  @Test
+  void statusAfterARestartSaysThatNewChangesCannotBeRestoredYet() throws Exception {
+    try (ScheduledBackups first = ScheduledBackups.start(kv, backups(), DAILY)) {
+      Awaits.until(() -> first.status().archived() != null);
+    }
+    Instant end = backups.latest().moment();
+    kv.close();
+    kv = store(MmapEngine.open(MmapOptions.at(directory.resolve("store-0"))));
+    CompletableFuture<Boolean> mayBackUp = new CompletableFuture<>();
+    beforeWrite =
+        name -> {
+          if (name.endsWith(Repository.PIN)) {
+            mayBackUp.join();
+          }
+        };
+    try (ScheduledBackups second = ScheduledBackups.start(kv, backups(), DAILY)) {
+      Awaits.until(() -> second.status().archived() != null);
+      ScheduledBackups.Status status = second.status();
+      mayBackUp.complete(true);
+
+      assertThat(status.archived()).isEqualTo(end);
+      assertThat(status.gaps()).isOne();
+      assertThat(status.failures()).singleElement().asString().contains("nothing after " + end);
+      Awaits.until(() -> second.status().failures().isEmpty());
+      assertThat(second.status().archived()).isAfter(end);
+    }
+  }
+
+  @Test
+  void nextLeaderStillReportsAFailedTrial() throws Exception {
+    Consumer<Restore> failing =
+        restore -> {
+          throw KvException.notApplied(ErrorCode.NO_SPACE, "no room");
+        };
+    try (ScheduledBackups first =
+        ScheduledBackups.start(
+            StoreExport.live(kv),
+            backups(),
+            DAILY,
+            () -> true,
+            new ScheduledBackups.Trial(last -> Instant.EPOCH, failing))) {
+      Awaits.until(() -> first.status().failures().contains("the trial restore failed: no room"));
+    }
+    try (ScheduledBackups next =
+        ScheduledBackups.start(
+            StoreExport.live(kv),
+            backups(),
+            DAILY,
+            () -> true,
+            new ScheduledBackups.Trial(last -> Instant.MAX, failing))) {
+      Awaits.until(() -> next.status().backup() != null);
+      assertThat(next.status().failures()).contains("the trial restore failed: no room");
+    }
+  }
+
+  @Test
+  void scheduleDeletesTheFilesOfAKilledBackupThatFillTheLocation() throws Exception {
+    new Upload(backups.repository(), Repository.DATA, 0).write(".rows", utf8("left"));
+    Path left = files(Repository.DATA).get(0);
+    beforeWrite =
+        name -> {
+          if (Files.exists(left)) {
+            throw KvException.notApplied(ErrorCode.NO_SPACE, "full");
+          }
+        };
+    try (ScheduledBackups scheduled = ScheduledBackups.start(kv, backups(), DAILY)) {
+      await(() -> scheduled.status().backup() != null);
+    }
+    assertThat(left).doesNotExist();
+  }
+}
