@@ -123,6 +123,11 @@ public final class CrashableFiles implements FileStore {
   /** Stops this file system as if its process was killed, and returns a copy for the next one. */
   public synchronized CrashableFiles afterKill() {
     lost = true;
+    return snapshot();
+  }
+
+  /** Returns a copy of this file system, which keeps running. */
+  public synchronized CrashableFiles snapshot() {
     CrashableFiles next = new CrashableFiles();
     Map<Inode, Inode> copies = new HashMap<>();
     names.forEach((name, inode) -> next.names.put(name, copyOf(inode, copies)));

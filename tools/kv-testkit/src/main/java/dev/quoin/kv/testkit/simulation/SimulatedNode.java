@@ -11,6 +11,7 @@ import dev.quoin.kv.consensus.cluster.Upkeep;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeAssembly;
 import dev.quoin.kv.server.NodeBuilder;
+import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
@@ -94,6 +95,7 @@ final class SimulatedNode {
   private CrashableFiles disk = new CrashableFiles();
   private @Nullable Running running;
   private long slowSyncNanos;
+  private @Nullable BackupConfig backup;
 
   /** Not the budget of the process, whose other stores would make the simulation irreproducible. */
   private long memoryBytes = 1L << 30;
@@ -147,6 +149,16 @@ final class SimulatedNode {
   /** Gives a node that has not started yet a disk with its directory. */
   void useDisk(CrashableFiles prepared) {
     disk = prepared;
+  }
+
+  /** Returns a snapshot of the disk. */
+  CrashableFiles copyDisk() {
+    return disk.snapshot();
+  }
+
+  /** Sets the scheduled backups of every later start. */
+  void setBackupsAtStart(@Nullable BackupConfig config) {
+    backup = config;
   }
 
   private void startOnDisk() {
@@ -217,15 +229,27 @@ final class SimulatedNode {
             options.settings());
     ListenerConfig listener =
         new ListenerConfig("main", LoopbackTransport.NAME, ListenOptions.at(endpoint), Map.of());
+    NodeConfig plain =
+        new NodeConfig(
+            name,
+            "simulation",
+            cluster,
+            store,
+            limits.sessions(),
+            List.of(listener),
+            dispatch(),
+            Duration.ZERO);
     return new NodeConfig(
         name,
-        "simulation",
+        plain.clusterId(),
         cluster,
         store,
-        limits.sessions(),
-        List.of(listener),
-        dispatch(),
-        Duration.ZERO);
+        plain.sessions(),
+        plain.listeners(),
+        plain.dispatch(),
+        plain.shutdownTimeout(),
+        plain.security(),
+        backup);
   }
 
   /** Runs every request on the thread that submits it, which is the simulation's. */

@@ -36,7 +36,8 @@ import java.util.function.UnaryOperator;
  * backups are taken. The simulation then reverts all faults, and checks that the clients' results
  * are consistent and that all replicas are equal. Some seeds also check, on a second cluster, that
  * the loss of one shard fails no call to another, that one sick replica fails no call, that a
- * cluster fills up without failing, or that a node may stop whenever the cluster says so.
+ * cluster fills up without failing, that a node may stop whenever the cluster says so, or that
+ * scheduled backups restore exactly.
  */
 public final class Simulation {
 
@@ -130,8 +131,13 @@ public final class Simulation {
     cluster.world().measure(reach);
     Outcome outcome = explained(cluster, seed, () -> run(cluster, scenario, seed));
     int clients = scenario.plainClients();
-    // The last three checks run on the mmap engine, and depend on its sizes and file format.
+    // Most of these checks run on the mmap engine, and depend on its sizes and file format.
     boolean knowsEngine = clients > 0 && options.engine() instanceof MmapEngineFactory;
+    if (knowsEngine && BackupDrill.runsIn(seed)) {
+      try (BackupDrill drill = new BackupDrill(seed)) {
+        outcome = plus(outcome, drill.run());
+      }
+    }
     if (clients > 0 && ShardOutage.runsIn(seed)) {
       VirtualCluster wide = ShardOutage.start(options, seed);
       return plus(outcome, wide, () -> new ShardOutage(wide, UnaryOperator.identity()).run());
@@ -151,11 +157,15 @@ public final class Simulation {
   /** Runs a check on a second cluster, and adds its calls to the outcome. */
   private static Outcome plus(Outcome outcome, VirtualCluster second, Supplier<Integer> check) {
     int calls = explained(second, outcome.seed(), check);
+    return plus(outcome, new Outcome(outcome.seed(), calls, 1, second.digest()));
+  }
+
+  private static Outcome plus(Outcome first, Outcome second) {
     return new Outcome(
-        outcome.seed(),
-        outcome.calls() + calls,
-        outcome.faults() + 1,
-        31 * outcome.digest() + second.digest());
+        first.seed(),
+        first.calls() + second.calls(),
+        first.faults() + second.faults(),
+        31 * first.digest() + second.digest());
   }
 
   /** Runs a check and closes its cluster. A failure gets the seed and the timeline. */

@@ -12,8 +12,6 @@ import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.Upkeep;
-import dev.quoin.kv.consensus.cluster.recovery.ClusterImport;
-import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
 import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
@@ -24,9 +22,6 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Endpoint;
-import dev.quoin.kv.tck.fault.CrashableFiles;
-import dev.quoin.kv.tck.reference.VirtualTime;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,6 +34,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -139,21 +135,29 @@ public final class VirtualCluster implements AutoCloseable {
   /** Closes this cluster, and starts another from a backup. Its time continues from this one's. */
   VirtualCluster restore(Image backup, SimulationOptions options, Upkeep upkeep) {
     close();
+    return fork(
+        ClusterDisks.restored(backup, nodes(), options, world.random().nextLong()),
+        options,
+        upkeep,
+        node -> {});
+  }
+
+  /**
+   * Starts a second cluster from disks, on a network of its own. Its time continues from this
+   * one's.
+   */
+  VirtualCluster fork(
+      ClusterDisks disks,
+      SimulationOptions options,
+      Upkeep upkeep,
+      Consumer<SimulatedNode> configure) {
     VirtualCluster next =
         new VirtualCluster(
             options, NodeLimits.TIGHT, node -> upkeep, options.nodes(), world.random().nextLong());
     next.world.time().advance(Duration.ofNanos(world.time().nanos()));
-    long seed = world.random().nextLong();
     for (SimulatedNode node : next.nodes.values()) {
-      // With the same seed, every disk gets the same directories of all nodes.
-      CrashableFiles disk = new CrashableFiles();
-      Platform platform = new VirtualTime(seed).platform().withFiles(disk);
-      ClusterImport.run(
-          backup,
-          next.nodes(),
-          Path.of("/"),
-          new NodeStorage(platform, options.log(), options.engine(), options.settings()));
-      node.useDisk(disk);
+      node.useDisk(disks.copy(node.name));
+      configure.accept(node);
       node.start();
     }
     next.checkReplicas();

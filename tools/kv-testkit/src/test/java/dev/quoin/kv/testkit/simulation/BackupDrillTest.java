@@ -1,0 +1,106 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.backup.BackupSchedule;
+import dev.quoin.kv.backup.Backups;
+import dev.quoin.kv.server.config.BackupConfig;
+import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.testkit.simulation.BackupDrill.Step;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Scheduled backups of simulated clusters. */
+class BackupDrillTest {
+  private static void run(long seed, Step... steps) {
+    try (BackupDrill drill = new BackupDrill(seed)) {
+      assertThat(drill.run(List.of(steps)).calls()).isPositive();
+    }
+  }
+
+  @Test
+  void clusterThatIsRolledBackDoesNotContinueTheArchive() {
+    run(1, Step.ROLLBACK);
+  }
+
+  @Test
+  void copyOfAClusterIsRefusedUntilItTakesOver() {
+    run(1, Step.TAKE_OVER);
+  }
+
+  @Test
+  void poolThatIsCreatedAfterTheClocksStepBackIsArchived() {
+    run(1, Step.CLOCK_STEP, Step.NEW_POOL);
+  }
+
+  @Test
+  void restoredClusterContinuesTheBackupsOfASplitPool() {
+    run(2, Step.SPLIT, Step.DISASTER);
+  }
+
+  @Test
+  @Tag("campaign")
+  void everyRestorableMomentRestoresExactly() {
+    long seed = Seeds.next("a backup drill");
+    LongStream.range(0, Seeds.rounds(100))
+        .parallel()
+        .forEach(
+            i -> {
+              try (BackupDrill drill = new BackupDrill(seed + i)) {
+                assertThat(drill.run().calls()).isPositive();
+              }
+            });
+  }
+
+  @Test
+  void nodesReportThatTheCatalogLeaderTakesNoBackups() {
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults().shards(1), 1)) {
+      String leader = BackupDrill.leader(cluster);
+      SimulatedNode other = cluster.node(leader.equals("n3") ? "n2" : "n3");
+      other.kill();
+      other.setBackupsAtStart(config(new SimulatedLocation()));
+      other.start();
+
+      cluster.until("a report", () -> other.facts().all().containsKey("backup_problem"));
+
+      assertThat(other.facts().all().get("backup_problem")).contains("no node writes backups");
+    }
+  }
+
+  @Test
+  void failoverLeavesNoGapInTheArchive() {
+    SimulatedLocation location = new SimulatedLocation();
+    SimulationOptions options = SimulationOptions.defaults();
+    try (VirtualCluster founded = VirtualCluster.start(options, 1);
+        VirtualCluster cluster =
+            founded.fork(
+                ClusterDisks.of(founded),
+                options,
+                VirtualCluster.QUICK_UPKEEP,
+                node -> node.setBackupsAtStart(config(location)));
+        Backups backups = location.open(cluster.world())) {
+      cluster.run(Duration.ofSeconds(5));
+      cluster.kill(BackupDrill.leader(cluster));
+      Instant killed = backups.latest().moment();
+      cluster.run(Duration.ofSeconds(6));
+
+      assertThat(backups.windows())
+          .singleElement()
+          .matches(window -> window.last().isAfter(killed));
+    }
+  }
+
+  private static BackupConfig config(SimulatedLocation location) {
+    BackupSchedule daily = BackupSchedule.every(Duration.ofDays(1));
+    return new BackupConfig(
+        platform -> location,
+        new BackupSchedule(daily.next(), Duration.ofSeconds(1), daily.retention(), daily.rate()),
+        null,
+        Path.of("/trials"));
+  }
+}
