@@ -6,11 +6,12 @@ package dev.quoin.kv.client;
  * <p>By default, any number of calls may wait. An asynchronous call then fails with {@code
  * OVERLOADED} only while the unfinished calls hold half of the {@linkplain
  * dev.quoin.kv.spi.runtime.ProcessMemory memory budget}. Leases and watches go ahead of the queue,
- * and calls to shards without a leader have further slots.
+ * and calls to shards without a leader have further slots. A call that has waited for half of its
+ * timeout lets newer ones pass, so that lasting overload does not make every call late.
  *
- * <p>With any lower {@code maxWaiting}, only these numbers count. Before a call is rejected, calls
- * to shards that have had no leader for 500 ms fail with {@code UNAVAILABLE}, to make room for
- * calls to other shards.
+ * <p>With any other options, only their two numbers count. Before a call is rejected, calls to
+ * shards that have had no leader for 500 ms fail with {@code UNAVAILABLE}, to make room for calls
+ * to other shards.
  *
  * @param maxCalls the maximum number of calls in flight; 4,096 by default
  * @param maxWaiting how many further calls may wait for a free slot, each until its deadline; calls

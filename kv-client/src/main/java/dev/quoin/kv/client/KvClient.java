@@ -139,7 +139,7 @@ public final class KvClient implements Kv, BackupSource {
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> transactAsync(
       Function<Transaction, T> work) {
-    return accepted.transactAsync(timeout, () -> transact(work));
+    return accepted.transactAsync(timeout, left -> transactions.run(work, left));
   }
 
   @Override

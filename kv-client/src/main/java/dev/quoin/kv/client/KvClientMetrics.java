@@ -123,7 +123,6 @@ public final class KvClientMetrics implements ClientListener {
   }
 
   private void gauge(KvClient owner, String name, Tags tags, ToDoubleFunction<KvClient> value) {
-
     gauges.add(
         Gauge.builder(PREFIX + name, owner, value)
             .tags(tags)

@@ -97,7 +97,8 @@ public final class EmbeddedKv implements Kv {
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> transactAsync(
       Function<Transaction, T> work) {
-    return store.accepted.transactAsync(store.options.timeout(), () -> transact(work));
+    return store.accepted.transactAsync(
+        store.options.timeout(), left -> transactions.run(work, left));
   }
 
   @Override

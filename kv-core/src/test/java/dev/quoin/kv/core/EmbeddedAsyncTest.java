@@ -80,6 +80,27 @@ class EmbeddedAsyncTest {
   }
 
   @Test
+  void theWaitForAThreadCountsTowardTheTimeoutOfATransaction() {
+    FakeClock clock = new FakeClock();
+    VirtualTime scheduler = new VirtualTime(1);
+    EmbeddedOptions options =
+        EmbeddedOptions.defaults()
+            .platform(Platform.system().withClock(clock).withScheduler(scheduler));
+    try (EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory.resolve("e")), options)) {
+      CompletableFuture<Boolean> late =
+          kv.transactAsync(
+              tx -> {
+                clock.advance(Duration.ofSeconds(6));
+                tx.put("k", utf8("a"), utf8("1"));
+                return true;
+              });
+      clock.advance(Duration.ofSeconds(6));
+      scheduler.run();
+      assertThat(codeOf(late)).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
+    }
+  }
+
+  @Test
   void asyncCallsNeverExceedTheConfiguredParallelism() {
     AtomicInteger running = new AtomicInteger();
     AtomicInteger maxRunning = new AtomicInteger();

@@ -48,7 +48,6 @@ public final class QuoinCacheManager implements CacheManager {
   private final Map<String, QuoinCache<?, ?>> caches = new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  /** One for each keyspace, shared by its caches. */
   QuoinCacheManager(QuoinCachingProvider provider, Settings settings) {
     this.provider = provider;
     this.settings = settings;
@@ -147,7 +146,6 @@ public final class QuoinCacheManager implements CacheManager {
       String name, Class<K> keyType, Class<V> valueType) {
     String where = bounded.contains(name) ? bounded.keyspace() : settings.keyspace();
     Keyspace keyspace = StoredEntries.call(() -> store.kv().keyspace(where));
-
     return new StoredEntries<>(
         keyspace,
         near.reader(name, keyspace),

@@ -115,7 +115,6 @@ final class StoredEntries<K, V> {
 
   private final Keyspace keyspace;
   private final @Nullable Function<Bytes, Optional<Entry>> near;
-
   private final String name;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
   private final Bytes prefix;
@@ -135,7 +134,6 @@ final class StoredEntries<K, V> {
       Class<V> valueType) {
     this.keyspace = keyspace;
     this.near = near;
-
     this.name = name;
     this.codec = codec;
     this.keyType = keyType;

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Limits the number of in-flight calls. Further calls wait in order.
  *
  * <p>Calls to a shard without a leader last until their deadlines, and must not keep the calls to
- * other shards out. They therefore move to slots of their own. If the application has limited the
- * number of waiting calls, no call exceeds its limits, and some fail early instead.
+ * other shards out. They therefore move to slots of their own. If the application has set its own
+ * limits, no call exceeds them, and some fail early instead.
  *
  * <p>It also enforces deadlines as a last resort. A transport times out a call on the I/O thread
  * that delivers its response. If that thread is blocked, this class fails the call shortly after
@@ -45,7 +45,6 @@ public final class Bulkhead implements Interceptor {
   private final Slots common;
   private final Slots leaderless;
   private final Set<Admitted> calls = ConcurrentHashMap.newKeySet();
-
   private final AtomicBoolean checkScheduled = new AtomicBoolean();
   private volatile boolean closing;
 
@@ -65,16 +64,22 @@ public final class Bulkhead implements Interceptor {
     this.common =
         new Slots(
             options.maxCalls(),
+            queuesAll,
             "a free slot (too many calls are in flight)",
             this::dispatchCommon,
             platform);
     this.leaderless =
-        new Slots(options.maxCalls(), "a leader of its shard", this::dispatchLeaderless, platform);
+        new Slots(
+            options.maxCalls(),
+            queuesAll,
+            "a leader of its shard",
+            this::dispatchLeaderless,
+            platform);
   }
 
   /** Returns whether only their memory limits the waiting calls. */
   public static boolean queuesAll(BulkheadOptions options) {
-    return options.maxWaiting() == Integer.MAX_VALUE;
+    return options.equals(BulkheadOptions.defaults());
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ public final class FailFast implements Interceptor {
 
     /** Returns a failure if every circuit breaker stays open beyond a deadline, otherwise null. */
     @Nullable KvException refusalUntil(long deadlineNanos);
+
+    /** Counts a call that has failed at once in the circuit breaker of a lost node. */
+    void recordRefusal();
 
     /** Looks for outages and for their end. Called after a timeout. */
     void probe();
@@ -47,7 +51,7 @@ public final class FailFast implements Interceptor {
     List<Outage> outages = targets.outagesOf(request);
     KvException refusal =
         !outages.isEmpty() && outages.stream().allMatch(each -> each.hasOutlasted(timeoutNanos))
-            ? refusal(outages.get(0))
+            ? refuse(outages.get(0))
             : targets.refusalUntil(context.deadlineNanos());
     if (refusal != null) {
       reply.failed(refusal);
@@ -59,7 +63,8 @@ public final class FailFast implements Interceptor {
         new ForwardingReply(reply) {
           @Override
           public void failed(KvException failure) {
-            if (failure.code().isRetryable()) {
+            // A long poll may have spent its time waiting for changes.
+            if (failure.code().isRetryable() && !RequestType.of(request).isLongPoll()) {
               recordIfTimedOut(context, request, timeoutNanos);
             }
             super.failed(failure);
@@ -67,7 +72,8 @@ public final class FailFast implements Interceptor {
         });
   }
 
-  private static KvException refusal(Outage outage) {
+  private KvException refuse(Outage outage) {
+    targets.recordRefusal();
     return KvException.notApplied(
         ErrorCode.UNAVAILABLE,
         "an outage has outlasted the timeout, so calls fail at once until it ends: "
@@ -80,11 +86,7 @@ public final class FailFast implements Interceptor {
     if (context.remainingNanos(now) > longestPauseNanos) {
       return;
     }
-    List<Outage> outages = targets.outagesOf(request);
-    // Half, because the client notices an outage late.
-    if (outages.stream().allMatch(each -> now - each.sinceNanos >= timeoutNanos / 2)) {
-      outages.forEach(each -> each.recordTimeout(timeoutNanos));
-    }
+    targets.outagesOf(request).forEach(outage -> outage.recordTimeout(timeoutNanos, now));
     targets.probe();
   }
 }

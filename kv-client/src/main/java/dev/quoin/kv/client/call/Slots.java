@@ -10,14 +10,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** A limited number of slots for calls in flight, and the calls that wait for one. Thread-safe. */
 final class Slots {
   private final int limit;
+  private final boolean postponesLate;
   private final Interceptor holder;
   private final WaitingCalls waiting;
   private final AtomicInteger taken = new AtomicInteger();
   private final SerialTask admit = new SerialTask(this::admitWaiting);
 
   /** {@code holder} receives each waiting call once it has a slot, and must release that slot. */
-  Slots(int limit, String awaited, Interceptor holder, Platform platform) {
+  Slots(int limit, boolean postponesLate, String awaited, Interceptor holder, Platform platform) {
     this.limit = limit;
+    this.postponesLate = postponesLate;
     this.holder = holder;
     this.waiting = new WaitingCalls(platform, awaited);
   }
@@ -69,6 +71,9 @@ final class Slots {
 
   private void admitWaiting() {
     while (waiting.size() > 0 && takeFree()) {
+      if (postponesLate) {
+        waiting.postponeLate();
+      }
       if (!waiting.startFirst(holder)) {
         taken.decrementAndGet();
       }

@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,10 @@ public final class WaitingCalls {
 
   @GuardedBy("this")
   private final Set<WaitingCall> queue = new LinkedHashSet<>();
+
+  /** The calls that {@link #postponeLate} has moved behind the others, oldest first. */
+  @GuardedBy("this")
+  private final Set<WaitingCall> late = new LinkedHashSet<>();
 
   private final RecentFailures recentFailures = new RecentFailures();
 
@@ -44,11 +49,11 @@ public final class WaitingCalls {
       reply.failed(expired());
       return Pending.ENDED;
     }
-    WaitingCall call = new WaitingCall(context, request, reply);
+    WaitingCall call = new WaitingCall(context, request, reply, remaining);
     call.attach(call.nextStage(), () -> drop(call, cancelled()));
     synchronized (this) {
       queue.add(call);
-      size = queue.size();
+      size = queue.size() + late.size();
       call.timer =
           platform.scheduler().schedule(() -> drop(call, expired()), Duration.ofNanos(remaining));
     }
@@ -69,17 +74,33 @@ public final class WaitingCalls {
     recentFailures.clear();
   }
 
+  /**
+   * Moves the first calls behind all others if they have waited for half of their time. Under
+   * lasting overload, strict order would start every call too late to succeed.
+   */
+  synchronized void postponeLate() {
+    long now = platform.clock().nanos();
+    for (Iterator<WaitingCall> calls = queue.iterator(); calls.hasNext(); ) {
+      WaitingCall first = calls.next();
+      if (first.context.remainingNanos(now) > first.allowedNanos / 2) {
+        return;
+      }
+      calls.remove();
+      late.add(first);
+    }
+  }
+
   /** Removes and returns the oldest call, or returns null if the queue is empty. */
   public @Nullable WaitingCall poll() {
     WaitingCall first;
     synchronized (this) {
-      Iterator<WaitingCall> calls = queue.iterator();
+      Iterator<WaitingCall> calls = (queue.isEmpty() ? late : queue).iterator();
       if (!calls.hasNext()) {
         return null;
       }
       first = calls.next();
       calls.remove();
-      size = queue.size();
+      size = queue.size() + late.size();
     }
     first.stopTimer();
     return first;
@@ -109,7 +130,7 @@ public final class WaitingCalls {
   public void fail(Predicate<Request> filter, KvException failure) {
     List<WaitingCall> all;
     synchronized (this) {
-      all = List.copyOf(queue);
+      all = Stream.concat(late.stream(), queue.stream()).toList();
     }
     all.stream().filter(call -> filter.test(call.request)).forEach(call -> drop(call, failure));
   }
@@ -117,8 +138,8 @@ public final class WaitingCalls {
   private void drop(WaitingCall call, KvException failure) {
     boolean waited;
     synchronized (this) {
-      waited = queue.remove(call);
-      size = queue.size();
+      waited = queue.remove(call) || late.remove(call);
+      size = queue.size() + late.size();
     }
     if (waited) {
       call.stopTimer();
@@ -143,9 +164,11 @@ public final class WaitingCalls {
     private final RequestContext context;
     private final Request request;
     private final Reply reply;
+    private final long allowedNanos;
     private volatile Scheduler.@Nullable Cancellable timer;
 
-    private WaitingCall(RequestContext context, Request request, Reply reply) {
+    private WaitingCall(RequestContext context, Request request, Reply reply, long allowedNanos) {
+      this.allowedNanos = allowedNanos;
       this.context = context;
       this.request = request;
       this.reply = reply;

@@ -89,14 +89,13 @@ final class NodeBreaker {
     breakers.remove(breaker);
   }
 
-  /** Records a failed handshake, which proves that the node is there. */
-  void recordRejection() {
+  /** Ends the outage of the node. */
+  void recordReached() {
     reachability.recordResponse();
   }
 
   /** Records a response. Reports no duration, because the breaker never treats a call as slow. */
   void recordResponse() {
-    reachability.recordResponse();
     BreakerState before = state();
     breaker.onSuccess(0, TimeUnit.NANOSECONDS);
     if (stateOf(breaker) != before) {
@@ -112,13 +111,31 @@ final class NodeBreaker {
     publishState();
   }
 
-  /** Records a failure that the node's silence caused, and for how long that has lasted. */
-  void recordSilence(KvException failure, long silentNanos) {
+  /** Records that the node has no connection left, and for how long it has been silent. */
+  void recordLoss(KvException failure, long silentNanos) {
     reachability.recordSilence(clock.nanos() - silentNanos, failure);
-    recordFailure(failure);
+    recordSilence(failure);
   }
 
-  private synchronized void recordFailure(KvException failure) {
+  /** Counts a call that was not even tried if the node is lost, so that the breaker shows it. */
+  void recordRefusal() {
+    KvException last = lastFailure;
+    if (outage() != null && last != null && state() == BreakerState.CLOSED) {
+      recordSilence(last);
+    } else {
+      countRejection();
+    }
+  }
+
+  /** Lets Resilience4j count and publish a call that an open breaker rejects. */
+  private void countRejection() {
+    if (state == BreakerState.OPEN) {
+      boolean unused = breaker.tryAcquirePermission();
+    }
+  }
+
+  /** Records a failure that the node's silence caused. */
+  synchronized void recordSilence(KvException failure) {
     lastFailure = failure;
     if (state() == BreakerState.HALF_OPEN) {
       breaker.transitionToOpenState();
@@ -130,10 +147,7 @@ final class NodeBreaker {
 
   /** Returns the failure for a call that the breaker rejects, with the last cause. */
   KvException refusal() {
-    if (state == BreakerState.OPEN) {
-      // Lets Resilience4j count and publish the rejection.
-      boolean unused = breaker.tryAcquirePermission();
-    }
+    countRejection();
     String message = "the circuit breaker for " + endpoint + " is open after repeated failures";
     KvException last = lastFailure;
     return last == null

@@ -127,6 +127,11 @@ public final class Nodes implements Interceptor {
         : null;
   }
 
+  /** Counts a call that has failed at once as an attempt on the node whose turn it was. */
+  public void recordRefusal() {
+    choose(members, null).breaker().recordRefusal();
+  }
+
   private List<Node> candidates() {
     List<Node> all = new ArrayList<>(members);
     all.addAll(seeds);

@@ -159,7 +159,11 @@ final class Pool implements Interceptor {
   }
 
   /** Records a response to a call or ping, which may be an error. */
-  void answered() {
+  void answered(PooledConnection source) {
+    // The last responses of a node that is shutting down do not mean that it has returned.
+    if (breaker.outage() != null && source.isUsable()) {
+      breaker.recordReached();
+    }
     breaker.recordResponse();
   }
 
@@ -175,14 +179,14 @@ final class Pool implements Interceptor {
   void unanswered(@Nullable PooledConnection used, KvException failure, long waitedNanos) {
     PooledConnection witness = used == null ? anyUsable() : used;
     if (witness == null) {
-      recordSilence(failure, waitedNanos);
+      recordLoss(failure, waitedNanos);
       return;
     }
     Runnable judge =
         () -> {
           if (witness.pingAgeNanos() >= silenceNanos()
               && open.stream().allMatch(each -> each.silentNanos() >= silenceNanos())) {
-            recordSilence(failure, witness.pingAgeNanos());
+            breaker.recordSilence(failure);
           }
         };
     long remaining = silenceNanos() - witness.pingAgeNanos();
@@ -194,13 +198,13 @@ final class Pool implements Interceptor {
     }
   }
 
-  private void recordSilence(KvException failure, long silentNanos) {
+  private void recordLoss(KvException failure, long silentNanos) {
     synchronized (this) {
       if (terminalFailure != null) {
         return;
       }
     }
-    breaker.recordSilence(failure, silentNanos);
+    breaker.recordLoss(failure, silentNanos);
   }
 
   /** Returns for how long a pinged node must send nothing to be considered silent. */
@@ -435,7 +439,8 @@ final class Pool implements Interceptor {
     if (mayBeSilence(failure.code())) {
       unanswered(null, failure, waitedNanos);
     } else if (failure.code() != ErrorCode.CLOSED) {
-      breaker.recordRejection();
+      // A node that rejects the handshake is there, and callers must see its reason.
+      breaker.recordReached();
     }
     listener.connectFailed(endpoint, failure);
     backOff(failure, 1);

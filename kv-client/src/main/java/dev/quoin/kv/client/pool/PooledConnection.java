@@ -200,7 +200,7 @@ final class PooledConnection {
     }
     endPing();
     switch (code) {
-      case DEADLINE_EXCEEDED -> pool.answered();
+      case DEADLINE_EXCEEDED -> pool.answered(this);
       case CLOSED, CANCELLED -> close();
       case UNAUTHENTICATED -> pool.renew(this);
       default -> recordResponse();
@@ -230,7 +230,7 @@ final class PooledConnection {
       lastResponseNanos = now;
       responded = true;
     }
-    pool.answered();
+    pool.answered(this);
   }
 
   /**
@@ -324,7 +324,9 @@ final class PooledConnection {
       return !holdsSlot
           && failure.code() == ErrorCode.DEADLINE_EXCEEDED
           && context.remainingNanos(clock.nanos()) <= 0
-          && connection.silentNanos() < 2 * pool.silenceNanos();
+          && connection.silentNanos() < 2 * pool.silenceNanos()
+          // The latest bytes were not those of a complete response, such as a pong.
+          && connection.silentNanos() < unansweredNanos() - 2 * RESPONSE_RESOLUTION_NANOS;
     }
 
     private boolean needsNewLogin(KvException failure) {

@@ -5,19 +5,19 @@ import dev.quoin.kv.client.call.Outage;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a node is lost, which it is from its first silence to its next response. Unlike the
- * circuit breaker, this does not depend on the number of calls. Logs each change. Thread-safe.
+ * Whether a node is lost, which it is from the failure of its last connection to its next response.
+ * Unlike the circuit breaker, this does not depend on the number of calls. Logs each change.
+ * Thread-safe.
  */
 final class Reachability {
   private static final Logger LOG = System.getLogger(Reachability.class.getName());
 
   private final String client;
   private final Endpoint endpoint;
-  private final AtomicReference<@Nullable Outage> outage = new AtomicReference<>();
+  private volatile @Nullable Outage outage;
 
   Reachability(String client, Endpoint endpoint) {
     this.client = client;
@@ -25,11 +25,12 @@ final class Reachability {
   }
 
   @Nullable Outage outage() {
-    return outage.get();
+    return outage;
   }
 
-  void recordSilence(long sinceNanos, KvException cause) {
-    if (outage.get() == null && outage.compareAndSet(null, new Outage(sinceNanos, cause))) {
+  synchronized void recordSilence(long sinceNanos, KvException cause) {
+    if (outage == null) {
+      outage = new Outage(sinceNanos, cause);
       LOG.log(
           Level.WARNING,
           "client %s cannot reach node %s, and keeps trying: %s"
@@ -37,8 +38,9 @@ final class Reachability {
     }
   }
 
-  void recordResponse() {
-    if (outage.get() != null && outage.getAndSet(null) != null) {
+  synchronized void recordResponse() {
+    if (outage != null) {
+      outage = null;
       LOG.log(Level.INFO, "client %s reaches node %s again".formatted(client, endpoint));
     }
   }

@@ -120,6 +120,11 @@ public final class Router implements Interceptor, FailFast.Targets {
   }
 
   @Override
+  public void recordRefusal() {
+    nodes.recordRefusal();
+  }
+
+  @Override
   public void probe() {
     if (maps.table() != null) {
       maps.refresh(null);

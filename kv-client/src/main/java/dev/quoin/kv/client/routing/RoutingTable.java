@@ -16,11 +16,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A shard map indexed to find the group of a request. Immutable, except for the groups. */
 final class RoutingTable {
+  private static final long CATALOG_GROUP = 0;
+
   private final String clusterId;
   private final long history;
   private final long epoch;
@@ -114,8 +117,15 @@ final class RoutingTable {
 
   /** Returns the outages of the Raft groups that may serve a request, if each has one. */
   List<Outage> outagesOf(Request request) {
-    Route route = lacksLeaders ? keyspaces.get(request.keyspace()) : null;
-    if (route == null || route.isEventual()) {
+    if (!lacksLeaders || request.keyspace() == null) {
+      return List.of();
+    }
+    Route route = keyspaces.get(request.keyspace());
+    if (route == null) {
+      // Only the catalog can create the keyspace, or confirm that it does not exist.
+      return Optional.ofNullable(groups.get(CATALOG_GROUP)).map(ReplicaGroup::outage).stream()
+          .toList();
+    } else if (route.isEventual()) {
       return List.of();
     }
     ReplicaGroup only = groupOf(request);

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -95,19 +96,35 @@ class BulkheadTest {
 
   @Test
   void explicitLimitsCountOnlyCalls() {
-    fixture.builder.bulkhead(new BulkheadOptions(1, 1_000_000));
+    fixture.builder.bulkhead(new BulkheadOptions(1, Integer.MAX_VALUE));
     assertThat(putMoreThanFits(fixture.client().keyspace("users").async())).isNotDone();
   }
 
   @Test
   void callsOfLeasesGoAheadOfTheQueue() {
-    fixture.builder.bulkhead(new BulkheadOptions(1, Integer.MAX_VALUE));
-    gets(5);
+    gets(5_000);
     ClientFixture.ignore(fixture.client().keyspace(Leases.KEYSPACE).async().get(KEY));
     fixture.advanceMillis(10);
-    assertThat(fixture.node.calls)
-        .extracting(call -> call.request.keyspace())
-        .containsExactly("users", Leases.KEYSPACE);
+    assertThat(fixture.client().status().callsInFlight()).isEqualTo(4096 + 1);
+  }
+
+  /** The pool's 1,024 slots serve about 10,000 calls a second, and 15,000 are offered. */
+  @Test
+  void lastingOverloadKeepsTheThroughput() {
+    fixture.node.behaviour =
+        call -> fixture.time.schedule(() -> ClientFixture.answer(call), Duration.ofMillis(100));
+    AsyncKeyspace keyspace = fixture.withTimeout(Duration.ofSeconds(1));
+    AtomicInteger served = new AtomicInteger();
+    for (int second = 0; second < 4; second++) {
+      served.set(0);
+      for (int i = 1; i <= 15_000; i++) {
+        ClientFixture.ignore(keyspace.get(KEY).thenRun(served::incrementAndGet));
+        if (i % 150 == 0) {
+          fixture.advanceMillis(10);
+        }
+      }
+    }
+    assertThat(served).hasValueGreaterThan(9_000);
   }
 
   @Test

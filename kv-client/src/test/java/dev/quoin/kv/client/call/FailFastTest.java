@@ -119,6 +119,16 @@ class FailFastTest {
   }
 
   @Test
+  void aCallThatBeganBeforeTheOutageDoesNotMakeItSeemLonger() {
+    CompletableFuture<?> early = fixture.keyspace().get(KEY);
+    fixture.advanceMillis(4_000);
+    fixture.node.die();
+    fixture.advanceMillis(6_000);
+    assertThat(early).isCompletedExceptionally();
+    assertThat(fixture.keyspace().get(KEY)).isNotDone();
+  }
+
+  @Test
   void aSlowCallOnAHealthyNodeIsNoOutage() {
     timeOut(10_000);
     assertServed();
@@ -171,7 +181,14 @@ class FailFastTest {
     try {
       fixture.builder.name("logged");
       assertServed();
+      fixture.node.calls.clear();
+      fixture.node.behaviour = call -> {};
+      ignore(fixture.keyspace().get(KEY));
+      fixture.advanceMillis(5);
+      fixture.node.drain();
       fixture.node.die();
+      fixture.advanceMillis(100);
+      ClientFixture.answer(fixture.node.take());
       fixture.advanceMillis(60_000);
       fixture.node.restart();
       fixture.advanceMillis(60_000);

@@ -13,6 +13,7 @@ import dev.quoin.kv.client.ClusterFixture;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -84,6 +85,24 @@ class BreakersTest {
     fixture.node.restart();
     fixture.advanceMillis(2_000);
     assertThat(states).containsExactly(State.OPEN, State.HALF_OPEN, State.CLOSED);
+  }
+
+  @Test
+  void callsThatFailAtOnceOpenTheBreakerAndCountAsNotPermitted() {
+    ClientFixture fixture = connected();
+    for (int i = 0; i < 50; i++) {
+      assertServed(fixture);
+    }
+    fixture.node.die();
+    var brief = fixture.withTimeout(Duration.ofSeconds(2));
+    ignore(brief.get(KEY));
+    fixture.advanceMillis(2_000);
+    assertThat(breaker().getState()).isEqualTo(State.CLOSED);
+    for (int i = 0; i < 30; i++) {
+      assertThat(brief.get(KEY)).isCompletedExceptionally();
+    }
+    assertThat(breaker().getState()).isEqualTo(State.OPEN);
+    assertThat(breaker().getMetrics().getNumberOfNotPermittedCalls()).isPositive();
   }
 
   @Test

@@ -15,6 +15,8 @@ import dev.quoin.kv.client.ClusterFixture;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -80,15 +82,15 @@ class LostShardTest {
 
   @Test
   void aBurstForAShardWithoutALeaderDelaysNoOtherShardAndRidesOutTheElection() {
-    cluster.builder.bulkhead(new BulkheadOptions(4, Integer.MAX_VALUE));
+
     loseTheLeader();
-    var burst = Stream.generate(() -> cluster.keyspace().put(lost, VALUE)).limit(100).toList();
+    var burst = Stream.generate(() -> cluster.keyspace().put(lost, VALUE)).limit(9_000).toList();
     CompletableFuture<?> other = cluster.keyspace().put(healthy, VALUE);
     cluster.advanceMillis(1_000);
     assertAnswered(other);
     assertThat(cluster.client().status().callsInFlight())
         .as("the common slots and as many again")
-        .isBetween(4, 8);
+        .isBetween(4096, 2 * 4096);
     cluster.leaders.put(1L, "n3");
     cluster.publish();
     cluster.advanceMillis(2_000);
@@ -123,6 +125,27 @@ class LostShardTest {
     CompletableFuture<?> later = cluster.keyspace().put(lost, VALUE);
     cluster.advanceMillis(50);
     assertAnswered(later);
+  }
+
+  @Test
+  void aKeyspaceThatWasNeverWrittenFailsAtOnceWhileTheCatalogHasNoLeader() {
+    for (String name : cluster.members) {
+      ShardMap map = cluster.node(name).map;
+      Map<String, ShardMap.Pool> pools = new TreeMap<>(map.pools());
+      pools.put(
+          "catalog",
+          new ShardMap.Pool("catalog", List.of(new ShardMap.Shard(0, cluster.members, null)), 0));
+      cluster.node(name).map =
+          new ShardMap(map.clusterId(), map.epoch(), map.nodes(), pools, map.keyspaces());
+      cluster.node(name).behaviour = call -> {};
+    }
+    var unknown = cluster.client().keyspace("unknown").async();
+    CompletableFuture<?> first = unknown.get(lost);
+    cluster.advanceMillis(10_001);
+    assertThat(first).isCompletedExceptionally();
+    CompletableFuture<?> refused = unknown.get(lost);
+    cluster.advanceMillis(1);
+    assertThat(failure(refused)).hasMessageContaining("group 0 has no leader");
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -160,9 +161,9 @@ public final class AcceptedCalls {
     }
   }
 
-  /** Runs a transaction on a background thread, unless it waits longer than the timeout for one. */
+  /** Runs a transaction on a background thread, and passes it what is left of the timeout. */
   public <T extends @Nullable Object> CompletableFuture<T> transactAsync(
-      Duration timeout, Supplier<T> transaction) {
+      Duration timeout, Function<Duration, T> transaction) {
     KvException refusal = callbacks.checkRoom();
     refusal = refusal != null ? refusal : accept(CALL_BYTES);
     if (refusal != null) {
@@ -180,15 +181,16 @@ public final class AcceptedCalls {
   }
 
   private <T extends @Nullable Object> void run(
-      Supplier<T> transaction, long deadlineNanos, CompletableFuture<T> future) {
+      Function<Duration, T> transaction, long deadlineNanos, CompletableFuture<T> future) {
     try {
-      if (platform.clock().nanos() - deadlineNanos >= 0) {
+      long leftNanos = deadlineNanos - platform.clock().nanos();
+      if (leftNanos <= 0) {
         throw KvException.notApplied(
             ErrorCode.DEADLINE_EXCEEDED,
             "the deadline passed while the transaction was waiting for a thread");
       }
       if (!future.isDone()) {
-        T result = continueWith(transaction);
+        T result = continueWith(() -> transaction.apply(Duration.ofNanos(leftNanos)));
         callbacks.execute(() -> future.complete(result));
       }
     } catch (Throwable e) {

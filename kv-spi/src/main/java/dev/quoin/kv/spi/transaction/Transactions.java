@@ -33,6 +33,11 @@ public final class Transactions {
     return runner.run(work);
   }
 
+  /** Like {@link #run(Function)}, for a transaction that has already spent part of its timeout. */
+  public <T extends @Nullable Object> T run(Function<Transaction, T> work, Duration left) {
+    return runner.run(work, left);
+  }
+
   /** Implements {@link dev.quoin.kv.Kv#transact(TransactionRequest)}. */
   public TransactionResult run(TransactionRequest request) {
     return runner.run(request);

@@ -74,7 +74,6 @@ final class CacheEntries {
 
   private final Store store;
   private final Keyspace keyspace;
-
   private final Bytes prefix;
   private final Expiry expiry;
   private final Failures failures;
@@ -83,7 +82,6 @@ final class CacheEntries {
   CacheEntries(Store store, Bytes prefix, Expiry expiry, Failures failures) {
     this.store = store;
     this.keyspace = store.limited();
-
     this.prefix = prefix;
     this.expiry = expiry;
     this.failures = failures;

@@ -46,8 +46,13 @@ public final class TransactionRunner {
 
   /** Implements {@link dev.quoin.kv.Kv#transact(Function)}. */
   public <T extends @Nullable Object> T run(Function<Transaction, T> work) {
+    return run(work, timeout);
+  }
+
+  /** Runs a transaction within what is left of its timeout. */
+  public <T extends @Nullable Object> T run(Function<Transaction, T> work, Duration left) {
     EscapedWrites.checkTransaction();
-    long end = platform.clock().nanos() + timeout.toNanos();
+    long end = platform.clock().nanos() + left.toNanos();
     ConflictQueues.@Nullable Turn turn = null;
     Check conflict = null;
     try {

@@ -69,8 +69,8 @@ final class Bank {
         new Thread(
             () -> {
               while (!stopping) {
-                call(name, call);
-                sleep(pauseMillis);
+                // During an outage, calls fail at once.
+                sleep(call(name, call) ? pauseMillis : PAUSE_MILLIS);
               }
             },
             name);
@@ -89,9 +89,9 @@ final class Bank {
 
   /**
    * Times a call and each of its attempts. Attempts are timed separately because a call that
-   * retries after conflicts is slow but not stuck.
+   * retries after conflicts is slow but not stuck. Returns whether it succeeded.
    */
-  private void call(String name, Consumer<Runnable> call) {
+  private boolean call(String name, Consumer<Runnable> call) {
     long began = System.nanoTime();
     AtomicLong attemptBegan = new AtomicLong(began);
     Runnable lap =
@@ -111,6 +111,7 @@ final class Bank {
     }
     lap.run();
     faultLog.recordCall(end, System.nanoTime() - began);
+    return end.equals(name);
   }
 
   private void transfer(Kv kv, SplittableRandom random, Runnable onAttempt) {
