@@ -48,7 +48,7 @@ class ExactlyOnceTest {
     int inDoubt;
 
     Worker(int number, Duration timeout) {
-      this.keyspace = fixture.client().keyspace("users").async().withTimeout(timeout);
+      this.keyspace = fixture.withTimeout(timeout);
       this.key = Bytes.utf8("counter-" + number);
     }
 
@@ -65,7 +65,8 @@ class ExactlyOnceTest {
                     if (failure == null) {
                       increment(left, found);
                     } else {
-                      increment(left);
+                      // A call fails at once while the breaker stays open beyond its deadline.
+                      fixture.time.schedule(() -> increment(left), Duration.ofMillis(250));
                     }
                   });
     }
