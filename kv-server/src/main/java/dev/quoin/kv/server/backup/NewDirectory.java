@@ -33,7 +33,7 @@ public final class NewDirectory implements AutoCloseable {
     this.path = path;
     this.existed = files.exists(path);
     try {
-      files.createDirectories(path);
+      files.createPrivateDirectory(path);
       List<Path> found = IgnoredFiles.exclude(files.list(path));
       if (!found.isEmpty()) {
         throw KvException.notApplied(

@@ -190,7 +190,8 @@ final class SimulatedNode {
             false,
             limits.snapshotEvery(),
             upkeep.parentRetention(),
-            cluster -> cluster.memoryBytes(memoryBytes).executions(world::newExecutionListener));
+            cluster -> cluster.memoryBytes(memoryBytes).executions(world::newExecutionListener),
+            SimulatedLogins::hash);
     Node node = NodeAssembly.start(builder, tuning);
     running =
         new Running(
@@ -229,26 +230,16 @@ final class SimulatedNode {
             options.settings());
     ListenerConfig listener =
         new ListenerConfig("main", LoopbackTransport.NAME, ListenOptions.at(endpoint), Map.of());
-    NodeConfig plain =
-        new NodeConfig(
-            name,
-            "simulation",
-            cluster,
-            store,
-            limits.sessions(),
-            List.of(listener),
-            dispatch(),
-            Duration.ZERO);
     return new NodeConfig(
         name,
-        plain.clusterId(),
+        "simulation",
         cluster,
         store,
-        plain.sessions(),
-        plain.listeners(),
-        plain.dispatch(),
-        plain.shutdownTimeout(),
-        plain.security(),
+        limits.sessions(),
+        List.of(listener),
+        dispatch(),
+        Duration.ZERO,
+        SimulatedLogins.security(options),
         backup);
   }
 

@@ -125,11 +125,12 @@ public final class Simulation {
    */
   public Outcome run(long seed) {
     Scenario scenario = overrides.apply(Scenario.of(seed, options.shards(), maxShards));
+    SimulationOptions chosen = SimulatedLogins.choose(options, seed);
     VirtualCluster cluster =
-        scenario.membership().start(options.shards(scenario.shards()), scenario.limits(), seed);
+        scenario.membership().start(chosen.shards(scenario.shards()), scenario.limits(), seed);
     cluster.world().trace().say(scenario.toString());
     cluster.world().measure(reach);
-    Outcome outcome = explained(cluster, seed, () -> run(cluster, scenario, seed));
+    Outcome outcome = explained(cluster, seed, () -> run(cluster, chosen, scenario, seed));
     int clients = scenario.plainClients();
     // Most of these checks run on the mmap engine, and depend on its sizes and file format.
     boolean knowsEngine = clients > 0 && options.engine() instanceof MmapEngineFactory;
@@ -139,8 +140,15 @@ public final class Simulation {
       }
     }
     if (clients > 0 && ShardOutage.runsIn(seed)) {
-      VirtualCluster wide = ShardOutage.start(options, seed);
-      return plus(outcome, wide, () -> new ShardOutage(wide, UnaryOperator.identity()).run());
+      SimulationOptions own = SimulatedLogins.choose(options, seed);
+      VirtualCluster wide = ShardOutage.start(own, seed);
+      return plus(
+          outcome,
+          wide,
+          () -> {
+            SimulatedLogins.setUp(wide, own);
+            return new ShardOutage(wide, UnaryOperator.identity()).run();
+          });
     } else if (knowsEngine && Overfill.runsIn(seed)) {
       VirtualCluster small = Overfill.start(seed);
       return plus(outcome, small, () -> new Overfill(small).run());
@@ -180,10 +188,15 @@ public final class Simulation {
     }
   }
 
-  private Outcome run(VirtualCluster cluster, Scenario scenario, long seed) {
+  private Outcome run(
+      VirtualCluster cluster, SimulationOptions chosen, Scenario scenario, long seed) {
     int clients = scenario.plainClients();
     int transacting = scenario.transactionClients();
+    boolean hasUsers = SimulatedLogins.setUp(cluster, chosen);
     List<ClientLoop> loops = loops(cluster, scenario);
+    if (hasUsers) {
+      loops.add(new RevokingClient(cluster, scenario));
+    }
     // A run of transactions alone must find their defects without this workload.
     RangeDeleter deleter =
         clients == 0 && transacting > 0 ? null : new RangeDeleter(cluster, clients == 0);
