@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class StoreExport implements Export, AutoCloseable {
   static final Bytes IDENTITY = Bytes.utf8("identity");
+  private static final Bytes COPY = Bytes.utf8("copy");
   private static final long GROUP = 0;
 
   private record Frozen(Snapshot snapshot, Layout layout) {}
@@ -49,11 +50,17 @@ public final class StoreExport implements Export, AutoCloseable {
 
   /** Returns an export of a snapshot, which must be closed. It adds no cost to writes. */
   public static StoreExport frozen(EmbeddedKv kv) {
+    return frozen(kv, 0);
+  }
+
+  /** Like {@link #frozen(EmbeddedKv)}, for a snapshot that is dated after a time. */
+  public static StoreExport frozen(EmbeddedKv kv, long afterMillis) {
     StoreExport live = live(kv);
     EmbeddedStore store = kv.store();
     String identity = live.identity();
     return live.withAllLocks(
         () -> {
+          EngineExport.advance(store.revisions.time(), afterMillis);
           Layout layout = live.layout(identity);
           EngineExport.advance(store.revisions.time(), layout.millis());
           return new StoreExport(store, new Frozen(store.engine.snapshot(), layout));
@@ -89,6 +96,13 @@ public final class StoreExport implements Export, AutoCloseable {
   static void saveIdentity(StorageEngine engine, String identity) {
     Bytes record = MetaRecord.seal(IDENTITY, Bytes.utf8(identity));
     engine.put(engine.table(MetaRecord.TABLE), IDENTITY, record, Durability.SYNC);
+  }
+
+  @Override
+  public String copyId() {
+    store.checkOpen();
+    Bytes record = store.engine.get(store.engine.table(MetaRecord.TABLE), COPY);
+    return record == null ? "" : Bytes.copyOf(MetaRecord.open(COPY, record)).toUtf8();
   }
 
   private String timeline() {
@@ -199,6 +213,8 @@ public final class StoreExport implements Export, AutoCloseable {
     KeyspaceDirectory.save(engine, meta, layout.definitions().values(), layout.lastKeyspace());
     RevisionSource.save(engine, meta, rows.nextIndex(), HybridLogicalClock.at(layout.millis() + 1));
     saveIdentity(engine, layout.store());
+    Bytes copyId = Bytes.utf8("%016x".formatted(random.nextLong()));
+    engine.put(meta, COPY, MetaRecord.seal(COPY, copyId), StoreLayout.unlogged(engine));
     engine.sync();
     StoreLayout.EMBEDDED.mark(engine);
   }

@@ -113,12 +113,19 @@ public final class Backup {
    */
   public BackupInfo to(Backups backups) {
     if (kv instanceof EmbeddedKv embedded) {
-      try (StoreExport frozen = StoreExport.frozen(embedded)) {
-        return run(frozen, backups.repository());
+      Repository repository = backups.repository();
+      Export live = StoreExport.live(embedded);
+      Runnable checkOwner = admit(live, repository);
+      long floor = ChangeCapture.floor(repository, live.layout());
+      try (StoreExport frozen =
+          ChangeCapture.afterFloor(repository, floor, () -> StoreExport.frozen(embedded, floor))) {
+        return BackupRun.run(frozen, repository, rate, full, checkOwner);
       }
     }
     RemoteExport source = new RemoteExport(((BackupSource) kv)::export);
-    BackupInfo info = run(source, backups.repository());
+    BackupInfo info =
+        BackupRun.run(
+            source, backups.repository(), rate, full, admit(source, backups.repository()));
     if (source.lacksSupplement()) {
       backups
           .repository()
@@ -129,13 +136,14 @@ public final class Backup {
     return info;
   }
 
-  private BackupInfo run(Export source, Repository repository) {
+  /** Waits until the store may write, and returns a check that it still may. */
+  private Runnable admit(Export source, Repository repository) {
     Ownership ownership = new Ownership(source, repository, Claim.MAX_RENEWAL);
     if (takesOver) {
       ownership.takeOver();
     } else {
       ownership.awaitAdmission();
     }
-    return BackupRun.run(source, repository, rate, full, ownership::check);
+    return ownership::check;
   }
 }

@@ -159,7 +159,8 @@ public final class Backups implements AutoCloseable {
   }
 
   /**
-   * Like {@link #at}, for the latest moment that can be restored.
+   * Like {@link #at}, for the latest moment that was backed up. If damage has made that moment
+   * unrestorable, the restore fails and names the nearest intact ones.
    *
    * @throws KvException NOT_FOUND if there are no backups; INVALID_ARGUMENT if a wrong clock has
    *     dated the latest moment in the future

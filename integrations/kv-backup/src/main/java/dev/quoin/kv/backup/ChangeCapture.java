@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +30,6 @@ import org.jspecify.annotations.Nullable;
 final class ChangeCapture {
   /** Nodes keep changes only in memory, so they are polled far more often than segments end. */
   static final Duration POLL = Duration.ofMillis(200);
-
-  /**
-   * How far a store's time is advanced to follow another store's backups. Nodes accept a minute.
-   */
-  private static final long MAX_ADVANCE_MILLIS = 50_000;
 
   private final Export source;
   private final Retries retries;
@@ -100,7 +96,8 @@ final class ChangeCapture {
     long from = 0;
     long floor = floor(repository, before);
     for (long group : before.orderedGroups()) {
-      Export.Mark mark = sealAfterBackups(source, repository, group, floor);
+      Export.Mark mark =
+          afterFloor(repository, floor, () -> retries.callNodes(() -> source.seal(group, floor)));
       positions.put(group, mark.position());
       from = Math.max(from, mark.millis());
     }
@@ -116,27 +113,27 @@ final class ChangeCapture {
    * clock is behind, would otherwise write a second history for moments that the location already
    * holds.
    */
-  private static long floor(Repository repository, Layout layout) {
+  static long floor(Repository repository, Layout layout) {
     return Stream.concat(repository.backups().stream(), repository.segments().stream())
         .filter(
             name ->
                 name.timeline().equals(layout.timeline())
-                    || name.until() - layout.millis() < MAX_ADVANCE_MILLIS)
+                    || !Timelines.isFuture(name.until(), repository.platform.clock()))
         .mapToLong(ManifestName::until)
         .max()
         .orElse(0);
   }
 
-  private static Export.Mark sealAfterBackups(
-      Export source, Repository repository, long group, long floor) {
+  /** Runs a call that advances the time of a store to its {@link #floor}. */
+  static <T> T afterFloor(Repository repository, long floor, Supplier<T> advance) {
     try {
-      return repository.retries.callNodes(() -> source.seal(group, floor));
+      return advance.get();
     } catch (KvException e) {
       throw e.code() != ErrorCode.CONDITION_FAILED
           ? e
           : KvException.notApplied(
               e.code(),
-              "the backups in %s end at %s, more than a minute ahead of this store's time; correct the clocks, or use a new location"
+              "the backups in %s end at %s, more than a minute ahead of this store's time; wait, correct the clocks, or use a new location"
                   .formatted(repository.target, Instant.ofEpochMilli(floor)),
               e);
     }

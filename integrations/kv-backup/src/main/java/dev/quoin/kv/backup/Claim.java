@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * former owner therefore cannot overwrite its successor's claim. Immutable.
  *
  * @param timeline the owner's timeline
+ * @param copy the id that the owner keeps across restarts, if it has one
  * @param owner the owner's name, for messages
  * @param group the group of {@code seal}
  * @param seal a recent seal, which sets a cluster apart from a copy of its disks
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
  */
 record Claim(
     String timeline,
+    String copy,
     String owner,
     long group,
     Witness seal,
@@ -102,11 +104,11 @@ record Claim(
   }
 
   Claim released(Report last) {
-    return new Claim(timeline, owner, group, seal, millis, renewal, true, last);
+    return new Claim(timeline, copy, owner, group, seal, millis, renewal, true, last);
   }
 
   Bytes encode() {
-    BinaryWriter out = new BinaryWriter().octet(FORMAT).text(timeline).text(owner);
+    BinaryWriter out = new BinaryWriter().octet(FORMAT).text(timeline).text(copy).text(owner);
     out.number(group).number(seal.index()).number(seal.time());
     out.number(millis).number(renewal.toMillis()).flag(isReleased);
     out.number(report.backupMillis()).number(report.archivedMillis());
@@ -118,6 +120,7 @@ record Claim(
     BinaryReader in = new BinaryReader(fields, "claim");
     in.format(FORMAT);
     return new Claim(
+        text(in),
         text(in),
         text(in),
         in.number(),

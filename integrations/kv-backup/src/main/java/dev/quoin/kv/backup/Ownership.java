@@ -1,10 +1,12 @@
 package dev.quoin.kv.backup;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Layout;
+import dev.quoin.kv.core.export.RemoteExport;
 import dev.quoin.kv.core.export.Witness;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Ownership {
   private static final long MAX_SKEW_MILLIS = 60_000;
+
+  /** A claim of this age needs no watching, for which a short-lived process would have no time. */
+  private static final long EXPIRED_MILLIS = 5 * MAX_SKEW_MILLIS;
 
   /**
    * The latest sign of life of another store.
@@ -104,7 +109,7 @@ final class Ownership {
     } else if (!isVacant(layout, file, current)) {
       throw KvException.notApplied(
           ErrorCode.IN_USE,
-          "%s belongs to %s; this %s takes over if that has stopped writing"
+          "%s belongs to %s; this %s takes over if that owner stays silent for up to 25 seconds"
               .formatted(repository.target, Objects.requireNonNull(rival).name(), name(layout)));
     }
     if (current != null) {
@@ -146,7 +151,12 @@ final class Ownership {
   /** Makes this store the owner, whether or not another copy of it is writing. */
   void takeOver() {
     Layout layout = repository.retries.callNodes(source::layout);
-    succeed(Claim.currentFile(repository), layout, claim(layout, Claim.Report.NONE));
+    Claim claim = claim(layout, Claim.Report.NONE);
+    // A store that was opened for this call has another timeline when it is next opened.
+    succeed(
+        Claim.currentFile(repository),
+        layout,
+        source instanceof RemoteExport ? claim : claim.released(claim.report()));
   }
 
   /** Throws IN_USE if another store has claimed the location since this one was admitted. */
@@ -174,6 +184,9 @@ final class Ownership {
     if (refusedBy != null) {
       throw refusal(refusedBy, layout);
     }
+    if (wasRefused(layout)) {
+      throw refusal(current == null ? "another store" : current.owner(), layout);
+    }
     Rival found = findRival(layout, file, current);
     if (found == null) {
       return true;
@@ -184,15 +197,38 @@ final class Ownership {
       rivalSeenNanos = clock.nanos();
     } else if (!rival.state().equals(found.state())) {
       refusedBy = found.name();
+      if (current != null && !copyId(layout).isEmpty() && !copyId(layout).equals(current.copy())) {
+        repository.write(Claim.FOLDER, refusalFile(layout), Bytes.EMPTY);
+      }
       throw refusal(found.name(), layout);
     }
     return clock.nanos() - rivalSeenNanos >= found.timeout().toNanos();
   }
 
+  private String copyId(Layout layout) {
+    return layout.isCluster() ? layout.timeline() : source.copyId();
+  }
+
+  /**
+   * Names the file that keeps a restored copy refused after a restart. A copy of disks has no id of
+   * its own.
+   */
+  private String refusalFile(Layout layout) {
+    return copyId(layout) + ".refused";
+  }
+
+  private boolean wasRefused(Layout layout) {
+    return repository.list(Claim.FOLDER).containsKey(refusalFile(layout));
+  }
+
   private @Nullable Rival findRival(Layout layout, String file, @Nullable Claim current) {
     // An owner that stops while it is being watched may only be restarting.
     boolean isWatched = rival != null && rival.folder().equals(Claim.FOLDER);
-    if (current != null && (isWatched || !current.isReleased())) {
+    if (current != null
+        && (isWatched
+            || (!current.isReleased()
+                && Math.min(layout.millis(), clock.wallMillis()) - current.millis()
+                    < EXPIRED_MILLIS))) {
       return new Rival(
           current.owner(),
           Claim.FOLDER,
@@ -248,13 +284,24 @@ final class Ownership {
             ? repository.retries.callNodes(() -> source.seal(group, 0)).witness()
             : Witness.NONE;
     return new Claim(
-        layout.timeline(), name(layout), group, seal, layout.millis(), renewal, false, report);
+        layout.timeline(),
+        copyId(layout),
+        name(layout),
+        group,
+        seal,
+        layout.millis(),
+        renewal,
+        false,
+        report);
   }
 
   private void succeed(String file, Layout layout, Claim claim) {
     repository.newestOf(layout.store());
     String next = Claim.fileAfter(file, repository.platform.random());
     write(next, claim);
+    if (wasRefused(layout)) {
+      repository.delete(Claim.FOLDER, refusalFile(layout));
+    }
     rival = null;
     try {
       Claim.files(repository).stream()

@@ -108,7 +108,7 @@ final class Replay {
         Upload.prefix(repository, repository.platform.clock().wallMillis())
             + Repository.RESTORE_PIN;
     try {
-      repository.target.write(Repository.DATA, name, route.base().encode());
+      repository.writeIfWritable(Repository.DATA, name, route.base().encode());
       pins.add(name);
     } catch (KvException e) {
       repository.warnings.accept("cannot protect this restore from pruning: " + e.getMessage());

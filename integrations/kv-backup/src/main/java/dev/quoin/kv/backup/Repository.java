@@ -59,6 +59,18 @@ final class Repository {
     retries.run(() -> target.write(folder, name, content));
   }
 
+  /** Like {@link #write}, but does not retry the errors of a read-only or full location. */
+  void writeIfWritable(String folder, String name, Bytes content) {
+    try {
+      target.write(folder, name, content);
+    } catch (KvException e) {
+      if (!e.code().isRetryable()) {
+        throw e;
+      }
+      write(folder, name, content);
+    }
+  }
+
   void delete(String folder, String name) {
     retries.run(() -> target.delete(folder, name));
   }

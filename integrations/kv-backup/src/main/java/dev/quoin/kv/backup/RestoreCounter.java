@@ -26,7 +26,7 @@ final class RestoreCounter {
     long count = 0;
     try {
       List<Matcher> files =
-          repository.target.list(FOLDER).keySet().stream()
+          repository.list(FOLDER).keySet().stream()
               .map(NAME::matcher)
               .filter(Matcher::matches)
               .toList();
@@ -36,7 +36,7 @@ final class RestoreCounter {
               .mapToLong(file -> Long.parseLong(file.group(2)))
               .max()
               .orElse(0);
-      repository.target.write(FOLDER, backup + "_" + (count + 1) + ".count", Bytes.EMPTY);
+      repository.writeIfWritable(FOLDER, backup + "_" + (count + 1) + ".count", Bytes.EMPTY);
       files.forEach(file -> repository.target.delete(FOLDER, file.group()));
     } catch (KvException e) {
       repository.warnings.accept(

@@ -3,6 +3,7 @@ package dev.quoin.kv.backup;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.retry.Backoff;
+import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
@@ -22,6 +23,7 @@ final class Retries {
 
   private final Scheduler scheduler;
   private final Backoff backoff;
+  private final Clock clock;
   private final Consumer<String> warnings;
   private final Queue<CompletableFuture<Boolean>> pauses = new ConcurrentLinkedQueue<>();
   private volatile boolean retriesDisabled;
@@ -31,6 +33,7 @@ final class Retries {
     this.scheduler = platform.scheduler();
     this.backoff = new Backoff(FIRST_PAUSE, Duration.ofMinutes(1), platform.random());
     this.warnings = warnings;
+    this.clock = platform.clock();
   }
 
   /** Runs an idempotent call, retrying transient failures. Any exception is NOT_APPLIED. */
@@ -44,7 +47,10 @@ final class Retries {
   }
 
   private <T extends @Nullable Object> T call(Supplier<T> call, int quietAttempts) {
+    long startNanos = clock.nanos();
+    long longestNanos = 0;
     for (int attempt = 1; ; attempt++) {
+      long attemptNanos = clock.nanos();
       checkCancelled();
       try {
         return call.get();
@@ -53,7 +59,13 @@ final class Retries {
             e.code().isRetryable()
                 || e.code() == ErrorCode.IO_ERROR
                 || e.code() == ErrorCode.NO_SPACE;
-        if (!isTransient || attempt == ATTEMPTS || retriesDisabled) {
+        // After one timeout a client fails its calls at once, which must not shorten the wait for
+        // the nodes.
+        longestNanos = Math.max(longestNanos, clock.nanos() - attemptNanos);
+        boolean isOver =
+            attempt >= ATTEMPTS
+                && (quietAttempts == 0 || clock.nanos() - startNanos >= ATTEMPTS * longestNanos);
+        if (!isTransient || isOver || retriesDisabled) {
           throw KvException.notApplied(e.code(), String.valueOf(e.getMessage()), e);
         }
 
@@ -61,7 +73,7 @@ final class Retries {
           warnings.accept(e.getMessage() + "; retrying");
         }
       }
-      pause(backoff.pause(attempt));
+      pause(backoff.pause(Math.min(attempt, ATTEMPTS - 1)));
     }
   }
 

@@ -19,6 +19,7 @@ import dev.quoin.kv.core.export.RemoteExport;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.tck.internal.FakeClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -227,6 +229,22 @@ final class BackupTest extends BackupFixture {
     backUp();
     assertThat(warnings).containsExactly("trouble; retrying", "trouble; retrying");
     assertThat(content(backups.latest())).isEqualTo(content(kv));
+  }
+
+  @Test
+  void callsThatFailAtOnceAfterATimeoutAreRetriedForSevenTimeouts() {
+    FakeClock time = new FakeClock();
+    AtomicInteger attempts = new AtomicInteger();
+    Supplier<Boolean> outage =
+        () -> {
+          time.advance(Duration.ofSeconds(attempts.incrementAndGet() == 1 ? 10 : 2));
+          throw KvException.notApplied(ErrorCode.UNAVAILABLE, "down");
+        };
+    assertFails(
+        ErrorCode.UNAVAILABLE,
+        "down",
+        () -> new Retries(platform.withClock(time), warnings::add).callNodes(outage));
+    assertThat(attempts).hasValue(31);
   }
 
   @Test

@@ -69,12 +69,17 @@ final class OwnershipTest extends BackupFixture {
       Ownership owner = ownership(kv);
       Ownership second = ownership(copy);
       renew(owner);
-      assertFails(ErrorCode.IN_USE, "if that has stopped", () -> renew(second));
+      assertFails(ErrorCode.IN_USE, "stays silent", () -> renew(second));
       renew(owner);
       assertFails(ErrorCode.IN_USE, name(kv), () -> renew(second));
       owner.close(Claim.Report.NONE);
       claimClock.advance(Duration.ofDays(1));
       assertFails(ErrorCode.IN_USE, name(copy), () -> renew(second));
+      Ownership restarted = ownership(copy);
+      assertFails(ErrorCode.IN_USE, "--take-over", () -> renew(restarted));
+      Backup.of(copy).takingOver().to(backups);
+      renew(restarted);
+      assertThat(files(Claim.FOLDER)).hasSize(1);
     }
   }
 
@@ -91,6 +96,34 @@ final class OwnershipTest extends BackupFixture {
       assertThat(second.isHeld()).isTrue();
       assertFails(ErrorCode.IN_USE, "--take-over", owner::check);
       assertFails(ErrorCode.IN_USE, "--take-over", () -> renew(owner));
+    }
+  }
+
+  @Test
+  void oldClaimOfACrashedOwnerCausesNoWait() {
+    try (EmbeddedKv copy = copy()) {
+      renew(ownership(kv));
+      clock.shiftWallTime(Duration.ofHours(1));
+      claimClock.setWallMillis(clock.wallMillis());
+      Ownership second = ownership(copy);
+      renew(second);
+      assertThat(second.isHeld()).isTrue();
+    }
+  }
+
+  @Test
+  void backupOfASuccessorWhoseClockIsBehindIsTheLatestOrFails() {
+    Instant early = backUp().moment();
+    clock.shiftWallTime(Duration.ofMinutes(4));
+    fill(users, 1);
+    backUp();
+    clock.shiftWallTime(Duration.ofMinutes(-4));
+    try (EmbeddedKv copy = restored(backups.at(early))) {
+      assertFails(
+          ErrorCode.CONDITION_FAILED, "ahead of this store", () -> Backup.of(copy).to(backups));
+      clock.shiftWallTime(Duration.ofSeconds(200));
+      Backup.of(copy).to(backups);
+      assertThat(content(backups.latest())).isEqualTo(content(copy));
     }
   }
 

@@ -44,6 +44,13 @@ public interface Export {
   Layout layout();
 
   /**
+   * Returns the lasting id that a restore gave a single store, or an empty string if none is known.
+   */
+  default String copyId() {
+    return "";
+  }
+
+  /**
    * Ensures that all changes of a group after the returned position are later than {@code millis}.
    * Not supported for eventual pools.
    *

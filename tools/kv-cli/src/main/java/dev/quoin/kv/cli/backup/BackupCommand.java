@@ -240,15 +240,10 @@ public final class BackupCommand {
                 .filter(last -> !last.isBefore(each.moment()))
                 .reduce((earlier, later) -> later)
                 .orElse(null);
-        if (until == null) {
-          terminal()
-              .err()
-              .println("kv: the backup of " + each.moment() + " is damaged; verify the backups");
-          continue;
-        }
+
         rows.add(
             each.moment().toString(),
-            until.toString(),
+            until == null ? "damaged" : until.toString(),
             each.keyspaces().size(),
             each.entries(),
             each.bytes(),

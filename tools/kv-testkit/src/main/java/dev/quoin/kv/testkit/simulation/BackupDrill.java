@@ -164,7 +164,11 @@ final class BackupDrill implements AutoCloseable {
   }
 
   private void stepClocks() {
-    clockError = Duration.ofMillis(random.nextInt(-MAX_CLOCK_ERROR_MILLIS, MAX_CLOCK_ERROR_MILLIS));
+    setClocks(Duration.ofMillis(random.nextInt(-MAX_CLOCK_ERROR_MILLIS, MAX_CLOCK_ERROR_MILLIS)));
+  }
+
+  void setClocks(Duration error) {
+    clockError = error;
     say("all clocks are off by " + clockError);
     for (String name : owner.nodes()) {
       owner.node(name).setClock(clockError);

@@ -35,7 +35,10 @@ class BackupDrillTest {
 
   @Test
   void poolThatIsCreatedAfterTheClocksStepBackIsArchived() {
-    run(1, Step.CLOCK_STEP, Step.NEW_POOL);
+    try (BackupDrill drill = new BackupDrill(1)) {
+      drill.setClocks(Duration.ofSeconds(30));
+      assertThat(drill.run(List.of(Step.CLOCK_STEP, Step.NEW_POOL)).calls()).isPositive();
+    }
   }
 
   @Test
