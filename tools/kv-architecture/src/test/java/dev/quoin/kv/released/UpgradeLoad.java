@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,6 +36,10 @@ final class UpgradeLoad implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private final Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
+
+  /** Staggers the first connections, whose TLS handshakes would otherwise time out together. */
+  private final Semaphore connecting = new Semaphore(4);
+
   private final AtomicLong writes = new AtomicLong();
   private final AtomicLong slowestNanos = new AtomicLong();
 
@@ -72,6 +77,12 @@ final class UpgradeLoad implements AutoCloseable {
             .timeout(Duration.ofSeconds(30))
             .build()) {
       Keyspace keyspace = kv.keyspace("default");
+      connecting.acquire();
+      try {
+        keyspace.get(utf8(prefix));
+      } finally {
+        connecting.release();
+      }
       Map<Bytes, Bytes> written = new HashMap<>();
       do {
         Bytes key = utf8(prefix + written.size());
