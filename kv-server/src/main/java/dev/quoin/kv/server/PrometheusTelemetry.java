@@ -132,15 +132,15 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
                 source -> source.status().failures().size())
             .add(
                 "gaps",
-                "Times that changes were discarded before this node could archive them",
+                "Times that this node could not continue the archive",
                 source -> (double) source.status().gaps())
             .add(
                 "latest.timestamp.seconds",
-                "Time of the latest backup; 0 on nodes that do not run the backups",
+                "Time of the latest intact backup; 0 if none is known",
                 source -> seconds(source.status().backup()))
             .add(
                 "archived.timestamp.seconds",
-                "Time up to which changes are archived; 0 on nodes that do not run the backups",
+                "Latest moment that the archive restores; 0 if none is known",
                 source -> seconds(source.status().archived()));
     closers.add(gauges::remove);
   }
