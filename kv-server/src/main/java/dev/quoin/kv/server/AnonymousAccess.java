@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transport.Arrival;
 import dev.quoin.kv.spi.transport.Identity;
@@ -97,8 +98,22 @@ final class AnonymousAccess implements RequestHandler, AutoCloseable {
     return isAllowed
         ? "node %s does not authenticate clients although the store has users, so any client can read and change all data and accounts; set %s to true"
             .formatted(node, SETTING)
-        : "node %s refuses to serve, because the store has users but %s is not set; set it to true, or to false to give every client all permissions"
-            .formatted(node, SETTING);
+        : refusal(node);
+  }
+
+  private static String refusal(String node) {
+    return "node %s refuses to serve, because the store has users but %s is not set; set it to true, or to false to give every client all permissions"
+        .formatted(node, SETTING);
+  }
+
+  /**
+   * Like {@link #start}, but without the store, so it finds only users that this node has saved.
+   */
+  static void check(NodeConfig config, FileStore files) {
+    if (!NodeSettings.of(config).isSet(SETTING)
+        && files.exists(config.store().data().resolve(NodeAssembly.ACCOUNTS_FILE))) {
+      throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, refusal(config.name()));
+    }
   }
 
   Map<String, String> facts() {

@@ -72,6 +72,8 @@ public final class NodeAssembly {
             UnaryOperator.identity());
   }
 
+  static final String ACCOUNTS_FILE = "accounts";
+
   private final NodeConfig config;
   private final Tuning tuning;
   private final Closers closers;
@@ -212,7 +214,7 @@ public final class NodeAssembly {
     AccessControl.Storage storage =
         new AccessControl.Storage(
             requests.backend(),
-            config.cluster() == null ? null : data.resolve("accounts"),
+            config.cluster() == null ? null : data.resolve(ACCOUNTS_FILE),
             data.resolve("token-keys"),
             tuning.passwordHash());
     AccessControl control = AccessControl.start(next, storage, config.security(), platform, events);

@@ -79,6 +79,8 @@ public final class NodeCheck {
     if (config.security().enabled()) {
       check(() -> AccessControl.checkKeys(config.security(), parts.platform()));
       check(this::checkAdministrator);
+    } else {
+      check(() -> AnonymousAccess.check(config, parts.platform().files()));
     }
     BackupConfig backup = config.backup();
     if (backup != null) {

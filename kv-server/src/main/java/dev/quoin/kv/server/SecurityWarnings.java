@@ -5,8 +5,12 @@ import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.spi.transport.Endpoint;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,6 +40,12 @@ final class SecurityWarnings {
               + " connect can read and change all data; see docs/guides/security.md",
           config.name(),
           String.join(", ", anonymous));
+    }
+    if (config.security().enabled() && isOpenToOthers(config.store().data())) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "other users of this machine can read the data and password hashes in {0}; run: chmod o-rwx {0}",
+          config.store().data());
     }
     if (hasUsersButOpenPeers(config)) {
       LOG.log(
@@ -89,6 +99,15 @@ final class SecurityWarnings {
       }
     }
     return open;
+  }
+
+  /** Returns false if the directory does not exist yet, or has no POSIX permissions. */
+  static boolean isOpenToOthers(Path directory) {
+    try {
+      return Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_EXECUTE);
+    } catch (IOException | UnsupportedOperationException unknown) {
+      return false;
+    }
   }
 
   private static boolean isLocal(Endpoint endpoint) {

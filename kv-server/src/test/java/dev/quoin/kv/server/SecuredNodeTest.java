@@ -117,6 +117,18 @@ final class SecuredNodeTest {
     nodes = new SecuredNodes(directory);
     nodes.startStandalone();
     assertThat(paths).map(SecuredNodeTest::mode).containsOnly("rwxr-x---");
+    assertThat(SecurityWarnings.isOpenToOthers(paths.get(0))).isFalse();
+    Files.setPosixFilePermissions(paths.get(0), PosixFilePermissions.fromString("rwxr-xr-x"));
+    assertThat(SecurityWarnings.isOpenToOthers(paths.get(0))).isTrue();
+  }
+
+  @Test
+  void checkReportsTheMissingSettingOfANodeThatHasSavedAccounts() throws Exception {
+    Files.createFile(directory.resolve(NodeAssembly.ACCOUNTS_FILE));
+    NodeParts parts = new Nodes().parts();
+    assertThat(NodeCheck.problems(Nodes.config(directory, ""), parts)).hasSize(1);
+    assertThat(NodeCheck.problems(Nodes.config(directory, "quoin.security.enabled = false"), parts))
+        .isEmpty();
   }
 
   private static String mode(Path path) {

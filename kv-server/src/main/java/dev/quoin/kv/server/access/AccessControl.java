@@ -212,7 +212,11 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
       if (type == RequestType.PING) {
         return arrival;
       }
-      refuse(arrival, accounts.rejection(invalidIdentity(who)));
+      deny(arrival, accounts.table() == null ? KnownAccounts.notLoadedYet() : invalidIdentity(who));
+      return null;
+    }
+    if (rights.isAdministrator() && deletesLastAdministrator(request)) {
+      refuse(arrival, Accounts.lastAdministrator());
       return null;
     }
     Responder filtered = ReadableKeys.of(request, rights, responder);
@@ -226,7 +230,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     } else {
       String missing = rights.missing(request);
       if (missing != null) {
-        refuse(arrival, accounts.rejection(forbidden(who.name(), missing)));
+        deny(arrival, forbidden(who.name(), missing));
         return null;
       }
     }
@@ -244,6 +248,15 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
       return new Arrival(asUser(arrival.context(), who), request, audited);
     }
     return audited == responder ? arrival : new Arrival(arrival.context(), request, audited);
+  }
+
+  /** {@link Accounts} checks this exactly, but earlier releases and other clients send a delete. */
+  private boolean deletesLastAdministrator(Request request) {
+    AccountTable known = accounts.table();
+    return request instanceof Request.Delete delete
+        && delete.keyspace().equals(Accounts.KEYSPACE)
+        && known != null
+        && known.losesLastAdministrator(delete.key(), null);
   }
 
   /** Names the user, who owns the snapshots of the request, whatever the client has claimed. */
@@ -266,6 +279,22 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     return known != null && who instanceof AuthenticatedUser user
         ? user.rights(known, platform.clock())
         : null;
+  }
+
+  /** Audits a denial as such, even if the client is told to try again. */
+  private void deny(Arrival arrival, KvException reason) {
+    KvException told = accounts.rejection(reason);
+    refuse(
+        new Arrival(
+            arrival.context(),
+            arrival.request(),
+            new ForwardingResponder(arrival.responder()) {
+              @Override
+              public void fail(KvException failure) {
+                super.fail(told);
+              }
+            }),
+        reason);
   }
 
   private void refuse(Arrival arrival, KvException reason) {
@@ -320,7 +349,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     if (accounts.isStale()) {
       warn.accept(
           "accounts",
-          "has not read the user accounts for %s s, and accepts users who were removed since; restore its majority, or stop it"
+          "has not read the user accounts for %s s, so changes to users and roles do not apply there; restore its majority, or stop it"
               .formatted(accounts.age().toSeconds()));
     }
     if (accounts.failsToSave() || savedKeys.isFailing()) {

@@ -162,10 +162,14 @@ public final class Accounts {
   private static void checkAdministratorRemains(
       AccountTable table, Bytes key, @Nullable Bytes value) {
     if (table.losesLastAdministrator(key, value)) {
-      throw KvException.notApplied(
-          ErrorCode.CONDITION_FAILED,
-          "this change would remove the last administrator; first give another user the role admin");
+      throw lastAdministrator();
     }
+  }
+
+  static KvException lastAdministrator() {
+    return KvException.notApplied(
+        ErrorCode.CONDITION_FAILED,
+        "this change would remove the last administrator; first give another user the role admin");
   }
 
   static String checked(String password) {

@@ -7,6 +7,7 @@ import dev.quoin.kv.spi.runtime.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -111,6 +112,7 @@ final class RotatedFile implements AutoCloseable {
         shift(); // An earlier rotation did not finish.
       }
       store.rename(path, numbered(0));
+      createLike(numbered(0));
       shift();
     } catch (IOException e) {
       LOG.log(System.Logger.Level.WARNING, "cannot rotate " + path + "; will retry later", e);
@@ -118,6 +120,16 @@ final class RotatedFile implements AutoCloseable {
     file = open();
     length = file.size();
     retryAtLength = length + maxBytes / RETRY_DIVISOR;
+  }
+
+  /** Creates the next file with the mode of the last, through which a log shipper may read it. */
+  private void createLike(Path last) throws IOException {
+    store.createPrivateFile(path);
+    try {
+      Files.setPosixFilePermissions(path, Files.getPosixFilePermissions(last));
+    } catch (IOException | UnsupportedOperationException e) {
+      LOG.log(System.Logger.Level.DEBUG, "cannot copy the mode of " + last, e);
+    }
   }
 
   /** Frees number 0. It stops at the first gap, so that a retry deletes no further file. */

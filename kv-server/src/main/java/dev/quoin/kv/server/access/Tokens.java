@@ -157,10 +157,7 @@ final class Tokens {
       String name = claims.getSubject();
       checkSubject(name);
       checkType(read.getJoseObjects().get(0).getHeader("typ"), claims);
-      boolean isLocal =
-          config.issuer().equals(OWN_ISSUER)
-              || (claims.getClaimValue(Accounts.LOCAL_USER_CLAIM) instanceof Boolean marked
-                  && marked);
+      boolean isLocal = namesLocalUser(read, known);
       List<String> bound = config.subjects().get(name);
       List<String> roles = bound != null ? bound : roles(claims);
       Key key = read.getJoseObjects().get(0).getKey();
@@ -204,6 +201,29 @@ final class Tokens {
     if (isOtherType || claims.getClaimValue("events") instanceof Map) {
       throw refused("is not an access token or an ID token");
     }
+  }
+
+  /**
+   * Returns whether {@code kv} issued a token. Whatever a provider's URL vouches for is not local.
+   */
+  private boolean namesLocalUser(JwtContext token, TokenKeys known) {
+    if (config.issuer().equals(OWN_ISSUER) || config.keys() == null) {
+      return config.issuer().equals(OWN_ISSUER);
+    }
+    JwtClaims claims = token.getJwtClaims();
+    // Earlier releases did not mark their tokens, but wrote exactly these, for a key in PEM format.
+    boolean isOfEarlierRelease =
+        known.content().contains("-----BEGIN PUBLIC KEY")
+            && token
+                .getJoseObjects()
+                .get(0)
+                .getHeaders()
+                .getFullHeaderAsJsonString()
+                .equals("{\"alg\":\"ES256\",\"typ\":\"JWT\"}")
+            && List.copyOf(claims.getClaimNames())
+                .equals(List.of("sub", "iss", "aud", "iat", "exp"));
+    return isOfEarlierRelease
+        || (claims.getClaimValue(Accounts.LOCAL_USER_CLAIM) instanceof Boolean marked && marked);
   }
 
   /** Allows any printable subject, because issuers use emails or IDs like {@code auth0|5f7c}. */

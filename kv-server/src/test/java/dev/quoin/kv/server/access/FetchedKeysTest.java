@@ -206,7 +206,7 @@ class FetchedKeysTest {
     start();
     assertThat(access(control.identify(token(one, "root", ""), "").join())).isEqualTo("FORBIDDEN");
     assertThat(access(control.identify(token(one, "root", ",\"quoin_user\":true"), "").join()))
-        .isEqualTo("OK");
+        .isEqualTo("FORBIDDEN");
   }
 
   @Test

@@ -1,10 +1,15 @@
 package dev.quoin.kv.server.access;
 
+import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.config.SecurityConfig;
+import dev.quoin.kv.server.dispatch.FakeResponder;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.reference.VirtualTime;
@@ -110,5 +115,15 @@ final class KnownAccountsTest {
       time.advance(Duration.ofSeconds(1));
     }
     assertThat(Files.readAllLines(directory.resolve("audit"))).hasSize(2);
+  }
+
+  @Test
+  void nodeRefusesAPlainDeleteOfTheLastAdministrator() {
+    FakeResponder responder = new FakeResponder().from(control.identifyCertificate(ann, "host"));
+    control.handle(
+        RequestContext.until(0),
+        new Request.Delete(Accounts.KEYSPACE, utf8("user/ann"), DeleteOptions.ALWAYS),
+        responder);
+    assertThat(responder.code()).isEqualTo(ErrorCode.CONDITION_FAILED);
   }
 }

@@ -9,10 +9,13 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class RotatedFileTest {
@@ -118,5 +121,19 @@ final class RotatedFileTest {
     for (int i = first; i <= last; i++) {
       assertThat(file.append("no " + i + "\n")).isTrue();
     }
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void rotationKeepsTheMode(@TempDir Path logs) throws IOException {
+    Path log = logs.resolve("shared.log");
+    var mode = PosixFilePermissions.fromString("rw-r-----");
+    try (RotatedFile rotated = RotatedFile.open(log, 4, 2, Platform.system().files())) {
+      Files.setPosixFilePermissions(log, mode);
+      rotated.append("one\n");
+      rotated.append("two\n");
+    }
+    assertThat(log).hasContent("two");
+    assertThat(Files.getPosixFilePermissions(log)).isEqualTo(mode);
   }
 }

@@ -326,4 +326,30 @@ class TokensTest {
   void passwordWithTwoDotsIsNotAToken() {
     assertThat(Tokens.isToken("correct.horse.battery")).isFalse();
   }
+
+  @ParameterizedTest
+  @CsvSource({"'', true", "quoin_user, true", "email_verified, false"})
+  void onlyATokenFromKvOfAnyReleaseGetsTheRolesOfTheStoredUser(String claim, boolean isLocal)
+      throws Exception {
+    PublicJsonWebKey key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
+    Tokens tokens =
+        tokens(
+            "-----BEGIN PUBLIC KEY-----\n"
+                + Base64.getEncoder().encodeToString(key.getKey().getEncoded())
+                + "\n-----END PUBLIC KEY-----");
+    JsonWebSignature signature = new JsonWebSignature();
+    signature.setPayload(
+        "{\"sub\":\"ann\",\"iss\":\"us\",\"aud\":\"quoin\",\"iat\":1,\"exp\":99999999999%s}"
+            .formatted(claim.isEmpty() ? "" : ",\"" + claim + "\":true"));
+    signature.setKey(key.getPrivateKey());
+    signature.setAlgorithmHeaderValue("ES256");
+    signature.setHeader("typ", "JWT");
+    AccountTable table = new AccountTable(List.of(FakeAccounts.administrator("ann")));
+    assertThat(
+            tokens
+                .check(signature.getCompactSerialization())
+                .rights(table, Platform.system().clock())
+                .isAdministrator())
+        .isEqualTo(isLocal);
+  }
 }

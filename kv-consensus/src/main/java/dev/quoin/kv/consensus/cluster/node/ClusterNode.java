@@ -23,6 +23,7 @@ import dev.quoin.kv.consensus.cluster.hosting.Replication;
 import dev.quoin.kv.consensus.cluster.membership.CatalogFile;
 import dev.quoin.kv.consensus.cluster.membership.CatalogView;
 import dev.quoin.kv.consensus.cluster.membership.ClusterClock;
+import dev.quoin.kv.consensus.cluster.membership.NodeAddresses;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
 import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
@@ -142,7 +143,8 @@ public final class ClusterNode implements Cluster {
               .peers()
               .listen(
                   ListenOptions.at(options.listen()).clusterId(options.wireId()),
-                  new PeerCertificates(channels, options.founders(), view::state));
+                  new PeerCertificates(
+                      channels, options.founders(), view::state, this::respondsAtKnownAddress));
       opened.add(listener::close);
       // Closed before the listener, so that a caller of a closed replica gets an error and tries
       // another node.
@@ -206,6 +208,14 @@ public final class ClusterNode implements Cluster {
           "the consensus %s supports only a cluster of one node, but node %s has the founders %s; list only this node, or use microraft"
               .formatted(consensus.name(), node, founders));
     }
+  }
+
+  private boolean respondsAtKnownAddress(String node) {
+    NodeHeartbeat last = peerNodes.live().get(node);
+    CatalogState.Node known = view.state().nodes().get(node);
+    return last != null
+        && known != null
+        && last.endpoint().equals(known.endpoints().get(NodeAddresses.PEER));
   }
 
   private NodeHeartbeat heartbeat() {

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,9 +32,13 @@ import java.util.stream.Stream;
  * to join has no known host yet, and needs a server's certificate for some host.
  *
  * @param founders the configured addresses, which count as well as the catalog's
+ * @param responds whether a node responds at its known address
  */
 record PeerCertificates(
-    PeerHandler next, Map<String, Endpoint> founders, Supplier<CatalogState> catalog)
+    PeerHandler next,
+    Map<String, Endpoint> founders,
+    Supplier<CatalogState> catalog,
+    Predicate<String> responds)
     implements PeerHandler {
   /** The extended key usages serverAuth and anyExtendedKeyUsage. */
   private static final Set<String> SERVER_USAGES = Set.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");
@@ -75,7 +80,9 @@ record PeerCertificates(
 
   private Set<String> hostsOf(String node) {
     CatalogState.Node known = catalog.get().nodes().get(node);
-    if (known != null && known.state() == CatalogState.NodeState.REMOVED) {
+    // Only a founder's new address is in the configuration. Another node must register its own.
+    boolean mayHaveMoved = !founders.containsKey(node) && !responds.test(node);
+    if (mayHaveMoved || (known != null && known.state() == CatalogState.NodeState.REMOVED)) {
       return Set.of();
     }
     return Stream.of(
