@@ -49,6 +49,9 @@ module dev.quoin.kv.spi {
   exports dev.quoin.kv.spi.internal.cache to
       dev.quoin.kv.client,
       dev.quoin.kv.testkit;
+  exports dev.quoin.kv.spi.internal.call to
+      dev.quoin.kv.client,
+      dev.quoin.kv.core;
   exports dev.quoin.kv.spi.internal.connect to
       dev.quoin.kv.client,
       dev.quoin.kv.transport.netty;
@@ -84,6 +87,7 @@ module dev.quoin.kv.spi {
   opens dev.quoin.kv.spi.internal;
   opens dev.quoin.kv.spi.internal.annotation;
   opens dev.quoin.kv.spi.internal.cache;
+  opens dev.quoin.kv.spi.internal.call;
   opens dev.quoin.kv.spi.internal.connect;
   opens dev.quoin.kv.spi.internal.disk;
   opens dev.quoin.kv.spi.internal.range;

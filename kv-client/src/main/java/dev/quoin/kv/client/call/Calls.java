@@ -3,7 +3,7 @@ package dev.quoin.kv.client.call;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.ClientListener;
-import dev.quoin.kv.spi.internal.AcceptedCalls;
+import dev.quoin.kv.spi.internal.call.AcceptedCalls;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;

@@ -1,7 +1,8 @@
-package dev.quoin.kv.spi.internal;
+package dev.quoin.kv.spi.internal.call;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
