@@ -206,15 +206,15 @@ public final class StoreExport implements Export, AutoCloseable {
           "cannot restore into an engine that already holds data; choose a new directory");
     }
     StoreLayout.RESTORING.mark(engine);
-    EngineImport rows = new EngineImport(engine, image.reserveVersions(), random);
+    String copyId = "%016x".formatted(random.nextLong());
+    EngineImport rows = new EngineImport(engine, image.reserveVersions(copyId), random);
     image.replay(rows::add);
     rows.flush();
     Table meta = engine.table(MetaRecord.TABLE);
     KeyspaceDirectory.save(engine, meta, layout.definitions().values(), layout.lastKeyspace());
     RevisionSource.save(engine, meta, rows.nextIndex(), HybridLogicalClock.at(layout.millis() + 1));
     saveIdentity(engine, layout.store());
-    Bytes copyId = Bytes.utf8("%016x".formatted(random.nextLong()));
-    engine.put(meta, COPY, MetaRecord.seal(COPY, copyId), StoreLayout.unlogged(engine));
+    engine.put(meta, COPY, MetaRecord.seal(COPY, Bytes.utf8(copyId)), StoreLayout.unlogged(engine));
     engine.sync();
     StoreLayout.EMBEDDED.mark(engine);
   }

@@ -189,6 +189,7 @@ final class Ownership {
     }
     Rival found = findRival(layout, file, current);
     if (found == null) {
+      checkManualOwner(layout, current);
       return true;
     }
     if (rival == null || !rival.folder().equals(found.folder())) {
@@ -203,6 +204,23 @@ final class Ownership {
       throw refusal(found.name(), layout);
     }
     return clock.nanos() - rivalSeenNanos >= found.timeout().toNanos();
+  }
+
+  /** Refuses a restored copy if its original has since taken a backup that no claim covers. */
+  private void checkManualOwner(Layout layout, @Nullable Claim current) {
+    Optional<ManifestName> later =
+        RestoredCopies.laterBackup(repository, copyId(layout))
+            .filter(
+                backup ->
+                    !backup.timeline().equals(layout.timeline())
+                        && (current == null
+                            || backup.until() > current.millis() + MAX_SKEW_MILLIS));
+    if (later.isPresent()) {
+      throw refusal(
+          "store %s (last backup %s)".formatted(later.get().timeline(), later.get().moment()),
+          layout);
+    }
+    RestoredCopies.admit(repository, copyId(layout));
   }
 
   private String copyId(Layout layout) {
@@ -299,6 +317,7 @@ final class Ownership {
     repository.newestOf(layout.store());
     String next = Claim.fileAfter(file, repository.platform.random());
     write(next, claim);
+    RestoredCopies.admit(repository, copyId(layout));
     if (wasRefused(layout)) {
       repository.delete(Claim.FOLDER, refusalFile(layout));
     }

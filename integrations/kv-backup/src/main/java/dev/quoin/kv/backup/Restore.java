@@ -234,8 +234,8 @@ public final class Restore implements Image {
   }
 
   @Override
-  public VersionFloor reserveVersions() {
-    return RestoreCounter.next(repository);
+  public VersionFloor reserveVersions(String copyId) {
+    return RestoreCounter.next(repository, copyId);
   }
 
   /** Writes rows concurrently through the keyspace API, never two for the same key at once. */

@@ -15,12 +15,12 @@ import java.util.stream.Stream;
  * the store that lives on. The count is the name of an empty file.
  */
 final class RestoreCounter {
-  private static final String FOLDER = "restores";
+  static final String FOLDER = "restores";
   private static final Pattern NAME = Pattern.compile("(.+)_(\\d{1,9})\\.count");
 
   private RestoreCounter() {}
 
-  static VersionFloor next(Repository repository) {
+  static VersionFloor next(Repository repository, String copyId) {
     Timelines timelines = Timelines.of(repository).nonEmpty();
     String backup = timelines.newest().orElseThrow().toString();
     long count = 0;
@@ -37,6 +37,7 @@ final class RestoreCounter {
               .max()
               .orElse(0);
       repository.writeIfWritable(FOLDER, backup + "_" + (count + 1) + ".count", Bytes.EMPTY);
+      RestoredCopies.record(repository, copyId, timelines.newest().orElseThrow());
       files.forEach(file -> repository.target.delete(FOLDER, file.group()));
     } catch (KvException e) {
       repository.warnings.accept(

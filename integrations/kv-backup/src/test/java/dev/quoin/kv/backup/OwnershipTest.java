@@ -79,7 +79,24 @@ final class OwnershipTest extends BackupFixture {
       assertFails(ErrorCode.IN_USE, "--take-over", () -> renew(restarted));
       Backup.of(copy).takingOver().to(backups);
       renew(restarted);
-      assertThat(files(Claim.FOLDER)).hasSize(1);
+      assertThat(Claim.files(backups.repository())).hasSize(1);
+      assertThat(files(Claim.FOLDER)).noneMatch(file -> file.toString().endsWith(".refused"));
+    }
+  }
+
+  @Test
+  void copyIsRefusedIfItsOriginalHasTakenAManualBackupSinceTheRestore() {
+    try (EmbeddedKv copy = copy()) {
+      fill(users, 2);
+      backUp();
+      moment();
+      assertFails(ErrorCode.IN_USE, name(kv), () -> Backup.of(copy).to(backups));
+      assertThat(content(backups.latest())).isEqualTo(content(kv));
+
+      Backup.of(copy).takingOver().to(backups);
+      moment();
+      Backup.of(copy).to(backups);
+      assertThat(content(backups.latest())).isEqualTo(content(copy));
     }
   }
 

@@ -12,8 +12,11 @@ public interface Image {
   /** Emits the rows that, applied in order to an empty store, produce the entries. Blocks. */
   void replay(Consumer<Row> sink);
 
-  /** Records that a new store is created from this image, and returns the floor of its versions. */
-  default VersionFloor reserveVersions() {
+  /**
+   * Records that a new store with the given id is created from this image, and returns the floor of
+   * its versions.
+   */
+  default VersionFloor reserveVersions(String copyId) {
     return VersionFloor.NONE;
   }
 }

@@ -167,7 +167,7 @@ public final class ClusterImport {
   }
 
   private void openSeeds(CatalogState state, Closers opened) {
-    VersionFloor floor = image.reserveVersions();
+    VersionFloor floor = image.reserveVersions(state.clusterId());
     for (Layout.Pool pool : image.layout().pools()) {
       List<Long> numbers = Objects.requireNonNull(state.pools().get(pool.name())).groups();
       List<Seed> shards = new ArrayList<>();

@@ -92,8 +92,8 @@ public record RouteChanges(Map<String, RouteRule> rules) {
       }
 
       @Override
-      public VersionFloor reserveVersions() {
-        return image.reserveVersions();
+      public VersionFloor reserveVersions(String copyId) {
+        return image.reserveVersions(copyId);
       }
     };
   }
