@@ -350,7 +350,7 @@ final class Ownership {
     writeRelease(report);
   }
 
-  /** Releases the claim for good. */
+  /** Releases the claim permanently. */
   synchronized void close(Claim.Report report) {
     closed = true;
     writeRelease(report);
