@@ -78,7 +78,8 @@ class OverviewTest {
         Connection other = nodes.nodes.connect(client, second)) {
       try (Node unused = nodes.start("n3", directory, CLUSTER)) {
         Awaits.until("every group to have a leader", () -> overview(connection).status().isReady());
-        Nodes.call(other, PUT);
+        // The groups can elect leaders without n2, and this call is not retried.
+Awaits.until("n2 to join", second::isReady); Nodes.call(other, PUT);
         Overview complete = overview(connection);
         assertThat(complete.nodes())
             .extracting(Overview.Node::name)
