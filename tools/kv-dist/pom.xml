@@ -261,17 +261,19 @@
                 <exclude>io/grpc/channelz/**</exclude>
               </excludes>
             </filter>
-            <!-- The messages for plugins of protoc. -->
+            <!-- The messages for plugins of protoc, and the sources that only protoc reads. -->
             <filter>
               <artifact>com.google.protobuf:protobuf-java</artifact>
               <excludes>
                 <exclude>com/google/protobuf/compiler/**</exclude>
+                <exclude>**/*.proto</exclude>
               </excludes>
             </filter>
-            <!-- The Public Suffix List, for the unused InternetDomainName. -->
+            <!-- The unused event bus, and the Public Suffix List of the unused InternetDomainName. -->
             <filter>
               <artifact>com.google.guava:guava</artifact>
               <excludes>
+                <exclude>com/google/common/eventbus/**</exclude>
                 <exclude>com/google/thirdparty/**</exclude>
               </excludes>
             </filter>
