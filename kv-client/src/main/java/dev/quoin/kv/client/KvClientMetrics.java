@@ -2,7 +2,7 @@ package dev.quoin.kv.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.client.call.ClientNames;
+import dev.quoin.kv.client.naming.ClientNames;
 import dev.quoin.kv.spi.transport.Endpoint;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -79,7 +79,8 @@ class OverviewTest {
       try (Node unused = nodes.start("n3", directory, CLUSTER)) {
         Awaits.until("every group to have a leader", () -> overview(connection).status().isReady());
         // The groups can elect leaders without n2, and this call is not retried.
-Awaits.until("n2 to join", second::isReady); Nodes.call(other, PUT);
+        Awaits.until("n2 to join", second::isReady);
+        Nodes.call(other, PUT);
         Overview complete = overview(connection);
         assertThat(complete.nodes())
             .extracting(Overview.Node::name)

@@ -1,7 +1,7 @@
 package dev.quoin.kv.client.pool;
 
 import dev.quoin.kv.client.BreakerOptions;
-import dev.quoin.kv.client.call.ClientNames;
+import dev.quoin.kv.client.naming.ClientNames;
 import dev.quoin.kv.spi.event.ListenerGuard;
 import dev.quoin.kv.spi.transport.Endpoint;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.client.call;
+package dev.quoin.kv.client.naming;
 
 import java.util.HashSet;
 import java.util.Map;
