@@ -6,6 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.export.EngineExport;
 import dev.quoin.kv.core.export.EngineImport;
 import dev.quoin.kv.core.export.Export;
@@ -155,7 +156,9 @@ public final class StoreExport implements Export, AutoCloseable {
     if (table != null) {
       try {
         StorageReader reader = frozen == null ? store.engine : frozen.snapshot();
-        Entries page = EngineExport.scan(reader, table.table(), from, sinceMillis);
+        Entries page =
+            EngineExport.scan(
+                TableReader.of(store.engine, reader), table.table(), from, sinceMillis);
         if (!table.isDropped()) {
           return page;
         }

@@ -2,13 +2,10 @@ package dev.quoin.kv.core.export;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.entry.ValueHeader;
-import dev.quoin.kv.spi.storage.Cursor;
-import dev.quoin.kv.spi.storage.ScanRange;
-import dev.quoin.kv.spi.storage.StorageReader;
 import dev.quoin.kv.spi.storage.Table;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,25 +26,29 @@ public final class EngineExport {
 
   /** Implements {@link Export#scan}. Fails on a damaged entry, so that a backup never omits one. */
   public static Export.Entries scan(
-      StorageReader reader, Table table, @Nullable Bytes from, long sinceMillis) {
+      TableReader reader, Table table, @Nullable Bytes from, long sinceMillis) {
     List<Export.Scanned> entries = new ArrayList<>();
-    long bytes = 0;
-    try (Cursor cursor = reader.scan(table, ScanRange.forward(new KeyRange(from, null)))) {
-      while (cursor.next()) {
-        Bytes key = cursor.key();
-        Bytes stored = cursor.value();
-        if (bytes > 0 && bytes + stored.length() > Export.PAGE_BYTES) {
-          return new Export.Entries(entries, key, bytes);
-        }
-        bytes += key.length() + stored.length();
-        ValueHeader header = ValueHeader.decode(table.name(), key, stored);
-        if (header.expiresAtMillis() != TOMBSTONE) {
-          boolean isNew = HybridLogicalClock.millis(header.timestamp()) >= sinceMillis;
-          entries.add(new Export.Scanned(key, ValueHeader.checksum(stored), isNew ? stored : null));
-        }
-      }
-    }
-    return new Export.Entries(entries, null, bytes);
+    long[] bytes = new long[1];
+    Bytes next =
+        reader.read(
+            table,
+            from,
+            row -> {
+              Bytes stored = row.stored();
+              if (bytes[0] > 0 && bytes[0] + stored.length() > Export.PAGE_BYTES) {
+                return false;
+              }
+              bytes[0] += row.key().length() + stored.length();
+              ValueHeader header = row.header();
+              if (header.expiresAtMillis() != TOMBSTONE) {
+                boolean isNew = HybridLogicalClock.millis(header.timestamp()) >= sinceMillis;
+                entries.add(
+                    new Export.Scanned(
+                        row.key(), ValueHeader.checksum(stored), isNew ? stored : null));
+              }
+              return true;
+            });
+    return new Export.Entries(entries, next, bytes[0]);
   }
 
   /** Advances a store's clock so that all later writes are stamped after {@code millis}. */

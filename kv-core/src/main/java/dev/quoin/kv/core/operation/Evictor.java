@@ -6,6 +6,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.core.entry.LenientCursor;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;

@@ -2,12 +2,10 @@ package dev.quoin.kv.core.state;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.entry.ValueHeader;
-import dev.quoin.kv.core.operation.LenientCursor;
-import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageReader;
@@ -180,15 +178,20 @@ public final class ContentPages implements AutoCloseable {
   /** Visits a keyspace's cells from a key on. Returns true once the visitor returns false. */
   private boolean scan(StorageReader reader, Position from, Predicate<Cell> visitor) {
     Table table = engine.table(StoreLayout.table(from.keyspace()));
-    KeyRange range = from.key().isEmpty() ? KeyRange.all() : KeyRange.atLeast(from.key());
-    try (LenientCursor cursor = new LenientCursor(reader, table, ScanRange.forward(range))) {
-      while (cursor.next()) {
-        if (!visitor.test(new Cell(from.keyspace(), cursor.key(), cursor.valueOrEmpty()))) {
-          return true;
-        }
-      }
-    }
-    return false;
+    // A damaged cell counts as absent, so that another replica sends it again.
+    TableReader cells =
+        TableReader.of(engine, reader)
+            .reporting(
+                unreadable -> {
+                  if (unreadable.key() == null) {
+                    throw unreadable.cause();
+                  }
+                });
+    return cells.read(
+            table,
+            from.key(),
+            row -> visitor.test(new Cell(from.keyspace(), row.key(), row.stored())))
+        != null;
   }
 
   private void scanAll(Position from, Predicate<Cell> visitor) {

@@ -1,31 +1,29 @@
 package dev.quoin.kv.core.state;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.entry.MetaRecord;
+import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.state.ContentPages.Position;
-import dev.quoin.kv.spi.storage.Cursor;
-import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica's keyspaces and expiry index at one log index, for comparison with other replicas. The
- * records of sessions are left out, because they depend on the engine's limits.
+ * A replica's tables at one log index, for a comparison with other replicas or a transfer to one.
+ * While it is open, the replica keeps the tables of dropped keyspaces. Thread-safe.
  */
 public final class FrozenState implements AutoCloseable {
-  /** The size of a range, in which each record counts as {@link #RECORD_BYTES} more than it has. */
-  private static final int RANGE_BYTES = 4 << 20;
-
-  private static final int RECORD_BYTES = 200;
-
   /**
    * The digest of a range. Replicas with equal content choose the same range.
    *
@@ -34,18 +32,46 @@ public final class FrozenState implements AutoCloseable {
    */
   public record Digest(long checksum, long bytes, @Nullable Position next) {}
 
-  private final StorageEngine engine;
-  private final NavigableMap<Integer, Table> tables = new TreeMap<>();
+  private final Map<String, Table> tables = new TreeMap<>();
+  private final Runnable release;
   private final Snapshot snapshot;
+  private final TableReader reader;
+  private final AtomicBoolean closed = new AtomicBoolean();
 
-  FrozenState(StorageEngine engine, Tables open) {
-    this.engine = engine;
-    open.open().forEach(keyspace -> tables.put(keyspace, open.of(keyspace)));
+  /** {@code release} runs once, when this state is closed. */
+  FrozenState(StorageEngine engine, Runnable release) {
+    this.release = release;
+    // List the tables twice, to include one that is dropped or created at the same time.
+    addTables(engine);
     this.snapshot = engine.snapshot();
+    addTables(engine);
+    this.reader = TableReader.of(engine, snapshot);
+  }
+
+  private void addTables(StorageEngine engine) {
+    engine.tableNames().forEach(name -> tables.computeIfAbsent(name, engine::table));
+  }
+
+  /** Returns the index of the last log entry that this state contains. */
+  public long index() {
+    return AppliedRecord.read(snapshot, Objects.requireNonNull(tables.get(MetaRecord.TABLE)))
+        .index();
+  }
+
+  /** Returns the names of the tables, in order. */
+  public List<String> tables() {
+    return List.copyOf(tables.keySet());
+  }
+
+  /** Reads a page as {@link TableReader#read} does. An unknown table is empty. */
+  public @Nullable Bytes read(String name, @Nullable Bytes from, Predicate<TableReader.Row> page) {
+    Table table = tables.get(name);
+    return table == null ? null : reader.read(table, from, page);
   }
 
   /**
-   * Returns the digest of the range that starts at a position. Blocks on disk.
+   * Returns the digest of the range that starts at a position. The ranges cover the keyspaces and
+   * the expiry index, but not the sessions, which depend on the engine's limits. Blocks on disk.
    *
    * @throws KvException if the engine fails; NOT_FOUND if a table has been dropped meanwhile
    */
@@ -53,40 +79,35 @@ public final class FrozenState implements AutoCloseable {
     // Not CRC32C, which the values contain, so that two checksums cannot cancel each other.
     CRC32 checksum = new CRC32();
     ByteBuffer head = ByteBuffer.allocate(3 * Integer.BYTES);
-    long bytes = 0;
-    long records = 0;
-    for (Map.Entry<Integer, Table> table : tables.tailMap(from.keyspace(), true).entrySet()) {
-      int keyspace = table.getKey();
-      Bytes first = keyspace == from.keyspace() && !from.key().isEmpty() ? from.key() : null;
-      Position next = null;
-      try (Cursor cursor =
-          snapshot.scan(table.getValue(), ScanRange.forward(new KeyRange(first, null)))) {
-        while (cursor.next()) {
-          Bytes key = cursor.key();
-          if (bytes + records * RECORD_BYTES >= RANGE_BYTES) {
-            next = new Position(keyspace, Bytes.copyOf(key.asByteBuffer()));
-            break;
-          }
-          Bytes value = cursor.value();
-          checksum.update(
-              head.clear().putInt(keyspace).putInt(key.length()).putInt(value.length()).flip());
-          checksum.update(key.asByteBuffer());
-          checksum.update(value.asByteBuffer());
-          bytes += key.length() + value.length();
-          records++;
-        }
-      }
-      // A snapshot may show a dropped table as empty. This lookup then fails.
-      var unused = engine.get(table.getValue(), Bytes.utf8("any key"));
+    TableReader.Budget budget = new TableReader.Budget();
+    for (int keyspace : new TreeSet<>(Tables.keyspaces(tables.keySet())).tailSet(from.keyspace())) {
+      Bytes next =
+          read(
+              StoreLayout.table(keyspace),
+              keyspace == from.keyspace() ? from.key() : null,
+              row -> {
+                if (!budget.admits(row)) {
+                  return false;
+                }
+                head.clear().putInt(keyspace);
+                checksum.update(
+                    head.putInt(row.key().length()).putInt(row.stored().length()).flip());
+                checksum.update(row.key().asByteBuffer());
+                checksum.update(row.stored().asByteBuffer());
+                return true;
+              });
       if (next != null) {
-        return new Digest(checksum.getValue(), bytes, next);
+        return new Digest(checksum.getValue(), budget.bytes(), new Position(keyspace, next));
       }
     }
-    return new Digest(checksum.getValue(), bytes, null);
+    return new Digest(checksum.getValue(), budget.bytes(), null);
   }
 
   @Override
   public void close() {
-    snapshot.close();
+    if (closed.compareAndSet(false, true)) {
+      release.run();
+      snapshot.close();
+    }
   }
 }

@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.SnapshotQuery;
@@ -19,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A snapshot of one engine, from which a client may read some ranges. Thread-safe. */
 public final class HeldSnapshot implements AutoCloseable {
-  private static final Bytes ANY_KEY = Bytes.utf8("any key");
-
   /** The approximate size of the objects of a part, without its keys. */
   private static final int PART_BYTES = 150;
 
@@ -113,8 +112,7 @@ public final class HeldSnapshot implements AutoCloseable {
             hasExpiring ? Math.max(now, time) : KeyspaceReader.NOTHING_EXPIRES,
             checkDeadline);
     if (reader != null) {
-      // A snapshot may show a dropped table as empty. This lookup then fails.
-      var unused = engine.get(reader.table(), ANY_KEY);
+      TableReader.checkNotDropped(engine, reader.table());
     }
     return response;
   }

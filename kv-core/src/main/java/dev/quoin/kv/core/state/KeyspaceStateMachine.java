@@ -32,7 +32,6 @@ import dev.quoin.kv.core.session.ReplicaSessions;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Durability;
-import dev.quoin.kv.spi.storage.EngineLimits;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
@@ -67,9 +66,6 @@ public final class KeyspaceStateMachine {
 
   /** The result of {@link #lockedAt} if no lock affects the query. */
   public static final long NOT_LOCKED = Long.MAX_VALUE;
-
-  /** The number of tables at which a leader admits no new one. The rest is for writes in flight. */
-  private static final int MAX_TABLES = EngineLimits.GUARANTEED_TABLES / 2;
 
   /** The result of a command that reached a group on the wrong side of a split's cutover. */
   public static final Result.Refused NOT_SERVING =
@@ -128,11 +124,11 @@ public final class KeyspaceStateMachine {
   private LongConsumer memory = bytes -> {};
   private @Nullable Throwable failure;
 
-  private KeyspaceStateMachine(StorageEngine engine, Durability durability) {
+  private KeyspaceStateMachine(StorageEngine engine, Tables tables, Durability durability) {
     this.engine = engine;
     this.durability = durability;
     this.maxBatchBytes = engine.limits().batchBytes();
-    this.tables = new Tables(engine);
+    this.tables = tables;
     StoreLayout.claim(engine, tables.meta(), StoreLayout.REPLICA, durability);
     AppliedRecord applied = AppliedRecord.read(engine, tables.meta());
     appliedIndex = applied.index();
@@ -160,7 +156,7 @@ public final class KeyspaceStateMachine {
    *     or IO_ERROR
    */
   public static KeyspaceStateMachine open(StorageEngine engine, Durability durability) {
-    return new KeyspaceStateMachine(engine, durability);
+    return new KeyspaceStateMachine(engine, new Tables(engine), durability);
   }
 
   /** Durably marks an engine that holds only entries as a replica at log index {@code index}. */
@@ -194,7 +190,7 @@ public final class KeyspaceStateMachine {
    * that failed because the disk was full.
    */
   public KeyspaceStateMachine reopened() {
-    return new KeyspaceStateMachine(engine, durability);
+    return new KeyspaceStateMachine(engine, tables.reopened(), durability);
   }
 
   /**
@@ -234,7 +230,7 @@ public final class KeyspaceStateMachine {
 
   /** Returns whether a command needs a new table while too many dropped keyspaces keep theirs. */
   public boolean lacksTableFor(Command command) {
-    return tables.open().size() >= MAX_TABLES
+    return tables.open().size() >= Tables.MAX_TABLES
         && !tables.open().containsAll(ReadWriteSet.of(command).writtenKeyspaces());
   }
 
@@ -508,9 +504,9 @@ public final class KeyspaceStateMachine {
     return scrub.step(engine, tables.permanent());
   }
 
-  /** Returns the state at {@link #appliedIndex}. Only for the applying thread. */
+  /** Returns the state after the last batch that was written, which the caller must close. */
   public FrozenState freeze() {
-    return new FrozenState(engine, tables);
+    return tables.freeze();
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.quoin.kv.core.state;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.core.entry.MetaRecord;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.entry.VerifiedLookup;
 import dev.quoin.kv.core.operation.CopyPage;
@@ -85,15 +86,17 @@ final class ParentRows {
     TreeSet<Integer> numbers = new TreeSet<>(tables.keyspaces());
     numbers.add(CopyPage.SESSIONS);
     for (int table : numbers.tailSet(from.table())) {
-      try (Cursor cursor =
-          scan(tables.copied(table), table == from.table() ? from.key() : Bytes.EMPTY)) {
-        while (cursor.next()) {
-          if (!add(new Row(table, cursor.key(), cursor.value()), trackedAfter)) {
-            return new Position(table, cursor.key(), 0, totalBytes);
-          }
-        }
+      Bytes next =
+          TableReader.of(engine)
+              .read(
+                  tables.copied(table),
+                  table == from.table() ? from.key() : null,
+                  row -> add(new Row(table, row.key(), row.stored()), trackedAfter));
+      if (next != null) {
+        return new Position(table, next, 0, totalBytes);
       }
     }
+
     return new Position(Position.CHANGES, Bytes.EMPTY, 0, totalBytes);
   }
 

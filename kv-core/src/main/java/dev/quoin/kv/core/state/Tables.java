@@ -6,6 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.entry.VerifiedLookup;
 import dev.quoin.kv.core.export.EngineExport;
 import dev.quoin.kv.core.export.Export;
@@ -13,15 +14,18 @@ import dev.quoin.kv.core.operation.CopyPage;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.StoredEntry;
 import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.EngineLimits;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +37,12 @@ final class Tables {
   private static final String TRANSACTIONS = "transaction";
   private static final String CHANGED = "changed";
 
+  /** The number of tables at which a leader admits no new one. The rest is for writes in flight. */
+  static final int MAX_TABLES = EngineLimits.GUARANTEED_TABLES / 2;
+
+  /** From this number of tables on, a drop does not wait for readers, which then start again. */
+  private static final int MAX_KEPT_TABLES = MAX_TABLES / 4 * 3;
+
   private final StorageEngine engine;
   private final Table meta;
   private final Table session;
@@ -41,11 +51,32 @@ final class Tables {
   /** The dropped keyspaces whose tables are to be removed if they are empty. */
   private final Set<Integer> released = new ConcurrentSkipListSet<>();
 
+  /** The number of open {@link FrozenState}s. Its lock keeps one from opening during a drop. */
+  private final AtomicInteger readers;
+
   Tables(StorageEngine engine) {
+    this(engine, new AtomicInteger());
+  }
+
+  private Tables(StorageEngine engine, AtomicInteger readers) {
     this.engine = engine;
+    this.readers = readers;
     this.meta = engine.table(MetaRecord.TABLE);
     this.session = engine.table(StoreLayout.SESSIONS);
     keyspaces().forEach(this::of);
+  }
+
+  /** Returns a new view of the same engine, whose drops wait for the same readers. */
+  Tables reopened() {
+    return new Tables(engine, readers);
+  }
+
+  FrozenState freeze() {
+    synchronized (readers) {
+      FrozenState state = new FrozenState(engine, readers::decrementAndGet);
+      readers.incrementAndGet();
+      return state;
+    }
   }
 
   Table meta() {
@@ -84,11 +115,22 @@ final class Tables {
     released.add(keyspace);
   }
 
-  /** Drops the released tables that are empty. No write may be pending. */
+  /**
+   * Drops the released tables that are empty, unless a reader may still need their former entries.
+   * No write may be pending.
+   */
   void dropReleased() {
     if (released.isEmpty()) {
       return;
     }
+    synchronized (readers) {
+      if (readers.get() == 0 || data.size() >= MAX_KEPT_TABLES) {
+        dropReleasedNow();
+      }
+    }
+  }
+
+  private void dropReleasedNow() {
     boolean isSynced = false;
     for (int keyspace : List.copyOf(released)) {
       released.remove(keyspace);
@@ -128,7 +170,11 @@ final class Tables {
 
   /** Returns the numbers of the keyspaces that have a table, including the expiry index. */
   List<Integer> keyspaces() {
-    return engine.tableNames().stream()
+    return keyspaces(engine.tableNames());
+  }
+
+  static List<Integer> keyspaces(Collection<String> tables) {
+    return tables.stream()
         .filter(StoreLayout::isKeyspace)
         .map(name -> Integer.parseInt(name.substring(1)))
         .toList();
@@ -197,7 +243,7 @@ final class Tables {
   Export.Entries export(int keyspace, @Nullable Bytes from, long sinceMillis) {
     try {
       return has(keyspace)
-          ? EngineExport.scan(engine, of(keyspace), from, sinceMillis)
+          ? EngineExport.scan(TableReader.of(engine), of(keyspace), from, sinceMillis)
           : EngineExport.NOTHING;
     } catch (KvException e) {
       if (e.code() != ErrorCode.NOT_FOUND) {

@@ -2,6 +2,7 @@ package dev.quoin.kv.core.state;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
@@ -116,5 +117,23 @@ class DroppedTablesTest {
 
     replica.apply(new Command.SetRole(2, ShardRole.SERVING));
     assertThat(replica.engine.tableNames()).doesNotContain("d1");
+  }
+
+  @Test
+  void longTransferKeepsDroppedTablesButNeverDelaysANewKeyspace() {
+    replica.apply(put(1, "a"));
+    try (FrozenState transfer = replica.machine.freeze()) {
+      replica.apply(new Command.Purge(1, 1));
+      assertThat(transfer.read("d1", null, row -> false)).isEqualTo(utf8("a"));
+
+      for (int keyspace = 2; keyspace <= Tables.MAX_TABLES + 1; keyspace++) {
+        assertThat(replica.machine.lacksTableFor(put(keyspace, "a"))).isFalse();
+        replica.apply(put(keyspace, "a"), new Command.Purge(keyspace, 1));
+      }
+
+      assertThatThrownBy(() -> transfer.read("d1", null, row -> true))
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_FOUND));
+    }
   }
 }

@@ -7,21 +7,19 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.replica.snapshot.DifferencePage.Stored;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.state.FrozenState;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.storage.Cursor;
-import dev.quoin.kv.spi.storage.ScanRange;
-import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
-import dev.quoin.kv.spi.storage.Table;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -42,21 +40,13 @@ final class DifferenceSource {
 
   private static final class OpenSnapshot {
     final StorageEngine engine;
-    final Snapshot snapshot;
-    final Map<String, Table> tables = new TreeMap<>();
+    final FrozenState state;
     volatile long usedAtNanos;
 
-    OpenSnapshot(StorageEngine engine, long nowNanos) {
-      this.engine = engine;
-      // List the tables twice, to include one that is dropped or created at the same time.
-      addTables();
-      this.snapshot = engine.snapshot();
-      addTables();
+    OpenSnapshot(SnapshotSource.Origin origin, long nowNanos) {
+      this.engine = origin.engine();
+      this.state = origin.machine().freeze();
       this.usedAtNanos = nowNanos;
-    }
-
-    private void addTables() {
-      engine.tableNames().forEach(name -> tables.computeIfAbsent(name, engine::table));
     }
   }
 
@@ -83,13 +73,11 @@ final class DifferenceSource {
           Collections.min(snapshots.values(), Comparator.comparing(all -> all.usedAtNanos));
       closeMatching(oldest::equals);
     }
-    // Read the index first, so that it is not ahead of the snapshot.
-    long index = origin.applied();
-    OpenSnapshot fresh = new OpenSnapshot(origin.engine(), platform.clock().nanos());
+    OpenSnapshot fresh = new OpenSnapshot(origin, platform.clock().nanos());
     long id = platform.random().nextLong() >>> 1;
     snapshots.put(id, fresh);
-    List<String> tables = List.copyOf(fresh.tables.keySet());
-    return new Difference(id, index, fresh.engine.statistics().liveBytes(), tables);
+    return new Difference(
+        id, fresh.state.index(), fresh.engine.statistics().liveBytes(), fresh.state.tables());
   }
 
   private synchronized OpenSnapshot find(long id) {
@@ -103,45 +91,39 @@ final class DifferenceSource {
   }
 
   DifferencePage page(DifferencePage.Location location) {
-    OpenSnapshot state = find(location.id());
-    Table table = state.tables.get(location.table());
-    if (table == null) {
-      throw KvException.notApplied(
-          ErrorCode.NOT_FOUND, "the snapshot has no table " + location.table());
-    }
-    DifferencePage page;
+    OpenSnapshot open = find(location.id());
+    return read(
+        open.state,
+        location,
+        damage -> {
+          if (open.engine.equals(origin.engine())) {
+            origin.damaged(damage);
+          }
+        });
+  }
+
+  /**
+   * Reads a page, which ends before any damage so that another source can continue there.
+   *
+   * @throws KvException DAMAGED or IO_ERROR if not even the first entry is readable; NOT_FOUND if
+   *     the table was dropped
+   */
+  static DifferencePage read(
+      FrozenState state, DifferencePage.Location location, Consumer<KvException> damaged) {
+    Bytes after = location.after();
+    PageBuilder page = new PageBuilder(location);
     try {
-      page = read(state.snapshot, table, location);
+      Bytes from = after == null ? null : KeyRange.after(after);
+      return page.upTo(state.read(location.table(), from, page::add) == null ? null : page.last);
     } catch (KvException e) {
-      if (e.code() == ErrorCode.DAMAGED && state.engine.equals(origin.engine())) {
-        origin.damaged(e);
+      if (TableReader.isUnreadable(e)) {
+        damaged.accept(e);
+        if (page.last != null) {
+          return page.upTo(page.last);
+        }
       }
       throw e;
     }
-    // A snapshot may lose a table that is dropped, and must not pass it off as empty. This then
-    // fails with NOT_FOUND, and the receiver starts over.
-    var unused = state.engine.get(table, Bytes.utf8("any key"));
-    return page;
-  }
-
-  private static DifferencePage read(
-      Snapshot snapshot, Table table, DifferencePage.Location location) {
-    Bytes after = location.after();
-    KeyRange rest = after == null ? KeyRange.all() : KeyRange.atLeast(KeyRange.after(after));
-    PageBuilder page = new PageBuilder(location);
-    try (Cursor cursor = snapshot.scan(table, ScanRange.forward(rest))) {
-      while (cursor.next()) {
-        if (page.add(cursor.key(), cursor.value())) {
-          return page.upTo(cursor.key());
-        }
-      }
-    } catch (KvException e) {
-      if (e.code() != ErrorCode.NOT_FOUND) {
-        throw e;
-      }
-      // The table was created after the snapshot, so it is empty in the snapshot.
-    }
-    return page.upTo(null);
   }
 
   private static final class PageBuilder {
@@ -152,20 +134,27 @@ final class DifferenceSource {
     private final CRC32C keptKeys = new CRC32C();
     private long writtenBytes;
     private long bytes;
+    private @Nullable Bytes last;
 
     PageBuilder(DifferencePage.Location location) {
       this.location = location;
       this.versioned = StoreLayout.isKeyspace(location.table());
     }
 
-    /** Adds an entry, and returns whether the page is now full. */
-    boolean add(Bytes key, Bytes value) {
-      Stored entry = new Stored(key, value);
+    /** Adds an entry, or returns false if the page is full. */
+    boolean add(TableReader.Row row) {
+      if (writtenBytes >= PAGE_BYTES || bytes >= READ_BYTES) {
+        return false;
+      }
+      ValueHeader header = versioned ? row.header() : null;
+      Bytes key = row.key();
+      Stored entry = new Stored(key, row.stored());
       bytes += entry.bytes();
-      ValueHeader header = versioned ? ValueHeader.decode(location.table(), key, value) : null;
+      last = key;
+
       // An empty receiver also lacks the imported records that have index 0.
       if (header != null && location.since() > 0 && header.index() <= location.since()) {
-        int checksum = ValueHeader.checksum(value);
+        int checksum = ValueHeader.checksum(row.stored());
         for (int shift = 24; shift >= 0; shift -= 8) {
           kept.octet(checksum >>> shift);
         }
@@ -174,7 +163,7 @@ final class DifferenceSource {
         written.add(entry);
         writtenBytes += entry.bytes();
       }
-      return writtenBytes >= PAGE_BYTES || bytes >= READ_BYTES;
+      return true;
     }
 
     DifferencePage upTo(@Nullable Bytes end) {
@@ -201,10 +190,10 @@ final class DifferenceSource {
     snapshots
         .values()
         .removeIf(
-            state -> {
-              boolean matches = which.test(state);
+            open -> {
+              boolean matches = which.test(open);
               if (matches) {
-                state.snapshot.close();
+                open.state.close();
               }
               return matches;
             });

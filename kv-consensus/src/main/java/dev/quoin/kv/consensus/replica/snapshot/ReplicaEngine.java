@@ -82,6 +82,7 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
   }
 
   /** Returns the state machine that was opened on the active engine. */
+  @Override
   public KeyspaceStateMachine machine() {
     return machine;
   }

@@ -6,6 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotManifest.SnapshotFile;
+import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.StorageFile;
@@ -39,7 +40,10 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
     /** Returns the active engine. */
     StorageEngine engine();
 
-    /** Reports that the active engine has failed with DAMAGED. */
+    /** Returns a state machine of the active engine. */
+    KeyspaceStateMachine machine();
+
+    /** Reports that some data of the active engine is unreadable. */
     void damaged(KvException cause);
   }
 

@@ -233,7 +233,7 @@ class DifferenceTest {
 
   @ParameterizedTest
   @EnumSource
-  void pageOfATableThatWasDroppedDuringTheTransferFailsInsteadOfBeingEmpty(TestEngine kind) {
+  void keyspaceThatIsPurgedDuringATransferKeepsItsTableUntilTheTransferEnds(TestEngine kind) {
     try (SnapshotNode ahead = node(kind, "a")) {
       apply(ahead, List.of(entry(1, put(1, Bytes.utf8("k"), 9, new SplittableRandom(1)))));
       DifferenceSource source = new DifferenceSource(ahead.engine, Platform.system());
@@ -242,9 +242,28 @@ class DifferenceTest {
 
       apply(ahead, List.of(entry(2, new Command.Purge(1, 10))));
 
+      assertThat(source.page(first).written()).hasSize(1);
+      source.close();
+      apply(ahead, List.of(entry(3, put(2, Bytes.utf8("k"), 9, new SplittableRandom(1)))));
+      assertThat(ahead.engine.engine().tableNames()).doesNotContain("d1");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void pageOfATableThatWasDroppedDuringTheTransferFailsInsteadOfBeingEmpty(TestEngine kind) {
+    try (SnapshotNode ahead = node(kind, "a")) {
+      apply(ahead, List.of(entry(1, put(1, Bytes.utf8("k"), 9, new SplittableRandom(1)))));
+      DifferenceSource source = new DifferenceSource(ahead.engine, Platform.system());
+      DifferencePage.Location first =
+          new DifferencePage.Location(source.open().id(), 0, "d1", null);
+
+      ahead.engine.engine().dropTable(ahead.engine.engine().table("d1"));
+
       assertThatThrownBy(() -> source.page(first))
           .isInstanceOfSatisfying(
               KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_FOUND));
+
       source.close();
     }
   }

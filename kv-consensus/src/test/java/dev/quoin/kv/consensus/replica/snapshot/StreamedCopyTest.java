@@ -57,7 +57,7 @@ class StreamedCopyTest {
 
       assertThat(SnapshotNode.transfer(sender, empty, 20)).isCompletedExceptionally();
 
-      assertThat(reported).extracting(KvException::code).containsExactly(ErrorCode.DAMAGED);
+      assertThat(reported).extracting(KvException::code).containsOnly(ErrorCode.DAMAGED);
     }
   }
 

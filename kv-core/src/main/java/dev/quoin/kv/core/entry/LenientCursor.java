@@ -1,10 +1,9 @@
-package dev.quoin.kv.core.operation;
+package dev.quoin.kv.core.entry;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageReader;
