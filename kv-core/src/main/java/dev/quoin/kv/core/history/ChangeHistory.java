@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * The recent changes of one group or embedded store, in memory. A watch reads from its last
  * position and waits for further changes; the history retains nothing on its behalf.
  *
+ * <p>Blocks hold every change after {@link #begin}. {@link KeyspaceTails} extend that backwards for
+ * each keyspace, so that a busy one does not expire the tokens of the others.
+ *
  * <p>Calls of {@link #add} and {@link #restart} must be serialized. Other methods are thread-safe.
  */
 public final class ChangeHistory {
@@ -57,6 +60,12 @@ public final class ChangeHistory {
 
   private static final int PAGE_BYTES = 256 << 10;
 
+  /** The tails may take this fraction of the memory that the blocks take. */
+  private static final int TAILS_SHARE = 8;
+
+  /** Bounds the tails, which are transferred as one page. */
+  private static final int MAX_TAILS_BYTES = 2 << 20;
+
   private final SharedRuns runs = new SharedRuns();
   private final HistoryBudget budget;
   private final Scheduler scheduler;
@@ -68,6 +77,9 @@ public final class ChangeHistory {
 
   @GuardedBy("this")
   private final TreeMap<Long, ChangeBlock> written = new TreeMap<>();
+
+  @GuardedBy("this")
+  private KeyspaceTails tails;
 
   @GuardedBy("this")
   private List<PendingChanges> waiting = new ArrayList<>();
@@ -112,6 +124,7 @@ public final class ChangeHistory {
     this.clock = platform.clock();
     this.begin = position;
     this.end = position;
+    this.tails = new KeyspaceTails(position);
     this.timeoutCheck =
         new BackgroundTask(
             scheduler, TIMEOUT_CHECK_INTERVAL, this::notifyWaiters, ChangeHistory::logFailure);
@@ -207,7 +220,7 @@ public final class ChangeHistory {
   }
 
   synchronized long bytes() {
-    return bytes;
+    return bytes + tails.bytes();
   }
 
   /**
@@ -216,14 +229,40 @@ public final class ChangeHistory {
    */
   synchronized boolean evictOldest(long wanted, int kept) {
     long before = bytes;
+    KeyspaceTails known = tails;
+    List<ChangeBlock> evicted = new ArrayList<>();
+    // Tails that lack an evicted change would make watches skip it, so a failure leaves none.
+    setTails(new KeyspaceTails(end));
     while (written.size() > kept && before - bytes <= wanted) {
       begin = written.firstKey();
-      release(written.pollFirstEntry().getValue());
+      ChangeBlock oldest = written.pollFirstEntry().getValue();
+      release(oldest);
+      evicted.add(oldest);
     }
     if (written.isEmpty()) {
       recentBytes = 0;
     }
+    try {
+      known.add(evicted, Math.min(MAX_TAILS_BYTES, bytes / TAILS_SHARE));
+      setTails(known);
+    } catch (KvException e) {
+      // This must not stop the writer that caused the eviction.
+      System.getLogger(ChangeHistory.class.getName())
+          .log(System.Logger.Level.WARNING, "discarded a malformed page of the change history", e);
+    }
     return bytes < before;
+  }
+
+  @GuardedBy("this")
+  private void setTails(KeyspaceTails next) {
+    budget.add(next.bytes() - tails.bytes());
+    tails = next;
+  }
+
+  /** Returns the position after which all changes of a keyspace are retained. */
+  @GuardedBy("this")
+  private long beginOf(int keyspace) {
+    return Math.min(begin, tails.begin(keyspace));
   }
 
   @GuardedBy("this")
@@ -237,6 +276,7 @@ public final class ChangeHistory {
     synchronized (this) {
       written.values().forEach(this::release);
       written.clear();
+      setTails(new KeyspaceTails(position));
       runs.clear();
       restarts++;
       packed = 0;
@@ -270,8 +310,8 @@ public final class ChangeHistory {
   }
 
   /**
-   * Returns about {@link #PAGE_BYTES} of the changes that end at a position. The page is empty if
-   * no earlier changes are retained.
+   * Returns about {@link #PAGE_BYTES} of the changes that end at a position. The tails precede the
+   * oldest block, and an empty page precedes the tails.
    *
    * @throws KvException UNAVAILABLE if this history has not reached the position
    */
@@ -281,6 +321,8 @@ public final class ChangeHistory {
     synchronized (this) {
       if (closed || position > end) {
         throw unavailable();
+      } else if (position <= begin && tails.floor() < position) {
+        return new HistoryPage(0, position, tails.until(position).encode(), true);
       }
       from = Math.min(begin, position);
       Long last = written.ceilingKey(position);
@@ -316,10 +358,24 @@ public final class ChangeHistory {
         || page.until() != begin
         || !budget.hasRoom(page.changes().length())) {
       return false;
+    } else if (page.isTails()) {
+      return prependTails(KeyspaceTails.decode(page.changes()));
     }
+    setTails(tails.until(page.from()));
     retain(begin, new EncodedChanges(page.changes()));
     packed = Math.max(packed, begin);
     begin = page.from();
+    return true;
+  }
+
+  @GuardedBy("this")
+  private boolean prependTails(KeyspaceTails other) {
+    if (other.floor() >= Math.min(begin, tails.floor())) {
+      return false;
+    }
+    // Only evicting a block frees tails, so those of a history without blocks must hold nothing.
+    other.add(List.of(), bytes / TAILS_SHARE);
+    setTails(other);
     return true;
   }
 
@@ -412,8 +468,8 @@ public final class ChangeHistory {
         if (closed || from > end) {
           // If from > end, the client has seen a position that this replica has yet to reach.
           return closed ? pending.completeExceptionally(unavailable()) : enqueue(pending);
-        } else if (from < begin) {
-          return pending.completeExceptionally(gone(from, begin));
+        } else if (from < beginOf(pending.query.keyspace())) {
+          return pending.completeExceptionally(gone(from, beginOf(pending.query.keyspace())));
         } else if (from == end) {
           return enqueue(pending);
         }
@@ -454,7 +510,7 @@ public final class ChangeHistory {
     long size = 0;
     long at = from;
     for (int examined = 0; at < last && examined < MAX_EXAMINED; ) {
-      ChangeRun run = runAfter(at);
+      ChangeRun run = runAfter(query.keyspace(), at);
       if (run == null) {
         break;
       }
@@ -472,8 +528,8 @@ public final class ChangeHistory {
     return new Part(query.group(), at, found);
   }
 
-  /** Returns the changes just after a position before the end, or null if they are gone. */
-  private @Nullable ChangeRun runAfter(long position) {
+  /** Returns a run with a keyspace's changes just after a position, or null if they are gone. */
+  private @Nullable ChangeRun runAfter(int keyspace, long position) {
     ChangeRun shared = runs.after(position);
     if (shared != null) {
       return shared;
@@ -481,8 +537,12 @@ public final class ChangeHistory {
     List<Map.Entry<Long, ChangeBlock>> blocks = new ArrayList<>();
     long reached;
     synchronized (this) {
-      if (position < begin || position >= end) {
+      if (position < beginOf(keyspace) || position >= end) {
         return null;
+      } else if (position < begin) {
+        // Not shared, because it lacks the changes of other keyspaces.
+        ChangeBlock tail = ChangeBlock.Recent.of(tails.changes(keyspace));
+        return new ChangeRun(position, List.of(Map.entry(begin, tail)), begin, begin);
       }
       reached = end;
       for (Map.Entry<Long, ChangeBlock> block : written.tailMap(position, false).entrySet()) {
@@ -509,7 +569,7 @@ public final class ChangeHistory {
     long size = 0;
     long at = query.from();
     for (int examined = 0; at != Query.ReadChanges.NOW && at < last; ) {
-      ChangeRun run = runAfter(at);
+      ChangeRun run = runAfter(query.keyspace(), at);
       if (run == null || examined >= MAX_EXAMINED) {
         break;
       }

@@ -14,8 +14,10 @@ import dev.quoin.kv.tck.reference.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ChangeHistoryTest {
@@ -34,13 +36,17 @@ class ChangeHistoryTest {
   }
 
   private void write(ChangeHistory target, String... keys) {
+    write(target, KEYSPACE, keys);
+  }
+
+  private void write(ChangeHistory target, int keyspace, String... keys) {
     write++;
     List<StoredChange> changes = new ArrayList<>();
     for (String key : keys) {
       ValueHeader header = new ValueHeader(write, changes.size(), 0, ValueHeader.NEVER);
       changes.add(
           StoredChange.of(
-              write, changes.size(), KEYSPACE, utf8(key), utf8("v" + write), header, null));
+              write, changes.size(), keyspace, utf8(key), utf8("v" + write), header, null));
     }
     target.add(changes, StoredChange.endOf(write));
   }
@@ -128,6 +134,105 @@ class ChangeHistoryTest {
     small.restart(StoredChange.endOf(30));
     assertThat(code(small.read(after(StoredChange.endOf(20), KeyRange.all(), 100))))
         .isEqualTo(ErrorCode.HISTORY_GONE);
+  }
+
+  /** Writes to another keyspace until the history has evicted everything before. */
+  private void flood(ChangeHistory target) {
+    for (long end = target.end(); target.begin() <= end; ) {
+      write(target, KEYSPACE + 1, "x".repeat(10_000));
+    }
+  }
+
+  private static CompletableFuture<Part> poll(ChangeHistory target, int keyspace, long position) {
+    return target.read(
+        new Query.ReadChanges(keyspace, KeyRange.all(), 9, position, false, 1 << 20, 0));
+  }
+
+  @Test
+  void busyKeyspaceDoesNotExpireTheTokensOfAQuietOne() {
+    write(history, "a", "b");
+    long afterA = readAfter(StoredChange.endOf(0)).join().changes().get(0).position();
+    flood(history);
+    write(history, "c");
+    flood(history);
+    write(history, "d");
+
+    assertThat(keys(readAfter(afterA))).containsExactly("b", "c", "d");
+    assertThat(history.keys(new Query.ReadKeys(KEYSPACE, KeyRange.all(), afterA, 100)).keys())
+        .containsExactly(utf8("b"), utf8("c"), utf8("d"));
+    assertThat(poll(history, KEYSPACE + 2, afterA).join().position()).isEqualTo(history.end());
+    flood(history);
+    assertThat(code(poll(history, KEYSPACE + 1, afterA))).isEqualTo(ErrorCode.HISTORY_GONE);
+    assertThat(history.bytes()).isLessThanOrEqualTo(1 << 20);
+  }
+
+  @Test
+  void tokenAtTheLastLostChangeOfItsKeyspaceResumesAndAnEarlierOneDoesNot() {
+    write(history, "x".repeat(KeyspaceTails.MAX_TAIL_BYTES));
+    long last = readAfter(StoredChange.endOf(0)).join().changes().get(0).position();
+    flood(history);
+    write(history, "a");
+
+    assertThat(keys(readAfter(last))).containsExactly("a");
+    assertThat(code(readAfter(last - 1))).isEqualTo(ErrorCode.HISTORY_GONE);
+  }
+
+  @Test
+  void keyspaceWhoseTailIsForgottenReportsItsLostChanges() {
+    write(history, "a");
+    for (int i = 0; i < KeyspaceTails.MAX_TAILS; i++) {
+      write(history, 100 + i, "b");
+    }
+    flood(history);
+
+    assertThat(code(readAfter(StoredChange.endOf(0)))).isEqualTo(ErrorCode.HISTORY_GONE);
+  }
+
+  @Test
+  void pagesCarryTheTailsToAnotherReplica() {
+    write(history, "a");
+    flood(history);
+    write(history, "b");
+    flood(history);
+    ChangeHistory copy = history(2 << 20);
+    copy.restart(history.end());
+
+    HistoryPage page = history.before(history.end());
+    for (; !page.isEmpty(); page = history.before(page.from())) {
+      assertThat(copy.prepend(HistoryPage.decode(page.encode()))).isTrue();
+    }
+
+    assertThat(copy.prepend(history.before(copy.begin()))).as("the tails again").isFalse();
+    assertThat(keys(poll(copy, KEYSPACE, StoredChange.endOf(0)))).containsExactly("a", "b");
+    assertThat(code(poll(copy, KEYSPACE + 1, StoredChange.endOf(0))))
+        .isEqualTo(ErrorCode.HISTORY_GONE);
+    assertThat(copy.begin()).as("the start for backups").isEqualTo(history.begin());
+  }
+
+  @Test
+  void everyReadReturnsAllChangesOfItsKeyspaceOrFails() {
+    SplittableRandom random = new SplittableRandom(1);
+    ChangeHistory small = history(200_000);
+    List<Integer> keyspaces = new ArrayList<>();
+    int resumed = 0;
+    for (int i = 1; i <= 3_000; i++) {
+      int keyspace = 1 + Integer.numberOfTrailingZeros(random.nextInt(1, 256));
+      keyspaces.add(keyspace);
+      write(small, keyspace, i + " ".repeat(random.nextInt(2_000)));
+      int from = random.nextInt(i);
+      int read = random.nextInt(1, 9);
+      CompletableFuture<Part> result = poll(small, read, StoredChange.endOf(from));
+      if (!result.isCompletedExceptionally()) {
+        assertThat(keys(result).stream().map(key -> Integer.parseInt(key.strip())))
+            .containsExactlyElementsOf(
+                IntStream.rangeClosed(from + 1, i)
+                    .filter(number -> keyspaces.get(number - 1) == read)
+                    .boxed()
+                    .toList());
+        resumed += StoredChange.endOf(from) < small.begin() ? 1 : 0;
+      }
+    }
+    assertThat(resumed).as("reads from before the oldest block").isGreaterThan(100);
   }
 
   @Test

@@ -4,13 +4,17 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Change;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class QuietWatchTest {
@@ -38,6 +42,52 @@ class QuietWatchTest {
               .isLessThan(Duration.ofMillis(1_200));
         }
       }
+    }
+  }
+
+  @Tag("integration")
+  @Test
+  void tokenOutlastsABusyKeyspaceAndTheRestartOfEveryNode() {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(
+            SimulationOptions.defaults().shards(1), Seeds.next("a simulated cluster"))) {
+      Keyspace quiet = cluster.client().keyspace("quiet");
+      Keyspace busy = cluster.client().keyspace("busy");
+      WatchOptions afterQuiet = afterAPut(quiet);
+      WatchOptions afterBusy = afterAPut(busy);
+      quiet.put(utf8("missed"), utf8("v"));
+      while (resumes(busy, afterBusy)) {
+        for (int i = 0; i < 20; i++) {
+          busy.put(utf8("page"), utf8("x".repeat(100_000)));
+        }
+      }
+
+      for (String node : cluster.nodes()) {
+        cluster.kill(node);
+        cluster.restart(node);
+        cluster.run(Duration.ofMinutes(1));
+      }
+
+      try (Watch watch = quiet.watch(KeyRange.all(), afterQuiet)) {
+        assertThat(watch.next(Duration.ofSeconds(10)).map(Change::key)).contains(utf8("missed"));
+      }
+    }
+  }
+
+  private static WatchOptions afterAPut(Keyspace keyspace) {
+    try (Watch watch = keyspace.watch(KeyRange.all())) {
+      keyspace.put(utf8("first"), utf8("v"));
+      return WatchOptions.DEFAULT.from(watch.next(Duration.ofSeconds(10)).orElseThrow().token());
+    }
+  }
+
+  private static boolean resumes(Keyspace keyspace, WatchOptions options) {
+    try {
+      keyspace.watch(KeyRange.all(), options).close();
+      return true;
+    } catch (KvException e) {
+      assertThat(e.code()).isEqualTo(ErrorCode.HISTORY_GONE);
+      return false;
     }
   }
 }
