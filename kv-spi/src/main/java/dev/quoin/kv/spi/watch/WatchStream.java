@@ -11,7 +11,8 @@ import java.util.List;
 /**
  * Turns repeated watch requests into one continuous stream, for transports that push changes to a
  * client until it disconnects. The stream holds no thread, and fetches more changes only when the
- * client is ready for them.
+ * client is ready for them. It fails with {@code UNAVAILABLE} once the node has been unable to
+ * follow a watched shard for about ten seconds, so that the client can resume on another node.
  */
 public final class WatchStream {
   private WatchStream() {}

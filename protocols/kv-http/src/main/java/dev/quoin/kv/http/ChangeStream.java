@@ -3,6 +3,7 @@ package dev.quoin.kv.http;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Change;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.netty.json.JsonText;
 import dev.quoin.kv.netty.text.Step;
@@ -61,13 +62,19 @@ record ChangeStream(WatchPoll poll) implements Step.Call {
       WatchToken before = WatchToken.decode(request().token());
       WatchToken after = before.after(changes);
       write(before.changesIn(changes), after, out);
-      return new ChangeStream(poll.from(after.encode()));
+      poll.advance(after.encode());
+      return this;
     }
-    if (response instanceof Response.Failed failed && failed.code().isRetryable()) {
-      return new ChangeStream(poll.retry());
+    Response last = response;
+    if (response instanceof Response.Failed failed) {
+      KvException end = poll.fail(failed.toException());
+      if (end == null) {
+        return this;
+      }
+      last = Response.Failed.of(end);
     }
     text("event: error\ndata: ", out);
-    Bytes problem = Problem.of(response).body();
+    Bytes problem = Problem.of(last).body();
     out.writeBytes(UnsafeBytes.array(problem), UnsafeBytes.offset(problem), problem.length());
     text("\n", out);
     return (Step.FinalReply) nothing -> {};

@@ -81,8 +81,7 @@ record HttpExchange(
     ChangeStream.HEAD.writeHead(out, false, platform.clock().wallMillis());
     return HttpMethod.HEAD.equals(head.method())
         ? (Step.FinalReply) nothing -> {}
-        : new ChangeStream(new WatchPoll(platform, watch.request(), 0))
-            .onResponse(watch.first(), out);
+        : new ChangeStream(new WatchPoll(platform, watch.request())).onResponse(watch.first(), out);
   }
 
   private boolean isLast(HttpRequest head) {

@@ -8,11 +8,14 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.FakeClock;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -72,6 +75,32 @@ final class ChangeStreamTest {
         EventReader reader = new EventReader(listener.endpoint().port(), TARGET)) {
       reader.change();
       assertThat(reader.change().get("version").asText()).isEqualTo("2.0");
+    }
+  }
+
+  @Test
+  void eventStreamEndsWithUnavailableIfItsPollsKeepFailing() throws Exception {
+    FakeClock clock = new FakeClock(Platform.system().clock());
+    AtomicInteger attempts = new AtomicInteger();
+    RequestHandler handler =
+        (context, request, responder) -> {
+          if (attempts.incrementAndGet() == 1) {
+            responder.answer(change(1), true);
+          } else {
+            clock.advance(Duration.ofSeconds(4));
+            responder.fail(KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "no leader"));
+          }
+        };
+    HttpOptions options =
+        HttpOptions.builder().platform(Platform.system().withClock(clock)).build();
+    try (Listener listener = HttpTransport.server(options).listen(ANY_PORT, handler);
+        EventReader reader = new EventReader(listener.endpoint().port(), TARGET)) {
+      reader.change();
+
+      assertThat(String.join("\n", reader.block()))
+          .startsWith("event: error")
+          .contains("UNAVAILABLE", "no leader", "another node");
+      assertThat(reader.block()).as("the end of the connection").isEmpty();
     }
   }
 

@@ -20,7 +20,7 @@ public final class PollingStream {
   private final Responder caller;
   private final BiConsumer<List<Change>, String> sink;
   private final SerialTask pollTask = new SerialTask(this::poll);
-  private WatchPoll next;
+  private final WatchPoll next;
   private boolean started;
   private volatile boolean polling;
   private volatile boolean ended;
@@ -39,7 +39,7 @@ public final class PollingStream {
     Request.Watch first =
         new Request.Watch(
             request.keyspace(), request.range(), token.encode(), request.previous(), 0);
-    this.next = new WatchPoll(platform, first, 0);
+    this.next = new WatchPoll(platform, first);
   }
 
   /** Implements {@link dev.quoin.kv.spi.watch.WatchStream#start}. */
@@ -74,7 +74,7 @@ public final class PollingStream {
       Response.Changes changes = (Response.Changes) response;
       WatchToken before = WatchToken.decode(next.request().token());
       WatchToken token = before.after(changes);
-      next = next.from(token.encode());
+      next.advance(token.encode());
       started = true;
       sink.accept(before.changesIn(changes), token.text());
       resume();
@@ -82,12 +82,12 @@ public final class PollingStream {
 
     @Override
     public void fail(KvException failure) {
-      if (failure.code().isRetryable()) {
-        next = next.retry();
+      KvException end = next.fail(failure);
+      if (end == null) {
         resume();
       } else {
         ended = true;
-        caller.fail(failure);
+        caller.fail(end);
       }
     }
 
