@@ -14,9 +14,10 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps recently read entries of a keyspace in this process. A read sees every write through the
- * same {@link Kv} at once, and any other write at most {@code maxStaleness} after it has returned.
- * That holds during a partition too: reads go to the store while freshness cannot be confirmed.
+ * Keeps recently read entries of a keyspace in this process. A read is never older than what the
+ * same {@link Kv} has written, read or watched, and sees any other write at most {@code
+ * maxStaleness} after it has returned. That holds during a partition too: reads go to the store
+ * while freshness cannot be confirmed.
  *
  * <pre>{@code
  * try (NearCache<String, Product> near = NearCache.of(products, 10_000, Duration.ofSeconds(1))) {

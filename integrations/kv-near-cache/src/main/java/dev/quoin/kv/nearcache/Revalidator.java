@@ -56,7 +56,7 @@ final class Revalidator {
     this.clock = keyspace.platform().clock();
     this.boundNanos = Arguments.nanos(bound);
     this.confirmedUntilNanos = clock.nanos();
-    this.stopListening = keyspace.onWrite(slots::invalidate);
+    this.stopListening = keyspace.observe(new CallResults(slots));
   }
 
   static Revalidator start(RemoteKeyspace keyspace, Slots slots, Duration bound) {

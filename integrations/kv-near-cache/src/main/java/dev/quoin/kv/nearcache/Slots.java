@@ -7,23 +7,27 @@ import com.github.benmanes.caffeine.cache.RemovalCause;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The cached results of one keyspace. A load first reserves its key with a placeholder, and fills
- * it only if no invalidation has removed that meanwhile. Thread-safe.
+ * it only if no invalidation has removed that meanwhile. An ordered index of the keys makes the
+ * cost of a range proportional to the cached keys within it. Thread-safe.
  */
 final class Slots {
   /** The approximate size of the objects around a key and its value. */
-  private static final int OVERHEAD_BYTES = 250;
+  private static final int OVERHEAD_BYTES = 300;
 
   /** The result of a load, or a placeholder. Compared by identity. */
   static final class Slot {
@@ -36,11 +40,32 @@ final class Slots {
     private final long endNanos;
     volatile @Nullable Object decoded;
 
+    /** The first state that a call has found since a placeholder was made; guarded by this. */
+    private @Nullable Version seen;
+
+    private boolean hasSeen;
+
     private Slot(@Nullable Entry entry, boolean isFilled, boolean expires, long endNanos) {
       this.entry = entry;
       this.isFilled = isFilled;
       this.expires = expires;
       this.endNanos = endNanos;
+    }
+
+    /**
+     * Returns whether the key may have a version, or be absent for null. A placeholder requires all
+     * calls to agree. They include its own loads, so none fills it with a result that another call
+     * contradicts.
+     */
+    private boolean allows(@Nullable Version version) {
+      if (isFilled) {
+        return Objects.equals(entry == null ? null : entry.version(), version);
+      }
+      synchronized (this) {
+        seen = hasSeen ? seen : version;
+        hasSeen = true;
+        return Objects.equals(seen, version);
+      }
     }
 
     /** Counts the lifetime from when the request was sent, so that it ends early, not late. */
@@ -60,6 +85,10 @@ final class Slots {
 
   private final String keyspace;
   private final Cache<Bytes, Slot> cache;
+
+  /** The keys of the cache. Changed only while the cache has locked the key. */
+  private final NavigableSet<Bytes> keys = new ConcurrentSkipListSet<>();
+
   private final LongAdder fills = new LongAdder();
   private final LongAdder evictions = new LongAdder();
   private final CacheBudget.Account account;
@@ -77,6 +106,7 @@ final class Slots {
             .<Bytes, Slot>weigher((key, slot) -> (int) Math.max(minWeight, bytes(key, slot)))
             .evictionListener(
                 (key, slot, cause) -> {
+                  keys.remove(key);
                   evictions.increment();
                   hasEvicted = true;
                 })
@@ -130,7 +160,14 @@ final class Slots {
   Slot reserve(Bytes key) {
     Slot fresh = new Slot(null, false, false, 0);
     Slot placeholder =
-        cache.asMap().compute(key, (same, old) -> old != null && !old.isFilled ? old : fresh);
+        cache
+            .asMap()
+            .compute(
+                key,
+                (same, old) -> {
+                  keys.add(key);
+                  return old != null && !old.isFilled ? old : fresh;
+                });
     if (fresh.equals(placeholder)) {
       account.charge(bytes(key, fresh));
     }
@@ -139,7 +176,7 @@ final class Slots {
 
   void fill(Bytes key, Slot placeholder, Slot slot) {
     if (!slot.isFilled) {
-      cache.asMap().remove(key, placeholder);
+      removeIf(key, placeholder::equals);
     } else if (cache.asMap().replace(key, placeholder, slot)) {
       fills.increment();
       account.charge(bytes(key, slot));
@@ -147,24 +184,50 @@ final class Slots {
   }
 
   void invalidate(Bytes key) {
-    cache.invalidate(key);
+    removeIf(key, slot -> true);
   }
 
   void invalidate(KeyRange range) {
-    cache.asMap().keySet().removeIf(range::contains);
+    keysIn(range).forEach(this::invalidate);
   }
 
-  /** Invalidates the keys that a write may have changed. */
-  void invalidate(Request write) {
-    RequestType.parts(write).stream().filter(Request::isWrite).forEach(this::invalidate);
-    RequestType type = RequestType.of(write);
-    if (type.scope() == RequestType.Scope.PARTS || !keyspace.equals(RequestType.keyspace(write))) {
-      return;
+  private void removeIf(Bytes key, Predicate<Slot> condition) {
+    cache
+        .asMap()
+        .computeIfPresent(
+            key,
+            (same, slot) -> {
+              if (!condition.test(slot)) {
+                return slot;
+              }
+              keys.remove(key);
+              return null;
+            });
+  }
+
+  /** Invalidates a key unless its slot agrees with a version, or with its absence for null. */
+  void observe(Bytes key, @Nullable Version version) {
+    Slot slot = cache.policy().getIfPresentQuietly(key);
+    if (slot != null && !slot.allows(version)) {
+      invalidate(key);
     }
-    RequestType.keys(write).forEach(this::invalidate);
-    if (type == RequestType.DELETE_RANGE || type == RequestType.DROP_KEYSPACE) {
-      invalidate(Objects.requireNonNullElse(write.range(), KeyRange.all()));
+  }
+
+  /** Returns whether a key is cached with an entry. */
+  boolean hasEntry(Bytes key) {
+    Slot slot = cache.policy().getIfPresentQuietly(key);
+    return slot != null && slot.entry != null;
+  }
+
+  /** Returns a view of the keys in a range that are cached or being loaded. */
+  NavigableSet<Bytes> keysIn(KeyRange range) {
+    if (range.isEmpty()) {
+      return Collections.emptyNavigableSet();
     }
+    Bytes from = range.from();
+    Bytes to = range.to();
+    NavigableSet<Bytes> tail = from == null ? keys : keys.tailSet(from, true);
+    return to == null ? tail : tail.headSet(to, false);
   }
 
   long size() {

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -151,6 +152,64 @@ class NearCacheTest {
       assertThat(value(near, "apple"))
           .isNotEqualTo(before)
           .isEqualTo(prices.get("apple").map(TypedEntry::value));
+    }
+  }
+
+  @Test
+  void callThatOnlyReadsInvalidatesTheKeysThatItContradictsAndNoOthers() throws Exception {
+    Node node = start("netty", "");
+    KvClient kv = open(builder(node));
+    TypedKeyspace<String, Long> prices = prices(kv);
+    TypedKeyspace<String, Long> other = prices(open(builder(node)));
+    other.put("pear", 1L);
+    NearCache<String, Long> near = near(kv, LONG_BOUND);
+    NearCache<String, Long> second = near(kv, LONG_BOUND);
+    List<Runnable> reads =
+        List.of(
+            () -> prices.asMap().remove("apple"),
+            () -> prices.asMap().replace("apple", 1L, 2L),
+            () -> prices.getAll(List.of("apple", "pear")),
+            () -> prices.stream().forEach(entry -> {}),
+            () -> prices.count(prices.prefix("app")),
+            () -> prices.expiry("apple"),
+            () ->
+                kv.transact(
+                    transaction ->
+                        prices.in(transaction).get("pear").isPresent()
+                            && prices.in(transaction).get("apple").isPresent()),
+            () -> kv.read(Set.of("prices"), view -> prices.in(view).get("apple")),
+            () -> second.get("apple"));
+    awaitHit(second, "pear");
+
+    for (Runnable read : reads) {
+      prices.put("apple", 1L);
+      awaitHit(near, "apple");
+      awaitHit(near, "pear");
+      other.delete("apple");
+      read.run();
+
+      assertThat(value(near, "apple")).isEmpty();
+      long hits = near.hits();
+      assertThat(value(near, "pear")).contains(1L);
+      assertThat(near.hits()).isEqualTo(hits + 1);
+    }
+  }
+
+  @Test
+  void readAfterAWatchEventIsNotOlderThanTheEvent() throws Exception {
+    Node node = start("netty", "");
+    KvClient kv = open(builder(node));
+    TypedKeyspace<String, Long> other = prices(open(builder(node)));
+    other.put("apple", 0L);
+    NearCache<String, Long> near = near(kv, LONG_BOUND);
+
+    try (var watch = prices(kv).watch(KeyRange.all())) {
+      for (long price = 1; price <= 3; price++) {
+        awaitHit(near, "apple");
+        other.put("apple", price);
+        assertThat(watch.next(Duration.ofSeconds(30))).isPresent();
+        assertThat(value(near, "apple")).contains(price);
+      }
     }
   }
 

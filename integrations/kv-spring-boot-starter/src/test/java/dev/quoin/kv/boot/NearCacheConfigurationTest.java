@@ -85,6 +85,34 @@ final class NearCacheConfigurationTest {
   }
 
   @Test
+  void getAfterAPutIfAbsentThatLostReturnsTheWinnersValue() {
+    try (Node node = start()) {
+      application(node)
+          .run(
+              one ->
+                  application(node)
+                      .run(
+                          other -> {
+                            MeterRegistry registry = new SimpleMeterRegistry();
+                            other.getBean(QuoinMetrics.class).bindTo(registry);
+                            books(one).put(0, "Emma");
+                            for (int id = 1; id <= 5; id++) {
+                              int absent = id;
+                              double before = hits(registry);
+                              Awaits.until(
+                                  () ->
+                                      books(other).get(absent) == null && hits(registry) > before);
+                              books(one).put(id, "Persuasion");
+
+                              assertThat(books(other).putIfAbsent(id, "Sanditon")).isNotNull();
+                              assertThat(books(other).get(id, String.class))
+                                  .isEqualTo("Persuasion");
+                            }
+                          }));
+    }
+  }
+
+  @Test
   void missingModuleIsNamed() {
     try (Node node = start()) {
       application(node)

@@ -3,6 +3,7 @@ package dev.quoin.kv.client.call;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.ClientListener;
+import dev.quoin.kv.spi.internal.cache.CallObserver;
 import dev.quoin.kv.spi.internal.call.AcceptedCalls;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
@@ -15,7 +16,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Starts calls at the head of the interceptor chain and returns their results as futures. */
@@ -27,7 +27,7 @@ public final class Calls {
   private static final long CHECK_SECONDS = 1;
 
   private final Interceptor first;
-  private final OwnWrites writes;
+  private final ObservedCalls observed;
   private final Clock clock;
   private final CallTracer callTracer;
   private final Executor callbacks;
@@ -36,7 +36,7 @@ public final class Calls {
 
   private Calls(
       Interceptor first,
-      OwnWrites writes,
+      ObservedCalls observed,
       Clock clock,
       CallTracer callTracer,
       Executor callbacks,
@@ -44,7 +44,7 @@ public final class Calls {
       ClientListener listener) {
     this.accepted = accepted;
     this.listener = listener;
-    this.writes = writes;
+    this.observed = observed;
     this.first = first;
     this.clock = clock;
     this.callTracer = callTracer;
@@ -58,22 +58,22 @@ public final class Calls {
       CallTracer callTracer,
       AcceptedCalls accepted,
       ClientListener listener) {
-    OwnWrites writes = new OwnWrites(first);
-    return new Calls(writes, writes, clock, callTracer, DIRECT, accepted, listener);
+    ObservedCalls observed = new ObservedCalls(first);
+    return new Calls(observed, observed, clock, callTracer, DIRECT, accepted, listener);
   }
 
   public AcceptedCalls accepted() {
     return accepted;
   }
 
-  /** Implements {@link dev.quoin.kv.spi.internal.cache.RemoteKeyspace#onWrite}. */
-  public Runnable onWrite(Consumer<Request> listener) {
-    return writes.add(listener);
+  /** Implements {@link dev.quoin.kv.spi.internal.cache.RemoteKeyspace#observe}. */
+  public Runnable observe(CallObserver observer) {
+    return observed.add(observer);
   }
 
   /** Returns a copy for asynchronous calls. */
   public Calls async() {
-    return new Calls(first, writes, clock, callTracer, accepted.callbacks(), accepted, listener);
+    return new Calls(first, observed, clock, callTracer, accepted.callbacks(), accepted, listener);
   }
 
   /** Returns a future for a call that has not started. */
@@ -83,7 +83,7 @@ public final class Calls {
 
   /** Returns a copy for blocking calls that go through {@code chain} instead. */
   public Calls via(Interceptor chain) {
-    return new Calls(chain, writes, clock, callTracer, DIRECT, accepted, listener);
+    return new Calls(chain, observed, clock, callTracer, DIRECT, accepted, listener);
   }
 
   /** Starts a call whose response must be an instance of {@code kind}. */

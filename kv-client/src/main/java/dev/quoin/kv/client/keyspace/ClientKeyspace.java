@@ -9,6 +9,7 @@ import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.spi.internal.BlockingKeyspace;
 import dev.quoin.kv.spi.internal.StoreMember;
+import dev.quoin.kv.spi.internal.cache.CallObserver;
 import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
@@ -17,7 +18,6 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.watch.StoreWatch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +89,7 @@ public final class ClientKeyspace extends BlockingKeyspace implements StoreMembe
   }
 
   @Override
-  public Runnable onWrite(Consumer<Request> listener) {
-    return awaited.calls.onWrite(listener);
+  public Runnable observe(CallObserver observer) {
+    return awaited.calls.observe(observer);
   }
 }

@@ -15,6 +15,7 @@ import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.TypedEntry;
 import dev.quoin.kv.nearcache.NearCache;
+import dev.quoin.kv.spi.internal.cache.CallObserver;
 import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -278,14 +278,13 @@ class NearCacheSimulationTest {
                             it.ranges(),
                             it.keys().stream().filter(key -> !loading.contains(key)).toList(),
                             it.all()));
-          } else if (method.getName().equals("onWrite")) {
-            @SuppressWarnings("unchecked") // The parameter of onWrite.
-            Consumer<Request> listener = (Consumer<Request>) arguments[0];
+          } else if (method.getName().equals("observe")) {
+            CallObserver observer = (CallObserver) arguments[0];
             return ((RemoteKeyspace) real)
-                .onWrite(
-                    write -> {
-                      if (!loading.contains(write.key())) {
-                        listener.accept(write);
+                .observe(
+                    (request, response) -> {
+                      if (!loading.contains(request.key())) {
+                        observer.ended(request, response);
                       }
                     });
           }

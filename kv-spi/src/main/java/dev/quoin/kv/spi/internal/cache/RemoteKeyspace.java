@@ -5,7 +5,6 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /** What a near cache needs of a client's keyspace. Its calls have the keyspace's timeout. */
 public interface RemoteKeyspace {
@@ -18,10 +17,9 @@ public interface RemoteKeyspace {
   CompletableFuture<Response> send(Request request, Duration timeout);
 
   /**
-   * Passes every write of this client, in any keyspace, to a listener just before the writer learns
-   * of its result or failure. The listener must not block.
+   * Passes every call of this client, in any keyspace, to an observer.
    *
-   * @return a task that removes the listener
+   * @return a task that removes the observer
    */
-  Runnable onWrite(Consumer<Request> listener);
+  Runnable observe(CallObserver observer);
 }

@@ -19,6 +19,7 @@ import dev.quoin.kv.spi.internal.BlockingKeyspace;
 import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.internal.SnapshotView;
+import dev.quoin.kv.spi.internal.cache.CallObserver;
 import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
@@ -34,7 +35,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -221,8 +221,8 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
     }
 
     @Override
-    public Runnable onWrite(Consumer<Request> listener) {
-      return remote.onWrite(listener);
+    public Runnable observe(CallObserver observer) {
+      return remote.observe(observer);
     }
 
     @Override
