@@ -4,16 +4,17 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import javax.cache.event.CacheEntryListenerException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of one cache that wait for its asynchronous listeners, which receive them in order.
- * The queues of all caches share a limit in bytes, at which a writer waits. Thread-safe.
+ * Events of one cache that a background thread delivers in order. Room for an event is reserved
+ * before it is added. The queues of all caches share a limit in bytes. Thread-safe.
  */
 final class Deliveries {
   /** The approximate size of the objects around an event's key and values. */
@@ -37,7 +38,10 @@ final class Deliveries {
   /** Includes the delivery in progress. This and the following fields are guarded by this. */
   private final Queue<Delivery> queue = new ArrayDeque<>();
 
+  /** The reserved room, which includes that of the queued events. */
   private long bytes;
+
+  private boolean isWatchWaiting;
   private boolean isDraining;
   private @Nullable Thread drainer;
 
@@ -47,24 +51,49 @@ final class Deliveries {
   }
 
   /**
-   * Queues a delivery, after waiting for room. A listener cannot wait for itself, so the events of
-   * its own writes may exceed the limit by as much again.
-   *
-   * @throws CacheEntryListenerException if there is no room within the timeout
+   * Reserves room for a writer's event, and returns false if there is none within the timeout. A
+   * listener cannot wait for itself, so its own writes may exceed the limit by as much again.
    */
-  synchronized void add(Runnable task, long eventBytes, Duration timeout) {
-    if (Thread.currentThread().equals(drainer) ? isFull(2) : !awaitRoom(timeout)) {
-      throw new CacheEntryListenerException(
-          "The entry was changed, but an asynchronous listener misses the event, because %s bytes of events are waiting for it"
-              .formatted(bytes));
+  synchronized boolean reserve(long eventBytes, Duration timeout) {
+    boolean hasRoom =
+        Thread.currentThread().equals(drainer)
+            ? !isFull(2)
+            : awaitRoom(() -> isFull(1), timeout.toNanos());
+    count(hasRoom ? OVERHEAD_BYTES + eventBytes : 0);
+    return hasRoom;
+  }
+
+  /**
+   * Reserves room for an event of the watch, whose further changes wait in the store's history. It
+   * does not wait for an empty queue, because only the watch can add the reserved events.
+   */
+  synchronized void reserveForWatch(long eventBytes) {
+    isWatchWaiting = true;
+    var unused = awaitRoom(() -> isFull(1) && !queue.isEmpty(), Long.MAX_VALUE);
+    isWatchWaiting = false;
+    count(OVERHEAD_BYTES + eventBytes);
+  }
+
+  synchronized boolean isWatchWaitingForCaller() {
+    return isWatchWaiting && Thread.currentThread().equals(drainer) && isFull(1);
+  }
+
+  /** Frees the room of an event that will not be added. */
+  synchronized void release(long eventBytes) {
+    count(-OVERHEAD_BYTES - eventBytes);
+    notifyAll();
+  }
+
+  /** Queues the deliveries of an event for which room is reserved. Does not block. */
+  synchronized void add(List<Runnable> tasks, long eventBytes) {
+    for (int i = 0; i < tasks.size(); i++) {
+      boolean isLast = i == tasks.size() - 1;
+      queue.add(new Delivery(tasks.get(i), isLast ? OVERHEAD_BYTES + eventBytes : 0));
     }
     if (!isDraining) {
       platform.scheduler().execute(this::drain);
       isDraining = true;
     }
-    Delivery delivery = new Delivery(task, OVERHEAD_BYTES + eventBytes);
-    queue.add(delivery);
-    count(delivery.bytes);
   }
 
   private void count(long more) {
@@ -77,11 +106,11 @@ final class Deliveries {
     return bytes >= (long) limits * MIN_BYTES && PROCESS_BYTES.get() >= limit;
   }
 
-  private boolean awaitRoom(Duration timeout) {
+  private boolean awaitRoom(BooleanSupplier isFull, long timeoutNanos) {
     long start = platform.clock().nanos();
     try {
-      while (isFull(1)) {
-        long left = TimeUnit.NANOSECONDS.convert(timeout) - (platform.clock().nanos() - start);
+      while (isFull.getAsBoolean()) {
+        long left = timeoutNanos - (platform.clock().nanos() - start);
         if (left <= 0) {
           return false;
         }

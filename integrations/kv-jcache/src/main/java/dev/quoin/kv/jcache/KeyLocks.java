@@ -5,9 +5,11 @@ import dev.quoin.kv.Hold;
 import dev.quoin.kv.spi.codec.ObjectKeys;
 import dev.quoin.kv.spi.lease.SharedLease;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -16,9 +18,9 @@ import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reentrant locks on the keys of a cache. They keep the events of a key in order, and spare the
- * threads of one process from conflicts. A write-through cache also locks the key in the store, so
- * that its writer is called once per change, and in the order of the changes in all processes.
+ * Reentrant locks on the keys of a cache. They spare the threads of one process from conflicts. A
+ * write-through cache also locks the key in the store, so that its writer is called once per
+ * change, and in the order of the changes in all processes.
  */
 final class KeyLocks {
   private static final Duration STORE_TIMEOUT = Duration.ofMinutes(1);
@@ -31,6 +33,9 @@ final class KeyLocks {
 
     /** Guarded by {@link #local}. */
     @Nullable Hold hold;
+
+    /** Guarded by {@link #local}. */
+    final List<Runnable> afterUnlock = new ArrayList<>();
   }
 
   private final Map<Bytes, KeyLock> locks = new ConcurrentHashMap<>();
@@ -43,6 +48,45 @@ final class KeyLocks {
 
   /** Locks all {@linkplain StoredEntries#ids IDs} of one key. */
   <T extends @Nullable Object> T with(List<Bytes> ids, Supplier<T> action) {
+    List<Runnable> due = new ArrayList<>();
+    T result;
+    try {
+      result = locked(ids, action, due);
+    } catch (RuntimeException | Error e) {
+      runAll(due).forEach(e::addSuppressed);
+      throw e;
+    }
+    List<Throwable> failures = runAll(due);
+    if (failures.isEmpty()) {
+      return result;
+    } else if (failures.get(0) instanceof Error error) {
+      throw error;
+    }
+    throw (RuntimeException) failures.get(0);
+  }
+
+  /** Runs every task, and returns their failures. */
+  private static List<Throwable> runAll(List<Runnable> tasks) {
+    List<Throwable> failures = new ArrayList<>();
+    for (Runnable task : tasks) {
+      try {
+        task.run();
+      } catch (RuntimeException | Error e) {
+        failures.add(e);
+      }
+    }
+    return failures;
+  }
+
+  /**
+   * Runs a task when the caller has released a lock that it holds, however often it has taken it.
+   */
+  void afterUnlock(Bytes id, Runnable task) {
+    Objects.requireNonNull(locks.get(id)).afterUnlock.add(task);
+  }
+
+  private <T extends @Nullable Object> T locked(
+      List<Bytes> ids, Supplier<T> action, List<Runnable> due) {
     Map<Bytes, KeyLock> held = new HashMap<>();
     try {
       // The order keeps two operations from deadlocking.
@@ -51,7 +95,14 @@ final class KeyLocks {
       }
       return action.get();
     } finally {
-      held.forEach(this::unlock);
+      held.forEach(
+          (id, lock) -> {
+            if (lock.local.getHoldCount() == 1) {
+              due.addAll(lock.afterUnlock);
+              lock.afterUnlock.clear();
+            }
+            unlock(id, lock);
+          });
     }
   }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the operations of a cache atomically: reads the key, decides, calls the writer, writes if
- * the key is unchanged, and notifies the listeners. Thread-safe.
+ * the key is unchanged, and waits for the synchronous listeners. Thread-safe.
  */
 final class Mutations<K, V> {
   private final StoredEntries<K, V> entries;
@@ -100,7 +100,7 @@ final class Mutations<K, V> {
     try {
       // An outdated value counts as none here, but a process with the earlier class still reads it.
       while ((changes(before, value, expiry) || before.isOutdated())
-          && !entries.write(before, key, value, expiry)) {
+          && !write(before, entries.next(key, value), expiry)) {
         before = entries.read(ids);
         // A change of only the expiry is no conflict. Nor is any change after a write-through,
         // which holds the lock: the entry has at most expired or been cleared.
@@ -122,9 +122,33 @@ final class Mutations<K, V> {
       } else if (action == Mutation.Action.REMOVE) {
         statistics.removal(start);
       }
-      listeners.changed(key, before.value(), value);
     }
     return true;
+  }
+
+  /** Makes a conditional write. Its synchronous listeners run once the key is unlocked. */
+  private boolean write(StoredEntries.Found<V> before, StoredEntries.Stored next, Expiry expiry) {
+    OrderedEvents.OwnWrite event =
+        changes(before, next.value(), expiry)
+            ? listeners.announce(before.id(), before.value(), next)
+            : null;
+    if (event == null) {
+      return entries.write(before, next, expiry);
+    }
+    boolean isWritten;
+    try {
+      isWritten = entries.write(before, next, expiry);
+    } catch (RuntimeException | Error e) {
+      event.failed(e);
+      throw e;
+    }
+    if (isWritten) {
+      event.succeeded();
+      locks.afterUnlock(before.id(), event::await);
+    } else {
+      event.cancel();
+    }
+    return isWritten;
   }
 
   /** Deletes an entry that is older than what the writer has written, if the store allows it. */

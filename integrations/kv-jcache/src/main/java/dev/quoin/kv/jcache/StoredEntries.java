@@ -259,21 +259,26 @@ final class StoredEntries<K, V> {
     return isOutdated;
   }
 
+  /** Returns what the next write stores: a value, or a tombstone for null. */
+  Stored next(Bytes key, @Nullable Bytes value) {
+    return new Stored(origin, sequence.incrementAndGet(), key, value);
+  }
+
   /** Writes the value of a key that has only one ID. */
   void put(Bytes id, Bytes key, Bytes value, Expiry expiry) {
-    Bytes stored = new Stored(origin, sequence.incrementAndGet(), key, value).encode();
+    Bytes stored = next(key, value).encode();
     call(() -> keyspace.put(id, stored, PutOptions.ALWAYS.expires(expiry)));
   }
 
   /**
-   * Writes a value, or a tombstone for null.
+   * Writes a value or a tombstone.
    *
    * @param expected the state that the key must still have
    * @return false if the key has changed
    */
-  boolean write(Found<V> expected, Bytes key, @Nullable Bytes value, Expiry expiry) {
-    Bytes stored = new Stored(origin, sequence.incrementAndGet(), key, value).encode();
-    Expiry effective = value == null ? TOMBSTONE_EXPIRY : expiry;
+  boolean write(Found<V> expected, Stored next, Expiry expiry) {
+    Bytes stored = next.encode();
+    Expiry effective = next.value() == null ? TOMBSTONE_EXPIRY : expiry;
     expected.hidden().forEach(this::delete);
     Bytes id = expected.id();
     Version version = expected.version();

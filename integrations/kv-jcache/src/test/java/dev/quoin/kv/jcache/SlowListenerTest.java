@@ -1,10 +1,12 @@
 package dev.quoin.kv.jcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.testkit.TestKv;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +18,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.cache.Cache;
+import javax.cache.CacheManager;
 import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
 import javax.cache.configuration.MutableConfiguration;
 import javax.cache.event.CacheEntryCreatedListener;
-import javax.cache.event.CacheEntryListenerException;
 import javax.cache.integration.CacheLoader;
 import javax.cache.integration.CompletionListenerFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -96,19 +98,52 @@ final class SlowListenerTest {
   }
 
   @Test
+  void synchronousListenerThatIsFarBehindMayStillWrite(@TestKv Kv kv) throws Exception {
+    Properties properties = new Properties();
+    properties.putAll(
+        Map.of(
+            "quoin.endpoints", "", "quoin.private-manager", "true", QuoinCachingProvider.KV, kv));
+    try (CacheManager one = provider.getCacheManager(null, null, properties);
+        CacheManager other = provider.getCacheManager(null, null, properties)) {
+      Cache<Integer, byte[]> mine = one.createCache("c", new MutableConfiguration<>());
+      Cache<Integer, byte[]> theirs = other.createCache("c", new MutableConfiguration<>());
+      List<Integer> finished = new CopyOnWriteArrayList<>();
+      CacheEntryCreatedListener<Integer, byte[]> listener =
+          events -> {
+            int key = events.iterator().next().getKey();
+            if (key > 0 && release.join()) {
+              mine.put(-key, new byte[0]);
+            }
+            finished.add(key);
+          };
+      mine.registerCacheEntryListener(
+          new MutableCacheEntryListenerConfiguration<>(() -> listener, null, false, true));
+
+      IntStream.rangeClosed(1, FITTING + 5).forEach(key -> theirs.put(key, new byte[EVENT_BYTES]));
+      release.complete(true);
+
+      Awaits.until(() -> finished.size() >= 2 * (FITTING + 5));
+      assertThat(finished).hasSize(2 * (FITTING + 5)).doesNotHaveDuplicates();
+    }
+  }
+
+  private static void add(Deliveries deliveries, Runnable task, long bytes) {
+    assertThat(deliveries.reserve(bytes, Duration.ZERO)).isTrue();
+    deliveries.add(List.of(task), bytes);
+  }
+
+  @Test
   void stuckListenerFailsOnlyTheWritersOfItsCache() {
     Deliveries stuck = new Deliveries(Platform.system(), failure -> {});
     CompletableFuture<Boolean> drained = new CompletableFuture<>();
     for (int i = 1; i < FITTING; i++) {
-      stuck.add(release::join, EVENT_BYTES, Duration.ZERO);
+      add(stuck, release::join, EVENT_BYTES);
     }
-    stuck.add(() -> drained.complete(true), EVENT_BYTES, Duration.ZERO);
+    add(stuck, () -> drained.complete(true), EVENT_BYTES);
 
-    assertThatThrownBy(() -> stuck.add(() -> {}, 1, Duration.ofMillis(1)))
-        .isInstanceOf(CacheEntryListenerException.class);
+    assertThat(stuck.reserve(1, Duration.ofMillis(1))).isFalse();
     CompletableFuture<Boolean> delivered = new CompletableFuture<>();
-    new Deliveries(Platform.system(), failure -> {})
-        .add(() -> delivered.complete(true), 1, Duration.ZERO);
+    add(new Deliveries(Platform.system(), failure -> {}), () -> delivered.complete(true), 1);
     assertThat(delivered.join()).isTrue();
     release.complete(true);
     assertThat(drained.join()).isTrue();

@@ -1,0 +1,164 @@
+package dev.quoin.kv.jcache;
+
+import dev.quoin.kv.Change;
+import dev.quoin.kv.Watch;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Flow;
+import java.util.function.Supplier;
+import javax.cache.CacheException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The watch of a cache's entries, which is replaced when it fails. Thread-safe.
+ *
+ * <p>A store answers a poll at once if it has changes, but delays one that was already waiting, to
+ * collect more. The consumer can therefore postpone the next poll until a write has been made.
+ */
+final class CacheWatch {
+  private static final Duration REWATCH_DELAY = Duration.ofSeconds(1);
+  private static final Duration MAX_PAUSE = Duration.ofMillis(10);
+
+  /** Receives the changes, one at a time. */
+  interface Consumer {
+    /** Called once a watch is open, which reports every later change. */
+    void began();
+
+    /** Handles a change, and must not throw. It may call {@link #pause}. */
+    void changed(Change change);
+
+    /** Called when the watch has failed or was stopped. */
+    void ended();
+  }
+
+  private final String cache;
+  private final Supplier<Watch> source;
+  private final Scheduler scheduler;
+  private final Consumer consumer;
+
+  /** Guarded by this. */
+  private @Nullable Watch watch;
+
+  /** Guards the following fields. Unlike this, it is never held during a call of the store. */
+  private final Object pacing = new Object();
+
+  private Scheduler.@Nullable Cancellable pause;
+  private Flow.@Nullable Subscription postponed;
+
+  CacheWatch(String cache, Supplier<Watch> source, Scheduler scheduler, Consumer consumer) {
+    this.cache = cache;
+    this.source = source;
+    this.scheduler = scheduler;
+    this.consumer = consumer;
+  }
+
+  /** Opens the watch, unless it is open or being replaced. */
+  synchronized void start() {
+    if (watch == null) {
+      open();
+    }
+  }
+
+  private void open() {
+    Watch opened = source.get();
+    watch = opened;
+    consumer.began();
+    opened.subscribe(new Changes(opened));
+  }
+
+  synchronized void stop() {
+    if (watch != null) {
+      watch.close();
+      watch = null;
+      consumer.ended();
+    }
+  }
+
+  private synchronized void failed(Watch failed) {
+    if (failed.equals(watch)) {
+      consumer.ended();
+      scheduler.schedule(() -> replace(failed), REWATCH_DELAY);
+    }
+  }
+
+  /** Replaces a watch that has failed, unless it has been stopped meanwhile. */
+  private synchronized void replace(Watch failed) {
+    try {
+      if (failed.equals(watch)) {
+        open();
+      }
+    } catch (CacheException e) {
+      scheduler.schedule(() -> replace(failed), REWATCH_DELAY);
+    }
+  }
+
+  /** Postpones the next change until {@link #resume}, or briefly. Does not block. */
+  void pause() {
+    synchronized (pacing) {
+      if (pause == null) {
+        pause = scheduler.schedule(this::resume, MAX_PAUSE);
+      }
+    }
+  }
+
+  /** Ends any pause. Does not block. */
+  void resume() {
+    synchronized (pacing) {
+      if (pause != null) {
+        pause.cancel();
+        pause = null;
+      }
+      if (postponed != null) {
+        postponed.request(1);
+        postponed = null;
+      }
+    }
+  }
+
+  private void requestNext(Flow.Subscription subscription) {
+    synchronized (pacing) {
+      if (pause != null && postponed == null) {
+        postponed = subscription;
+      } else {
+        subscription.request(1);
+      }
+    }
+  }
+
+  private final class Changes implements Flow.Subscriber<Change> {
+    private final Watch source;
+    private Flow.@Nullable Subscription subscription;
+
+    Changes(Watch source) {
+      this.source = source;
+    }
+
+    @Override
+    public void onSubscribe(Flow.Subscription started) {
+      subscription = started;
+      started.request(1);
+    }
+
+    @Override
+    public void onNext(Change change) {
+      consumer.changed(change);
+      requestNext(Objects.requireNonNull(subscription));
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      failed(source);
+      Resources.LOG.log(
+          Level.WARNING,
+          "The listeners of cache " + cache + " may miss changes by other processes",
+          failure);
+    }
+
+    @Override
+    public void onComplete() {
+      // The last listener was removed, or the cache was closed.
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package dev.quoin.kv.jcache;
+
+import org.jspecify.annotations.Nullable;
+
+/** The call of a synchronous listener for one event. Any thread may make it, once. */
+final class ListenerCall {
+  private final Runnable listener;
+  private volatile @Nullable Throwable failure;
+  private volatile boolean isDone;
+
+  ListenerCall(Runnable listener) {
+    this.listener = listener;
+  }
+
+  /** Keeps a failure for the thread that waits for this call, which may be another one. */
+  void run() {
+    try {
+      listener.run();
+    } catch (Throwable e) {
+      failure = e;
+    } finally {
+      isDone = true;
+    }
+  }
+
+  boolean isDone() {
+    return isDone;
+  }
+
+  @Nullable Throwable failure() {
+    return failure;
+  }
+}

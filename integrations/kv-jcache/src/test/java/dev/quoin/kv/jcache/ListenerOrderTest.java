@@ -1,0 +1,218 @@
+package dev.quoin.kv.jcache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.testkit.TestKv;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import javax.cache.Cache;
+import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
+import javax.cache.configuration.MutableConfiguration;
+import javax.cache.event.CacheEntryCreatedListener;
+import javax.cache.event.CacheEntryEvent;
+import javax.cache.event.CacheEntryListenerException;
+import javax.cache.event.CacheEntryRemovedListener;
+import javax.cache.event.CacheEntryUpdatedListener;
+import javax.cache.event.EventType;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The events of this process and of others reach a listener in the order of each key. */
+final class ListenerOrderTest {
+  /** Passes the key and the new value to an action, or -1 for a removal. */
+  private record Listener(BiConsumer<String, Integer> action)
+      implements CacheEntryCreatedListener<String, Integer>,
+          CacheEntryUpdatedListener<String, Integer>,
+          CacheEntryRemovedListener<String, Integer> {
+    @Override
+    public void onCreated(Iterable<CacheEntryEvent<? extends String, ? extends Integer>> all) {
+      all.forEach(
+          it ->
+              action.accept(
+                  it.getKey(), it.getEventType() == EventType.REMOVED ? -1 : it.getValue()));
+    }
+
+    @Override
+    public void onUpdated(Iterable<CacheEntryEvent<? extends String, ? extends Integer>> all) {
+      onCreated(all);
+    }
+
+    @Override
+    public void onRemoved(Iterable<CacheEntryEvent<? extends String, ? extends Integer>> all) {
+      onCreated(all);
+    }
+  }
+
+  private final List<QuoinCachingProvider> providers = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    providers.forEach(QuoinCachingProvider::close);
+  }
+
+  /** Returns a cache that shares nothing but the store with the others, like another process. */
+  private Cache<String, Integer> open(Kv kv) {
+    QuoinCachingProvider provider = new QuoinCachingProvider();
+    providers.add(provider);
+    Properties properties = new Properties();
+    properties.putAll(Map.of("quoin.endpoints", "", QuoinCachingProvider.KV, kv));
+    return provider
+        .getCacheManager(null, null, properties)
+        .createCache("c", new MutableConfiguration<>());
+  }
+
+  private static void listen(
+      Cache<String, Integer> cache, boolean isSynchronous, BiConsumer<String, Integer> action) {
+    cache.registerCacheEntryListener(
+        new MutableCacheEntryListenerConfiguration<>(
+            () -> new Listener(action), null, true, isSynchronous));
+  }
+
+  private static List<Integer> values(Cache<String, Integer> cache, boolean isSynchronous) {
+    List<Integer> values = new CopyOnWriteArrayList<>();
+    listen(cache, isSynchronous, (key, value) -> values.add(value));
+    return values;
+  }
+
+  @Test
+  void ownRemovalFollowsTheCreationByAnotherProcess(@TestKv Kv kv) throws Exception {
+    Cache<String, Integer> mine = open(kv);
+    Cache<String, Integer> theirs = open(kv);
+    List<Integer> synchronous = values(mine, true);
+    List<Integer> asynchronous = values(mine, false);
+    List<Integer> expected = new ArrayList<>();
+
+    for (int i = 0; i < 50; i++) {
+      theirs.put("job", i);
+      mine.remove("job");
+      expected.addAll(List.of(i, -1));
+      assertThat(synchronous).isEqualTo(expected);
+    }
+
+    Awaits.until(() -> asynchronous.size() >= expected.size());
+    assertThat(asynchronous).isEqualTo(expected);
+  }
+
+  @Test
+  void listenerMayWriteTheKeyOfItsEventAndLaterListenersKeepTheOrder(@TestKv Kv kv)
+      throws Exception {
+    Cache<String, Integer> mine = open(kv);
+    listen(
+        mine,
+        true,
+        (key, value) -> {
+          if (value % 2 == 0) {
+            mine.put(key, value + 1);
+          }
+        });
+    List<Integer> later = values(mine, true);
+
+    mine.put("k", 0);
+    assertThat(later).containsExactly(0, 1);
+
+    open(kv).put("k", 2);
+    Awaits.until(() -> later.size() >= 4);
+    assertThat(later).containsExactly(0, 1, 2, 3);
+  }
+
+  @Test
+  void listenerThatIsStuckOnOneKeyDoesNotDelayTheWriterOfAnother(@TestKv Kv kv) {
+    Cache<String, Integer> mine = open(kv);
+    CompletableFuture<Boolean> entered = new CompletableFuture<>();
+    CompletableFuture<Boolean> release = new CompletableFuture<>();
+    listen(
+        mine,
+        true,
+        (key, value) -> {
+          if (key.equals("stuck") && entered.complete(true)) {
+            release.join();
+          }
+        });
+    List<Integer> later = values(mine, true);
+    open(kv).put("stuck", 1);
+    entered.join();
+
+    mine.put("free", 2);
+
+    assertThat(later).containsExactly(2);
+    release.complete(true);
+  }
+
+  @Test
+  void writerGetsOnlyTheFailureOfItsOwnEvent(@TestKv Kv kv) {
+    Cache<String, Integer> mine = open(kv);
+    listen(
+        mine,
+        true,
+        (key, value) -> {
+          if (value == 1) {
+            throw new IllegalStateException("broken");
+          }
+        });
+
+    open(kv).put("k", 1);
+    mine.put("k", 2);
+
+    assertThatThrownBy(() -> mine.put("k", 1))
+        .isInstanceOf(CacheEntryListenerException.class)
+        .hasRootCauseMessage("broken");
+  }
+
+  @Test
+  void ownEventsAreNotLostWhenTheWatchEnds(@TestKv Kv kv) throws Exception {
+    Cache<String, Integer> mine = open(kv);
+    List<Integer> values = values(mine, false);
+
+    IntStream.range(0, 20).forEach(i -> mine.put("k", i));
+    mine.close();
+
+    Awaits.until(() -> values.size() >= 20);
+    assertThat(values).isEqualTo(IntStream.range(0, 20).boxed().toList());
+  }
+
+  @Test
+  @Tag("integration")
+  void racingWritersOfAClusterSeeEveryIncrementInOrder(@TestKv(cluster = true) Kv kv)
+      throws Exception {
+    List<Cache<String, Integer>> caches = List.of(open(kv), open(kv));
+    List<List<Integer>> seen = caches.stream().map(cache -> values(cache, true)).toList();
+
+    IntStream.range(0, 4)
+        .mapToObj(
+            thread ->
+                CompletableFuture.runAsync(
+                    () -> {
+                      for (int i = 0; i < 50; i++) {
+                        int value = increment(caches.get(thread % 2));
+                        assertThat(seen.get(thread % 2)).contains(value);
+                      }
+                    },
+                    task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    for (List<Integer> values : seen) {
+      Awaits.until(() -> values.size() >= 200);
+      assertThat(values).isEqualTo(IntStream.range(0, 200).boxed().toList());
+    }
+  }
+
+  private static int increment(Cache<String, Integer> cache) {
+    return cache.invoke(
+        "k",
+        (entry, arguments) -> {
+          entry.setValue(entry.exists() ? entry.getValue() + 1 : 0);
+          return entry.getValue();
+        });
+  }
+}
