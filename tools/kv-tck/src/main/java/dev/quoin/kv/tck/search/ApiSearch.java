@@ -33,7 +33,7 @@ public final class ApiSearch {
    */
   private record Failure(List<Step> program, Throwable cause) {}
 
-  private final Set<Capability> capabilities;
+  private final LongFunction<List<Step>> generator;
   private final LongFunction<Stack> stacks;
   private final Clock clock = Platform.system().clock();
 
@@ -42,8 +42,17 @@ public final class ApiSearch {
    * any random choices of its own.
    */
   public ApiSearch(Set<Capability> capabilities, LongFunction<Stack> stacks) {
-    this.capabilities = Set.copyOf(capabilities);
+    this(generatorOf(Set.copyOf(capabilities)), stacks);
+  }
+
+  /** Creates a search of the programs that {@code generator} makes from seeds. */
+  ApiSearch(LongFunction<List<Step>> generator, LongFunction<Stack> stacks) {
+    this.generator = generator;
     this.stacks = stacks;
+  }
+
+  private static LongFunction<List<Step>> generatorOf(Set<Capability> capabilities) {
+    return seed -> Programs.generate(seed, capabilities);
   }
 
   /**
@@ -54,7 +63,7 @@ public final class ApiSearch {
   public void run(long firstSeed, int programs) {
     for (int i = 0; i < programs; i++) {
       long seed = firstSeed + i;
-      Failure failure = execute(seed, Programs.generate(seed, capabilities));
+      Failure failure = execute(seed, generator.apply(seed));
       if (failure != null) {
         throw report(seed, failure, shrink(seed, failure));
       }

@@ -6,6 +6,7 @@ import dev.quoin.kv.server.backup.NewDirectory;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.storage.mmap.log.MmapLogFactory;
+import dev.quoin.kv.tck.internal.SkippingTime;
 import dev.quoin.kv.tck.search.Stack;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.testkit.search;
+package dev.quoin.kv.tck.internal;
 
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * A clock and scheduler for stores with real threads and sockets. The wall time moves only when the
  * test advances it. The monotonic time also runs by itself, so that timeouts work. Thread-safe.
  */
-final class SkippingTime implements Clock, Scheduler, AutoCloseable {
+public final class SkippingTime implements Clock, Scheduler, AutoCloseable {
   private static final Platform SYSTEM = Platform.system();
 
   private final AtomicLong wallMillis = new AtomicLong(1_700_000_000_000L);
@@ -20,7 +20,7 @@ final class SkippingTime implements Clock, Scheduler, AutoCloseable {
   private final Set<Timer> timers = ConcurrentHashMap.newKeySet();
   private volatile long tickLimitMillis;
 
-  Platform platform() {
+  public Platform platform() {
     return SYSTEM.withClock(this).withScheduler(this);
   }
 
@@ -35,17 +35,17 @@ final class SkippingTime implements Clock, Scheduler, AutoCloseable {
   }
 
   /** Returns the wall time without a tick. */
-  long peekMillis() {
+  public long peekMillis() {
     return wallMillis.get();
   }
 
   /** Makes each reading of the wall time advance it by a millisecond, until it reaches a limit. */
-  void tickUntil(long millis) {
+  public void tickUntil(long millis) {
     tickLimitMillis = millis;
   }
 
   /** Advances both times. */
-  void advance(Duration time) {
+  public void advance(Duration time) {
     // The monotonic time goes first, or a store with leases would hold back a jump of the clock.
     skippedNanos.addAndGet(time.toNanos());
     wallMillis.addAndGet(time.toMillis());
@@ -53,7 +53,7 @@ final class SkippingTime implements Clock, Scheduler, AutoCloseable {
   }
 
   /** Advances only the monotonic time, so that periodic tasks run sooner. */
-  void skip(Duration time) {
+  public void skip(Duration time) {
     skippedNanos.addAndGet(time.toNanos());
     timers.forEach(Timer::arm);
   }
