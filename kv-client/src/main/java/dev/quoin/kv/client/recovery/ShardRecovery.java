@@ -2,6 +2,7 @@ package dev.quoin.kv.client.recovery;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.internal.StatusFacts;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus;
@@ -108,6 +109,12 @@ public record ShardRecovery(ClusterStatus status, ClusterStatus.Group group, Sta
       throw refusal(
           "group %s has a more recent replica on %s than on %s; recover it from that node"
               .formatted(group.number(), survivor(), survivor));
+    }
+    if (!facts.isEventual(group.pool())
+        && ReplicaHealth.read(group.number(), facts.all()) == ReplicaHealth.DAMAGED) {
+      throw refusal(
+          "the replica of group %s on %s is damaged, and cannot be copied until its damaged entries are written again; start another of the group's nodes, or continue with --force"
+              .formatted(group.number(), survivor()));
     }
     String unfilled = facts.all().get(ClusterStatus.UNFILLED_FACT + group.number());
     if (unfilled != null) {

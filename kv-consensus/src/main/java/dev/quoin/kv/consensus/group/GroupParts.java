@@ -41,6 +41,7 @@ public record GroupParts(
     DiskSpace diskSpace,
     Admission admission,
     PeerHealth peerHealth,
+    Disposal disposal,
     HeapShare heap,
     HistoryBudget history,
     ReplicaMemory memory,

@@ -8,6 +8,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.peer.ComparedReplica;
 import dev.quoin.kv.consensus.peer.LocalShard;
+import dev.quoin.kv.consensus.peer.LogPage;
 import dev.quoin.kv.consensus.peer.Standing;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.Completion;
@@ -60,6 +61,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   private final Replica replica;
   private final GroupMember member;
   private final StateTransfer transfer;
+  private final LogSource entries;
   private final HealthMonitor monitor;
   private final HistoryKeeper history;
   private final ReplicaSnapshots clientSnapshots;
@@ -108,48 +110,52 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
             parts.snapshotEvery(),
             new ReplicaStateMachine(spec.self(), replica, this::hasState, leadership));
     this.transfer = new StateTransfer(spec, parts, engine, member, replica);
+    this.entries = new LogSource(log, member, replica, parts.platform());
     this.clientSnapshots = new ReplicaSnapshots(spec.self().name(), parts, replica, engine::engine);
     this.reads = new ReplicaReads(parts, member, replica, clientSnapshots);
     this.monitor = new HealthMonitor(parts, member, replica, transfer, reads.gets());
   }
 
   /**
-   * Opens or creates the replica. Blocks. The replica is inactive until {@link #start}.
+   * Opens or creates the replica. Blocks. The replica is inactive until {@link #start}. If its data
+   * is unusable, it starts parked.
    *
-   * @param hasPeers whether other replicas exist, from which a damaged engine can be rebuilt
-   * @throws KvException if the engine cannot be opened; DAMAGED if it has lost data and has no
-   *     peers
+   * @throws KvException if the log is damaged, or if the engine fails for another reason than
+   *     damage
    */
-  public static GroupReplica open(
-      GroupSpec spec, GroupParts parts, boolean hasPeers, LeadershipListener leadership) {
+  public static GroupReplica open(GroupSpec spec, GroupParts parts, LeadershipListener leadership) {
     ReplicaDirectory replicaDir =
         ReplicaDirectory.open(
             parts.platform().files(), parts.directory().resolve(Long.toString(spec.number())));
-    ReplicaEngine engine = null;
-    KvException damage =
-        hasPeers && replicaDir.isMarkedAsDiffering() ? ReplicaDigests.difference() : null;
+    ReplicaEngine engine = new ReplicaEngine(replicaDir, parts.opener());
     boolean opened = false;
     try {
-      try {
-        engine = new ReplicaEngine(replicaDir, parts.opener());
-        parts.log().group(spec.number()).checkNoDataLost(engine.applied());
-      } catch (KvException e) {
-        if (!hasPeers || e.code() != ErrorCode.DAMAGED) {
-          throw e;
-        }
-        damage = e;
-      }
-      engine = engine != null ? engine : ReplicaEngine.standIn(replicaDir, parts.opener());
       GroupReplica replica = new GroupReplica(spec, parts, replicaDir, engine, leadership);
+      KvException damage = replica.findDamage();
       if (damage != null) {
         replica.replica.startWithoutState(damage);
       }
       opened = true;
       return replica;
     } finally {
-      if (!opened && engine != null) {
+      if (!opened) {
         engine.close();
       }
+    }
+  }
+
+  /** Returns why none of the data that was just opened may be used, or null. */
+  private @Nullable KvException findDamage() {
+    if (engine.openFailure() != null) {
+      return engine.openFailure();
+    } else if (replicaDir.isMarkedAsDiffering()) {
+      return ReplicaDirectory.difference();
+    }
+    try {
+      log.checkNoDataLost(engine.applied());
+      return null;
+    } catch (KvException lost) {
+      return lost;
     }
   }
 
@@ -326,7 +332,29 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
 
   @Override
   public ComparedReplica compared() {
-    return new ReplicaDigests(parts.platform(), replica, replicaDir, monitor);
+    return new ReplicaDigests(
+        parts.platform(),
+        replica,
+        replicaDir,
+        monitor,
+        () -> parts.disposal().mayDiscard(spec.number()));
+  }
+
+  @Override
+  public CompletableFuture<LogPage> entries(LogPage.Request request) {
+    return entries.read(request);
+  }
+
+  /**
+   * Releases the entries that no transfer needs any more. If room is short, it releases all that
+   * only a transfer or a parked engine would need. Blocks.
+   */
+  public void releaseLog(boolean isShortOfRoom) {
+    entries.expire();
+    if (isShortOfRoom) {
+      entries.releaseAll();
+      transfer.releaseUnappliedEntries();
+    }
   }
 
   private boolean hasState(long index) {
@@ -390,12 +418,9 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     engine.close();
   }
 
-  /** Closes the replica and deletes its log records and files. */
-  public void destroy() {
+  /** Closes a replica that will not open again, whose log records and files remain. */
+  public void retire() {
     close(false);
-    parts.log().forget(spec.number());
-    // Sync first, or a restart could find the group in the log without its engine.
-    parts.log().sync();
-    replicaDir.destroy();
+    entries.releaseAll();
   }
 }

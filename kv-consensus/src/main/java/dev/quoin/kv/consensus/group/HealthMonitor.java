@@ -103,26 +103,16 @@ public final class HealthMonitor {
             && (consistency != Consistency.LINEARIZABLE || member.leader() != null));
   }
 
-  /** Returns the other voters that are healthy, starting with the leader. */
-  private List<String> healthyPeers() {
+  /** Returns the nodes of the other voters that are in this state, starting with the leader. */
+  private List<String> peers(ReplicaHealth state) {
     NodeId leader = member.leader();
-    List<String> healthy = new ArrayList<>(2);
-    for (String node : member.currentVoters().otherNodes()) {
-      if (parts.peerHealth().of(node, group) == ReplicaHealth.HEALTHY) {
-        healthy.add(leader != null && leader.name().equals(node) ? 0 : healthy.size(), node);
+    List<String> nodes = new ArrayList<>(2);
+    for (NodeId voter : member.voters()) {
+      if (parts.peerHealth().of(voter, group, 0) == state) {
+        nodes.add(voter.equals(leader) ? 0 : nodes.size(), voter.name());
       }
     }
-    return healthy;
-  }
-
-  /** Returns whether a healthy majority exists without this replica. */
-  boolean isDispensable() {
-    return isMajority(healthyPeers());
-  }
-
-  /** Returns whether other voters are a majority, even if this replica counts as a voter too. */
-  private boolean isMajority(List<String> others) {
-    return others.size() > (member.currentVoters().otherNodes().size() + 1) / 2;
+    return nodes;
   }
 
   /**
@@ -146,18 +136,17 @@ public final class HealthMonitor {
   void tick() {
     trackProgress();
     ReplicaHealth health = health();
-    List<String> healthy = healthyPeers();
-    replica.damage().setRepairable(!healthy.isEmpty());
-    transfer.setDispensable(isMajority(healthy));
+    List<String> healthy = peers(ReplicaHealth.HEALTHY);
+    replica.damage().setHealthyPeer(!healthy.isEmpty());
     if (!healthy.isEmpty() && (health.isSick() || (isBehind() && !member.leads()))) {
       replica.rejectWaitingReads();
     }
     boolean isDamaged = replica.damage().cause() != null;
     damagedSinceNanos = wasDamaged ? damagedSinceNanos : parts.platform().clock().nanos();
     wasDamaged = isDamaged;
-    // A leader must keep applying, so it is rebuilt once it has handed over.
-    boolean rebuilds = isDamaged && !member.leads() && isNextToRebuild();
-    transfer.rebuildFrom(rebuilds ? healthy : List.of());
+    transfer.rebuildFrom(isDamaged ? sources(healthy) : List.of());
+    transfer.tick();
+
     log(health);
   }
 
@@ -176,17 +165,21 @@ public final class HealthMonitor {
     }
   }
 
-  /** The damaged replicas of a group are rebuilt one at a time, in the order of their names. */
-  private boolean isNextToRebuild() {
+  /** Returns the nodes from which this damaged replica should be rebuilt now. */
+  private List<String> sources(List<String> healthy) {
     long waitedNanos = parts.platform().clock().nanos() - damagedSinceNanos;
-    if (waitedNanos < REBUILD_DELAY.toNanos() || waitedNanos >= TURN_TIMEOUT.toNanos()) {
-      return waitedNanos >= TURN_TIMEOUT.toNanos();
+    // A leader that can apply entries must keep doing so, until it has handed over.
+    if (waitedNanos < REBUILD_DELAY.toNanos() || (member.leads() && !replica.damage().isParked())) {
+      return List.of();
     }
-    return member.currentVoters().otherNodes().stream()
-        .noneMatch(
-            node ->
-                node.compareTo(member.self().name()) < 0
-                    && parts.peerHealth().of(node, group) == ReplicaHealth.DAMAGED);
+    List<String> damaged = peers(ReplicaHealth.DAMAGED);
+    if (healthy.isEmpty()) {
+      // Their damage is probably in other entries.
+      return damaged;
+    }
+    // The replicas take turns in the order of their names, which spares the healthy ones.
+    boolean isNext = damaged.stream().allMatch(node -> node.compareTo(member.self().name()) > 0);
+    return isNext || waitedNanos >= TURN_TIMEOUT.toNanos() ? healthy : List.of();
   }
 
   private void log(ReplicaHealth health) {

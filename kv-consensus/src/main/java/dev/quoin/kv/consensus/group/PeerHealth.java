@@ -1,21 +1,46 @@
 package dev.quoin.kv.consensus.group;
 
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The health of the replicas on the other live nodes, from their heartbeats. Thread-safe. */
 public final class PeerHealth {
-  private volatile Map<String, Map<Long, ReplicaHealth>> nodes = Map.of();
+  /**
+   * What a live node reports.
+   *
+   * @param id the node's id, including its incarnation
+   * @param epoch the epoch of its catalog
+   * @param health its replicas that are not healthy, by group
+   */
+  public record Report(NodeId id, long epoch, Map<Long, ReplicaHealth> health) {
+    ReplicaHealth of(long group) {
+      return health.getOrDefault(group, ReplicaHealth.HEALTHY);
+    }
+  }
 
-  /** Sets, for each live node, its replicas that are not healthy, by group. */
-  public void update(Map<String, Map<Long, ReplicaHealth>> live) {
+  private volatile Map<String, Report> nodes = Map.of();
+
+  /** Sets the reports of the live nodes, by name. */
+  public void update(Map<String, Report> live) {
     nodes = Map.copyOf(live);
   }
 
   /** Returns the health of a node's replica, or null if the node is not live. */
   public @Nullable ReplicaHealth of(String node, long group) {
-    Map<Long, ReplicaHealth> replicas = nodes.get(node);
-    return replicas == null ? null : replicas.getOrDefault(group, ReplicaHealth.HEALTHY);
+    Report report = nodes.get(node);
+    return report == null ? null : report.of(group);
+  }
+
+  /**
+   * Returns the health of a member, or null if its node is not live, has restarted with another
+   * disk, or has a catalog before {@code minEpoch} and so may not know that it has the replica.
+   */
+  @Nullable ReplicaHealth of(NodeId member, long group, long minEpoch) {
+    Report report = nodes.get(member.name());
+    return report != null && report.id.equals(member.node()) && report.epoch >= minEpoch
+        ? report.of(group)
+        : null;
   }
 }

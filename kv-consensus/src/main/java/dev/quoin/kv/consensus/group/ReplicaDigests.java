@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.peer.ComparedReplica;
 import dev.quoin.kv.consensus.replica.Replica;
+import dev.quoin.kv.consensus.replica.snapshot.Provenance;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.core.state.FrozenState;
 import dev.quoin.kv.core.state.FrozenState.Digest;
@@ -12,11 +13,16 @@ import dev.quoin.kv.spi.runtime.Platform;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The local replica's part in comparisons. Thread-safe and non-blocking. */
 record ReplicaDigests(
-    Platform platform, Replica replica, ReplicaDirectory directory, HealthMonitor monitor)
+    Platform platform,
+    Replica replica,
+    ReplicaDirectory directory,
+    HealthMonitor monitor,
+    BooleanSupplier mayDiscard)
     implements ComparedReplica {
   /** How long a request waits for its index, which an idle group may never reach. */
   private static final Duration REACH_TIMEOUT = Duration.ofSeconds(2);
@@ -52,18 +58,24 @@ record ReplicaDigests(
   }
 
   @Override
-  public CompletableFuture<Void> rebuild() {
-    if (!monitor.isDispensable()) {
-      return unavailable("the other replicas are no healthy majority");
-    }
-    var unused = replica.abandon(difference(), this::mark);
-    return CompletableFuture.completedFuture(null);
+  public CompletableFuture<Provenance> provenance() {
+    return CompletableFuture.supplyAsync(directory::provenance, platform.scheduler()::execute);
   }
 
-  /** Returns the damage of a replica that differs from the majority. */
-  static KvException difference() {
-    return KvException.notApplied(
-        ErrorCode.DAMAGED, "its entries differ from those of the other replicas");
+  @Override
+  public CompletableFuture<Void> record(Finding finding) {
+    return CompletableFuture.runAsync(
+        () -> directory.record(finding.engine(), finding.isConfirmed()),
+        platform.scheduler()::execute);
+  }
+
+  @Override
+  public CompletableFuture<Void> rebuild() {
+    if (!mayDiscard.getAsBoolean()) {
+      return unavailable("the other replicas are no healthy majority");
+    }
+    var unused = replica.abandon(ReplicaDirectory.difference(), this::mark);
+    return CompletableFuture.completedFuture(null);
   }
 
   private void mark() {

@@ -129,6 +129,9 @@ final class ReplicaReads {
     } else if (query instanceof SnapshotQuery ofSnapshot) {
       return snapshots.serve(ofSnapshot, executor, deadlineNanos);
     }
+    if (replica.damage().isParked() && consistency == Consistency.LINEARIZABLE) {
+      return CompletableFuture.failedFuture(replica.damage().tryElsewhere());
+    }
     LocalRead read =
         new LocalRead(replica, time, query, executor, parts.platform().clock(), deadlineNanos);
     return switch (consistency) {

@@ -3,9 +3,11 @@ package dev.quoin.kv.consensus.group;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.replica.Replica;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotInstall;
+import dev.quoin.kv.core.state.FrozenState;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Feature;
@@ -13,21 +15,25 @@ import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches a snapshot from another replica when the leader no longer has the entries that this
- * replica needs. It asks the leader first, and rotates through the other members on later attempts.
+ * Brings a replica up to date when the consensus no longer has the entries that it needs. An
+ * attempt applies the entries that another replica still has on disk, or else fetches a snapshot
+ * there. That replica keeps the entries after its snapshot for the next attempt, so a transfer of
+ * any length catches up. The first attempt asks the leader, and each failure moves on to the next
+ * member.
  *
  * <p>The leader repeats its snapshot offer with every heartbeat. An offer starts a new attempt if
  * the last one failed, or if the leader's log now starts after the state that was fetched.
  *
  * <p>A damaged replica is rebuilt in the same way, from a full copy. It keeps its log and its old
  * engine until the copy is verified, so a rebuild never reduces the number of good copies. Only if
- * the disk cannot hold both does a replica discard its old data first, and only while a healthy
- * majority exists without it.
+ * the disk cannot hold both does a replica discard its old data first, if {@link Disposal} agrees.
  */
 final class StateTransfer {
   private static final System.Logger LOG = System.getLogger(StateTransfer.class.getName());
@@ -39,6 +45,12 @@ final class StateTransfer {
 
   /** How long a damaged replica then applies entries again, so that its log can be truncated. */
   private static final Duration REBUILD_PAUSE = Duration.ofSeconds(30);
+
+  /** How often that pause doubles while no peer is healthy. Each attempt reads the shard. */
+  private static final int MAX_DOUBLINGS = 5;
+
+  /** How long a copy waits for the local replica to reach its index. */
+  private static final Duration OWN_STATE_TIMEOUT = Duration.ofSeconds(4);
 
   /**
    * How far a second copy stays from the point at which writes are rejected. The free space is
@@ -52,6 +64,7 @@ final class StateTransfer {
   private final Scheduler scheduler;
   private final GroupMember member;
   private final Replica replica;
+  private final LogTransfer entries;
   private final AtomicBoolean inFlight = new AtomicBoolean();
 
   /** The index of the leader's latest snapshot offer. */
@@ -60,13 +73,17 @@ final class StateTransfer {
   private final AtomicInteger failures = new AtomicInteger();
   private volatile long failedAtNanos;
 
-  private int attempts;
+  /** The node that the next attempt asks if it may, or null for the first of its choices. */
+  private volatile @Nullable String source;
+
+  // Whether the last tick saw a healthy peer, and the pauses since there was one. Only for ticks.
+  private boolean hadHealthyPeer;
+  private int rebuildPauses;
 
   @GuardedBy("this")
   private @Nullable SnapshotInstall install;
 
   private volatile boolean stopped;
-  private volatile boolean isDispensable;
 
   /** Whether the failures have reached their limit since the last success. A pause keeps it set. */
   private volatile boolean keepsFailing;
@@ -79,6 +96,7 @@ final class StateTransfer {
     this.scheduler = parts.platform().scheduler();
     this.member = member;
     this.replica = replica;
+    this.entries = new LogTransfer(spec, parts, replica);
   }
 
   /**
@@ -123,11 +141,22 @@ final class StateTransfer {
    */
   void rebuildFrom(List<String> nodes) {
     boolean isPaused = failures.get() >= MAX_FAILURES;
-    if (isPaused
-        && !nodes.isEmpty()
-        && parts.platform().clock().nanos() - failedAtNanos >= REBUILD_PAUSE.toNanos()) {
+    boolean hasHealthyPeer = replica.damage().hasHealthyPeer();
+    if (hasHealthyPeer && !hadHealthyPeer) {
+      // The failures so far say nothing about that peer.
       failures.set(0);
     }
+    hadHealthyPeer = hasHealthyPeer;
+    rebuildPauses = hasHealthyPeer ? 0 : rebuildPauses;
+
+    long pauseNanos = REBUILD_PAUSE.toNanos() << rebuildPauses;
+    if (isPaused
+        && !nodes.isEmpty()
+        && parts.platform().clock().nanos() - failedAtNanos >= pauseNanos) {
+      failures.set(0);
+      rebuildPauses = Math.min(MAX_DOUBLINGS, rebuildPauses + 1);
+    }
+
     boolean rebuilds = !nodes.isEmpty() && !isPaused;
     replica.damage().setRepairing(rebuilds);
     if (rebuilds && inFlight.compareAndSet(false, true)) {
@@ -135,9 +164,31 @@ final class StateTransfer {
     }
   }
 
-  /** Sets whether a healthy majority exists without this replica. */
-  void setDispensable(boolean now) {
-    isDispensable = now;
+  /** Has the source keep its log while an attempt runs. Call it on each tick. Does not block. */
+  void tick() {
+    if (inFlight.get()) {
+      entries.renew();
+    }
+  }
+
+  /**
+   * Releases the entries that a parked follower has not applied and the consensus no longer needs.
+   * Its next copy must then include them, so this waits for a time when no attempt is running.
+   */
+  void releaseUnappliedEntries() {
+    boolean follows = member.leader() != null && !member.leads();
+    if (replica.damage().isParked() && follows && inFlight.compareAndSet(false, true)) {
+      try {
+        GroupLog log = parts.log().group(spec.number());
+        synchronized (this) {
+          if (!stopped) {
+            log.appliedDurably(log.state().snapshot().index());
+          }
+        }
+      } finally {
+        inFlight.set(false);
+      }
+    }
   }
 
   /** Cancels any transfer, and blocks until it no longer accesses the replica's directory. */
@@ -158,14 +209,48 @@ final class StateTransfer {
     return !stopped;
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // the callback does not throw
   private void attempt(long index, List<String> from) {
-    long indexBytes = engine.engine().indexMemory().peakBytes();
-    if (from.isEmpty() || !parts.admission().tryReserveCopy(indexBytes)) {
+    if (from.isEmpty() || stopped) {
       pause(PAUSE);
       return;
     }
-    String peer = from.get(attempts++ % from.size());
+    int position = source == null ? 0 : Math.max(0, from.indexOf(source));
+    String peer = from.get(position);
+    source = from.get((position + 1) % from.size());
+    var unused =
+        entries
+            .catchUp(peer, () -> offeredIndex)
+            .thenCompose(
+                hasCaughtUp -> {
+                  if (hasCaughtUp) {
+                    succeeded(peer);
+                    inFlight.set(false);
+                    return CompletableFuture.completedFuture(null);
+                  }
+                  return parts
+                      .peers()
+                      .provenance(peer, spec.number())
+                      .thenAcceptAsync(
+                          known -> copy(index, peer, known.origin(peer)), scheduler::execute);
+                })
+            .whenComplete(
+                (begun, failure) -> {
+                  if (failure != null) {
+                    failed(peer, failure);
+                    pause(PAUSE);
+                  }
+                });
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // the callback does not throw
+  private void copy(long index, String peer, String origin) {
+    long indexBytes = engine.engine().indexMemory().peakBytes();
+    if (!parts.admission().tryReserveCopy(indexBytes)) {
+      source = peer;
+      pause(PAUSE);
+      return;
+    }
+
     SnapshotInstall attempt =
         new SnapshotInstall(
             engine,
@@ -175,9 +260,15 @@ final class StateTransfer {
             parts.snapshots(),
             // An engine that has lost its data still needs what the log has released.
             Math.max(index, parts.log().group(spec.number()).state().applied()),
-            policy());
+            policy(),
+            this::ownState);
     if (register(attempt)) {
       (replica.damage().cause() == null ? attempt.begin() : attempt.beginFullCopy())
+          .thenApply(
+              applied -> {
+                engine.markIncomingAsCopy(origin);
+                return applied;
+              })
           .whenComplete(
               (applied, failure) -> {
                 parts.admission().releaseCopy(indexBytes);
@@ -186,6 +277,12 @@ final class StateTransfer {
     } else {
       parts.admission().releaseCopy(indexBytes);
     }
+  }
+
+  private CompletableFuture<Optional<FrozenState>> ownState(long index) {
+    return replica.damage().cause() == null || replica.damage().isParked()
+        ? SnapshotInstall.OwnState.NONE.at(index)
+        : replica.freezeAt(index, parts.platform().clock().nanos() + OWN_STATE_TIMEOUT.toNanos());
   }
 
   private SnapshotInstall.Policy policy() {
@@ -200,7 +297,7 @@ final class StateTransfer {
 
   /** An earlier release, to which the node could still be rolled back, needs the engine's data. */
   private boolean mayDiscard() {
-    return isDispensable && engine.hasData() && hasStreamedCopies();
+    return parts.disposal().mayDiscard(spec.number()) && engine.hasData() && hasStreamedCopies();
   }
 
   /**
@@ -224,8 +321,7 @@ final class StateTransfer {
       return;
     }
     if (applied != null) {
-      failures.set(0);
-      keepsFailing = false;
+      succeeded(peer);
       LOG.log(
           System.Logger.Level.INFO,
           "group {0}: installing a snapshot from {1} that covers entries up to {2}",
@@ -234,16 +330,8 @@ final class StateTransfer {
           String.valueOf(applied));
       var unused = replica.replace(applied, engine::adopt).thenRun(() -> inFlight.set(false));
     } else {
-      failedAtNanos = parts.platform().clock().nanos();
-      if (failures.incrementAndGet() >= MAX_FAILURES) {
-        keepsFailing = true;
-      }
-      LOG.log(
-          System.Logger.Level.WARNING,
-          "group {0}: could not fetch a snapshot from {1}, will retry: {2}",
-          Long.toString(spec.number()),
-          peer,
-          failure == null ? "" : failure.getMessage());
+      failed(peer, failure);
+
       // A lack of space lasts, and each attempt costs the peer a snapshot.
       boolean lacksSpace =
           failure != null
@@ -255,6 +343,25 @@ final class StateTransfer {
         pause(lacksSpace && failures.get() >= MAX_FAILURES ? NO_SPACE_PAUSE : PAUSE);
       }
     }
+  }
+
+  private void succeeded(String peer) {
+    source = peer;
+    failures.set(0);
+    keepsFailing = false;
+  }
+
+  private void failed(String peer, @Nullable Throwable failure) {
+    failedAtNanos = parts.platform().clock().nanos();
+    if (failures.incrementAndGet() >= MAX_FAILURES) {
+      keepsFailing = true;
+    }
+    LOG.log(
+        System.Logger.Level.WARNING,
+        "group {0}: could not fetch a snapshot from {1}, will retry: {2}",
+        Long.toString(spec.number()),
+        peer,
+        failure == null ? "" : Futures.unwrap(failure).getMessage());
   }
 
   private void discard() {

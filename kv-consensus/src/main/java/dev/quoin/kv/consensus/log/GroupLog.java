@@ -43,6 +43,9 @@ public final class GroupLog {
   /** The first entry that must stay readable in this process, even if a snapshot covers it. */
   private long retained = Long.MAX_VALUE;
 
+  /** The first entry that is kept for the transfer of a snapshot to another replica. */
+  private long held = Long.MAX_VALUE;
+
   private boolean forgotten;
 
   GroupLog(
@@ -293,10 +296,21 @@ public final class GroupLog {
     releaseEntries();
   }
 
+  /** Like {@link #retainFrom}, for another replica instead of the consensus. */
+  public synchronized void holdFrom(long index) {
+    held = index;
+    releaseEntries();
+  }
+
+  /** Returns the first entry that the consensus has. Earlier ones are only on disk. */
+  synchronized long firstConsensusIndex() {
+    return Math.max(entryIndex.first(), Math.min(state.snapshot().index() + 1, retained));
+  }
+
   /** Releases entries that are no longer needed. Discarded entries are never retained. */
   @GuardedBy("this")
   private void releaseEntries() {
-    long needed = Math.min(state.base() + 1, retained);
+    long needed = Math.min(state.base() + 1, Math.min(retained, held));
     entryIndex.startAt(Math.max(state.discarded() + 1, needed));
     lastIndex = entryIndex.next() - 1;
   }

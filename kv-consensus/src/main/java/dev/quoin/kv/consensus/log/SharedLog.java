@@ -131,10 +131,16 @@ public final class SharedLog {
     return groupLog == null ? 0 : groupLog.lastIndex();
   }
 
-  /** Returns the number of entries that a group has not released. */
+  /** Returns the number of entries that a group's consensus has not released. */
   public long retainedEntries(long group) {
     GroupLog groupLog = groups.get(group);
-    return groupLog == null ? 0 : groupLog.lastIndex() - groupLog.firstIndex() + 1;
+    return groupLog == null ? 0 : groupLog.lastIndex() - groupLog.firstConsensusIndex() + 1;
+  }
+
+  /** Returns the number of older entries that a group keeps for its engine or for a transfer. */
+  public long heldEntries(long group) {
+    GroupLog groupLog = groups.get(group);
+    return groupLog == null ? 0 : groupLog.firstConsensusIndex() - groupLog.firstIndex();
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.peer;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.consensus.replica.snapshot.Provenance;
 import dev.quoin.kv.core.state.ContentPages.Position;
 import dev.quoin.kv.core.state.FrozenState.Digest;
 import dev.quoin.kv.spi.codec.BinaryReader;
@@ -55,6 +56,29 @@ public interface ComparedReplica {
               : null);
     }
   }
+
+  /**
+   * What a comparison has found about one replica.
+   *
+   * @param engine the {@link Provenance#engine} that was compared
+   * @param isConfirmed whether a majority agrees with it; otherwise it is in dispute
+   */
+  record Finding(long engine, boolean isConfirmed) {
+    Bytes encode() {
+      return new BinaryWriter().number(engine).flag(isConfirmed).finish();
+    }
+
+    static Finding decode(Bytes input) {
+      BinaryReader in = new BinaryReader(input, "result of a comparison");
+      return new Finding(in.number(), in.flag("confirmed"));
+    }
+  }
+
+  /** Returns where the replica's data came from. */
+  CompletableFuture<Provenance> provenance();
+
+  /** Stores a finding with the replica's engine, unless that has been replaced meanwhile. */
+  CompletableFuture<Void> record(Finding finding);
 
   /** Computes a digest. Fails with UNAVAILABLE unless the replica is healthy. */
   CompletableFuture<Reply> digest(Request request);

@@ -1,8 +1,11 @@
 package dev.quoin.kv.consensus.peer;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.TracedEntry;
+import dev.quoin.kv.consensus.replica.snapshot.Provenance;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.core.history.HistoryPage;
 import dev.quoin.kv.core.operation.Submission;
@@ -32,4 +35,15 @@ public interface GroupPeers {
 
   /** Returns a client for fetching snapshots from the group's replica on another node. */
   SnapshotPeer snapshots(String node, long group);
+
+  /** Calls {@link LocalShard#entries} on a node. An earlier release fails with UNSUPPORTED. */
+  default CompletableFuture<LogPage> entries(String node, long group, LogPage.Request request) {
+    return CompletableFuture.failedFuture(
+        KvException.notApplied(ErrorCode.UNSUPPORTED, "node " + node + " does not share its log"));
+  }
+
+  /** Calls {@link ComparedReplica#provenance} on a node. */
+  default CompletableFuture<Provenance> provenance(String node, long group) {
+    return CompletableFuture.completedFuture(Provenance.UNKNOWN);
+  }
 }

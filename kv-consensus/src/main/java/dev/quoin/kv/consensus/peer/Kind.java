@@ -94,5 +94,14 @@ public final class Kind {
   /** Like {@link #SUBMIT}, for several puts and deletes. See {@link ForwardedWrites}. */
   public static final int SUBMIT_MANY = 34;
 
+  /** Gets committed entries from a replica's log. See {@link LogPage}. */
+  public static final int ENTRIES = 40;
+
+  /** Gets where the data of a Raft replica came from. */
+  public static final int PROVENANCE = 41;
+
+  /** Informs a Raft replica that a comparison has confirmed its data, or has left it in dispute. */
+  public static final int VERDICT = 42;
+
   private Kind() {}
 }

@@ -65,6 +65,11 @@ public interface LocalShard {
     return CompletableFuture.completedFuture(new HistoryPage(position, position, Bytes.EMPTY));
   }
 
+  /** Returns committed entries of this replica's log, and keeps the later ones for a while. */
+  default CompletableFuture<LogPage> entries(LogPage.Request request) {
+    throw KvException.notApplied(ErrorCode.UNSUPPORTED, "only Raft replicas share their log");
+  }
+
   /** Returns the source of this replica's snapshots. */
   SnapshotPeer snapshots();
 

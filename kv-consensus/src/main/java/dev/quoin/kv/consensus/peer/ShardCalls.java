@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.replica.TracedEntry;
 import dev.quoin.kv.consensus.replica.snapshot.Difference;
 import dev.quoin.kv.consensus.replica.snapshot.DifferenceCodec;
 import dev.quoin.kv.consensus.replica.snapshot.DifferencePage;
+import dev.quoin.kv.consensus.replica.snapshot.Provenance;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotChunk;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotCodec;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotManifest;
@@ -250,6 +251,21 @@ public final class ShardCalls implements GroupPeers {
     };
   }
 
+  @Override
+  public CompletableFuture<LogPage> entries(String node, long group, LogPage.Request request) {
+    return callWithin(node, group, Kind.ENTRIES, request.encode(), PART_NANOS, LogPage::decode);
+  }
+
+  @Override
+  public CompletableFuture<Provenance> provenance(String node, long group) {
+    return callWithin(node, group, Kind.PROVENANCE, Bytes.EMPTY, PART_NANOS, Provenance::decode)
+        .exceptionallyCompose(
+            failure ->
+                failure instanceof KvException why && why.code() == ErrorCode.UNSUPPORTED
+                    ? CompletableFuture.completedFuture(Provenance.UNKNOWN)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
   /** Returns a client for comparing the group's replica on another node. */
   public ComparedReplica compared(String node, long group) {
     return new ComparedReplica() {
@@ -262,6 +278,17 @@ public final class ShardCalls implements GroupPeers {
       public CompletableFuture<Void> rebuild() {
         return callWithin(node, group, Kind.REBUILD, Bytes.EMPTY, PART_NANOS, response -> response)
             .thenAccept(response -> {});
+      }
+
+      @Override
+      public CompletableFuture<Provenance> provenance() {
+        return ShardCalls.this.provenance(node, group);
+      }
+
+      @Override
+      public CompletableFuture<Void> record(Finding finding) {
+        return callWithin(node, group, Kind.VERDICT, finding.encode(), PART_NANOS, reply -> reply)
+            .thenAccept(reply -> {});
       }
     };
   }

@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.replica.TracedEntry;
 import dev.quoin.kv.consensus.replica.snapshot.DifferenceCodec;
+import dev.quoin.kv.consensus.replica.snapshot.Provenance;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotCodec;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.core.ResponseBudget;
@@ -183,6 +184,10 @@ public final class ShardService {
   }
 
   private void serveSnapshots() {
+    serve(
+        Kind.ENTRIES,
+        (shard, request) ->
+            shard.entries(LogPage.Request.decode(request.body())).thenApply(LogPage::encode));
     serveSnapshot(
         Kind.SNAPSHOT_OPEN,
         (state, index) -> state.open(ShardCalls.number(index)).thenApply(SnapshotCodec::encode));
@@ -211,6 +216,16 @@ public final class ShardService {
     serve(
         Kind.REBUILD,
         (shard, request) -> shard.compared().rebuild().thenApply(done -> Bytes.EMPTY));
+    serve(
+        Kind.PROVENANCE,
+        (shard, request) -> shard.compared().provenance().thenApply(Provenance::encode));
+    serve(
+        Kind.VERDICT,
+        (shard, request) ->
+            shard
+                .compared()
+                .record(ComparedReplica.Finding.decode(request.body()))
+                .thenApply(done -> Bytes.EMPTY));
   }
 
   private void serveSnapshot(int kind, SnapshotHandler handler) {

@@ -3,8 +3,10 @@ package dev.quoin.kv.consensus.replica;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.replica.ApplyQueue.Committed;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.history.ChangeHistory;
 import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.core.operation.EntryCodec;
@@ -37,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A write needs only its result, so a busy leader also postpones the engine batch, until it is
  * large enough or a read needs it. Small log entries then share the cost of one batch.
  *
- * <p>Any failure other than a full disk or repairable {@link Damage} stops the applier permanently,
- * because the engine's contents are then unknown. Thread-safe.
+ * <p>A full disk delays entries, and {@link Damage} in the engine parks the replica. Any other
+ * failure stops the applier permanently, because the engine's contents are then unknown.
+ * Thread-safe.
  */
 final class Applier {
   /** The maximum number of entries per batch, which bounds the delay of their results. */
@@ -180,6 +183,28 @@ final class Applier {
           if (applied < index || (applied == index && damage.cause() != null)) {
             adopt(other);
           }
+        });
+  }
+
+  /** Implements {@link Replica#applyFetched}. */
+  CompletableFuture<Void> applyFetched(long first, List<Bytes> commands) {
+    return betweenBatches(
+        () -> {
+          KeyspaceStateMachine target = machine;
+          // One at a time and past the queue, which would look for a remainder in the local log.
+          for (long index = applied + 1;
+              index == applied + 1 && index >= first && index - first < commands.size();
+              index++) {
+            if (target != null && !isStalled() && !damage.pausesApplying()) {
+              Bytes command = commands.get((int) (index - first));
+              apply(
+                  target, List.of(new Committed(index, command.isEmpty() ? null : command, null)));
+              stalled.takeFrom(Long.MAX_VALUE);
+              queue.advanceTo(applied);
+            }
+          }
+          // The consensus waits for these entries to be durable.
+          syncs.run();
         });
   }
 
@@ -331,7 +356,7 @@ final class Applier {
       writePostponed();
       KeyspaceStateMachine target = machine;
       // A batch that has failed may have left records of the expiry index behind.
-      if (target != null && !isStalled() && !damage.pausesApplying()) {
+      if (target != null && !isStalled() && !damage.isParked()) {
         freezes.serve(target);
       }
     }
@@ -361,11 +386,13 @@ final class Applier {
     boolean postpones = bytes < MAX_POSTPONED_BYTES && mayPostpone(batch, began);
     List<List<Result>> results;
     List<Span> spans = traces.begin(entries);
+    boolean isWriting = false;
     try (WorkingMemory.Reservation held = memory.reserveForApplying()) {
       target.keepPrevious(history.keepsPrevious());
       // A committed entry must be applied, even if the wait for memory has timed out.
       results = target.execute(entries, MAX_BATCH_BYTES, held::tryGrowTo);
       if (!postpones) {
+        isWriting = true;
         target.write();
       }
       EntryTraces.end(spans, null);
@@ -376,8 +403,8 @@ final class Applier {
         return false;
       }
       batch.forEach(Applier::inDoubt);
-      if (damage.record(e)) {
-        damage.blockApplying();
+      if (e instanceof KvException known && isDamage(known, isWriting, target)) {
+        damage.park(known);
         reopen(target);
         return false;
       }
@@ -408,6 +435,24 @@ final class Applier {
     executions.executed(entries, results);
     listener.applied(batch.size(), lag, clock.nanos() - began);
     return lag > 0;
+  }
+
+  /**
+   * Returns whether a failure concerns only the engine's data. An I/O error does if it hits a read
+   * and the engine can still sync: that is a bad sector or a truncated file, not a failed device.
+   */
+  private static boolean isDamage(
+      KvException failure, boolean isWriting, KeyspaceStateMachine target) {
+    if (failure.code() != ErrorCode.IO_ERROR || isWriting) {
+      return failure.code() == ErrorCode.DAMAGED;
+    }
+
+    try {
+      target.sync();
+      return true;
+    } catch (KvException e) {
+      return e.code() == ErrorCode.DAMAGED || e.code() == ErrorCode.NO_SPACE;
+    }
   }
 
   /**
@@ -465,7 +510,7 @@ final class Applier {
 
   /**
    * Replaces a state machine that failed, and so may have applied part of a batch in memory, with
-   * one on the same engine. Returns false if the applier has stopped.
+   * one on the same engine. Returns false if the applier has stopped or has lost its state.
    */
   private boolean reopen(KeyspaceStateMachine failedMachine) {
     postponed.clear();
@@ -474,7 +519,10 @@ final class Applier {
       if (stopped) {
         return false;
       }
-      KeyspaceStateMachine fresh = failedMachine.reopened();
+      KeyspaceStateMachine fresh = open(failedMachine::reopened);
+      if (fresh == null) {
+        return false;
+      }
       if (fresh.appliedIndex() > applied) {
         history.add(failedMachine.takeChanges(), StoredChange.endOf(fresh.appliedIndex()));
       }
@@ -482,6 +530,19 @@ final class Applier {
       machine = fresh;
     }
     return true;
+  }
+
+  /** Opens a state machine, or returns null and gives up the state if it is unreadable. */
+  private @Nullable KeyspaceStateMachine open(Supplier<KeyspaceStateMachine> opener) {
+    try {
+      return opener.get();
+    } catch (KvException e) {
+      if (!TableReader.isUnreadable(e) || e.outcome() != Outcome.NOT_APPLIED) {
+        throw e;
+      }
+      loseState(e);
+      return null;
+    }
   }
 
   SealTimes seals() {
@@ -498,7 +559,8 @@ final class Applier {
   }
 
   private List<Committed> next(long from) {
-    if (damage.pausesApplying()) {
+    // A replica that is being rebuilt moves only to the index of the copy, if that is asked for.
+    if (damage.isParked() || (damage.pausesApplying() && freezes.first(from) == Long.MAX_VALUE)) {
       return List.of();
     }
     if (isStalled()) {
@@ -553,7 +615,10 @@ final class Applier {
 
   private void adopt(Supplier<KeyspaceStateMachine> other) {
     machine = null;
-    KeyspaceStateMachine fresh = other.get();
+    KeyspaceStateMachine fresh = open(other);
+    if (fresh == null) {
+      return;
+    }
     hybridClock.observe(fresh.appliedTimestamp());
     applied = fresh.appliedIndex();
     history.restart(StoredChange.endOf(applied));
@@ -583,6 +648,10 @@ final class Applier {
     } catch (RuntimeException | Error e) {
       if (StalledEntries.isDiskFull(e)) {
         syncedAtNanos = clock.nanos();
+      } else if (e instanceof KvException known && known.code() == ErrorCode.DAMAGED) {
+        // RocksDB refuses to flush after a compaction has met a bad block.
+        syncedAtNanos = clock.nanos();
+        damage.park(known);
       } else {
         fail(e);
       }
@@ -593,55 +662,6 @@ final class Applier {
     if (!stopped) {
       stop();
       onFailure.accept(error);
-    }
-  }
-
-  /**
-   * Committed entries that could not be applied because the disk is full. They are retried after a
-   * pause, never skipped. Confined to the apply thread, except for {@link #isEmpty}.
-   */
-  private static final class StalledEntries {
-    private static final long PAUSE_NANOS = 500_000_000;
-
-    private volatile List<Committed> stalled = List.of();
-    private long untilNanos;
-
-    /**
-     * Returns whether a failure means that the disk is full. The engine's applied index, which is
-     * part of each batch, shows whether the batch was written nonetheless.
-     */
-    static boolean isDiskFull(Throwable failure) {
-      return failure instanceof KvException known && known.code() == ErrorCode.NO_SPACE;
-    }
-
-    boolean isEmpty() {
-      return stalled.isEmpty();
-    }
-
-    void stall(List<Committed> entries, long nowNanos) {
-      stalled = entries;
-      untilNanos = nowNanos + PAUSE_NANOS;
-    }
-
-    boolean isDue(long nowNanos) {
-      return nowNanos - untilNanos >= 0;
-    }
-
-    /**
-     * Removes all entries and returns those from {@code index} on. Earlier entries were written
-     * after all, but their results are lost, so their commands fail as IN_DOUBT.
-     */
-    List<Committed> takeFrom(long index) {
-      List<Committed> left = new ArrayList<>();
-      for (Committed entry : stalled) {
-        if (entry.index() >= index) {
-          left.add(entry);
-        } else if (entry.local() != null) {
-          entry.local().applied(List.of());
-        }
-      }
-      stalled = List.of();
-      return left;
     }
   }
 }

@@ -3,16 +3,19 @@ package dev.quoin.kv.consensus.replica;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.core.entry.TableReader;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a replica knows about corruption in its engine, from its discovery until a snapshot replaces
- * the engine. The replica's log is intact, so it still votes and acknowledges entries. Thread-safe.
+ * the engine. A replica that cannot apply the next entry is <em>parked</em> until then, whether or
+ * not there is another one to copy from. Its log is intact, so it still votes and acknowledges
+ * entries. Thread-safe.
  */
 public final class Damage {
   private volatile @Nullable KvException cause;
-  private volatile boolean isRepairable;
-  private volatile boolean isInTheWay;
+  private volatile boolean hasHealthyPeer;
+  private volatile boolean isParked;
   private volatile boolean isRepairing;
   private volatile boolean isTotal;
 
@@ -21,9 +24,14 @@ public final class Damage {
     return cause;
   }
 
-  /** Sets whether another replica is healthy, so that it can serve instead and supply a copy. */
-  public void setRepairable(boolean now) {
-    isRepairable = now;
+  /** Sets whether another replica is healthy, so that it can serve instead. */
+  public void setHealthyPeer(boolean exists) {
+    hasHealthyPeer = exists;
+  }
+
+  /** Returns whether another replica is healthy. */
+  public boolean hasHealthyPeer() {
+    return hasHealthyPeer;
   }
 
   /** Sets whether a copy is being fetched. Applying then pauses, or it would overtake the copy. */
@@ -31,32 +39,13 @@ public final class Damage {
     isRepairing = now;
   }
 
-  /** Records a failure of the engine, and returns whether it is damage that can be repaired. */
-  boolean record(Throwable failure) {
-    return failure instanceof KvException known
-        && known.code() == ErrorCode.DAMAGED
-        && recordRead(known);
-  }
-
-  /**
-   * Like {@link #record}, for a read. There an I/O error means a bad sector or a truncated file.
-   */
+  /** Records the failure of a read if it is damage, and returns whether it is. */
   public boolean recordRead(KvException failure) {
-    if (!isUnreadable(failure)) {
+    if (!TableReader.isUnreadable(failure)) {
       return false;
     }
     cause = failure;
-    return isRepairable;
-  }
-
-  /** Returns whether a read has failed on data that another replica may have intact. */
-  public static boolean isUnreadable(KvException failure) {
-    return failure.code() == ErrorCode.DAMAGED || failure.code() == ErrorCode.IO_ERROR;
-  }
-
-  /** Returns whether another replica is healthy. */
-  public boolean isRepairable() {
-    return isRepairable;
+    return true;
   }
 
   /**
@@ -66,21 +55,26 @@ public final class Damage {
    */
   @SuppressWarnings("ReferenceEquality") // Every later failure is another object.
   public void forgetIfUnchanged(@Nullable KvException before) {
-    if (cause == before && !isInTheWay) {
+    if (cause == before && !isParked) {
       cause = null;
     }
   }
 
-  /** Records that the next committed entry needs the damaged data. */
-  void blockApplying() {
-    isInTheWay = true;
+  /** Records that the replica cannot apply entries. */
+  void park(KvException why) {
+    isParked = true;
+    cause = why;
+  }
+
+  /** Returns whether the replica applies nothing until its engine is replaced. */
+  public boolean isParked() {
+    return isParked;
   }
 
   /** Records that none of the data may be used. */
   void recordTotal(KvException why) {
     isTotal = true;
-    isInTheWay = true;
-    cause = why;
+    park(why);
   }
 
   /**
@@ -91,21 +85,23 @@ public final class Damage {
   }
 
   boolean pausesApplying() {
-    return cause != null && (isInTheWay || isRepairing);
+    return isParked || (isRepairing && cause != null);
   }
 
   void clear() {
     isTotal = false;
-    isInTheWay = false;
+    isParked = false;
     cause = null;
   }
 
   /** Returns the failure that sends a caller to another replica. */
-  KvException tryElsewhere() {
+  public KvException tryElsewhere() {
+    KvException why = cause;
     return new KvException(
         ErrorCode.UNAVAILABLE,
         Outcome.NOT_APPLIED,
-        "this replica is damaged and is being rebuilt; try another replica",
-        cause);
+        "this replica is damaged and waits to be rebuilt from another one"
+            + (why == null ? "" : " (" + why.getMessage() + ")"),
+        why);
   }
 }

@@ -16,6 +16,7 @@ import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -194,7 +195,7 @@ public final class Replica implements AutoCloseable {
       if (applier.machine() != machine) {
         throw e.code() == ErrorCode.CLOSED || e.code() == ErrorCode.DAMAGED ? replaced(e) : e;
       }
-      throw damage().recordRead(e) ? damage().tryElsewhere() : e;
+      throw damage().recordRead(e) && damage().hasHealthyPeer() ? damage().tryElsewhere() : e;
     }
   }
 
@@ -379,11 +380,23 @@ public final class Replica implements AutoCloseable {
    *
    * @param index the applied index of the new state
    * @param other closes the engine and opens the new state. Runs on the apply thread while neither
-   *     is in use. If it fails, the replica fails
+   *     is in use. If the new state is unreadable, the replica is parked; any other failure stops
+   *     it
    * @return a future that completes once {@code index} is applied, or never if the replica stops
    */
   public CompletableFuture<Void> replace(long index, Supplier<KeyspaceStateMachine> other) {
     return applier.replace(index, other);
+  }
+
+  /**
+   * Applies committed entries that another replica has sent, and the local log may lack. It stops
+   * early at a gap, on a full disk and at damage, as {@link #appliedIndex} then shows.
+   *
+   * @param commands the payloads from index {@code first} on; empty for an entry without a command
+   * @return a future that completes afterwards, or never if the replica stops
+   */
+  public CompletableFuture<Void> applyFetched(long first, List<Bytes> commands) {
+    return applier.applyFetched(first, commands);
   }
 
   /**
@@ -445,13 +458,7 @@ public final class Replica implements AutoCloseable {
     KeyspaceStateMachine machine = leaderState();
     if (machine != null && machine.isServing()) {
       sessions.tick(machine);
-      try {
-        expiries.tick(machine);
-      } catch (KvException e) {
-        if (!damage().record(e)) {
-          throw e;
-        }
-      }
+      expiries.tick(machine);
     }
   }
 

@@ -203,12 +203,11 @@ class GroupReplicaTest {
   }
 
   @Test
-  void startFailsIfTheEngineLostSyncedEntries() throws Exception {
+  void replicaStartsParkedIfItsEngineLostSyncedEntries() throws Exception {
     TestNode restarted = followerRestoredFromSnapshot();
     restarted.close();
     deleteRecursively(directory.resolve(restarted.id.name()).resolve("groups"));
-    assertThatThrownBy(() -> start(restarted.id))
-        .isInstanceOf(KvException.class)
+    assertThat(start(restarted.id).replica.replica().damage().cause())
         .hasMessageContaining("the engine ends at entry 0 but had synced entry 5");
   }
 

@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.group;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.hosting.NodeConsensusContext;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
@@ -103,6 +104,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
                 (node, channel, message) -> consensus.received(node, message))
             .endpoint();
     rounds = new ReadRounds(this, platform.clock());
+    PeerHealth health = new PeerHealth();
     GroupParts parts =
         new GroupParts(
             platform,
@@ -110,7 +112,8 @@ final class TestNode implements GroupPeers, AutoCloseable {
             log,
             diskSpace,
             new Admission(id.name(), keyspace -> false),
-            new PeerHealth(),
+            health,
+            new Disposal(id, () -> CatalogState.EMPTY, health, diskSpace),
             HeapShare.WHOLE,
             HistoryBudget.defaults(platform.clock()),
             new ReplicaMemory(HeapShare.WHOLE, () -> Long.MAX_VALUE),
@@ -128,8 +131,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
             SnapshotListener.NONE,
             () -> Feature.LATEST_LEVEL);
     replica =
-        GroupReplica.open(
-            new GroupSpec(1, "default", id, MEMBERS), parts, false, (leader, term) -> {});
+        GroupReplica.open(new GroupSpec(1, "default", id, MEMBERS), parts, (leader, term) -> {});
     nodes.put(id.name(), this);
   }
 

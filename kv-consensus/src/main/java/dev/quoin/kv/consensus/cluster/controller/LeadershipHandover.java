@@ -4,6 +4,7 @@ import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.spi.consensus.NodeId;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,14 @@ public final class LeadershipHandover {
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(20);
 
+  /** How badly a sick leader needs a successor. Each accepts the successors of the one before. */
+  public enum Urgency {
+    /** It serves what it can. A healthy replica does better, even on a node in maintenance. */
+    SICK,
+    /** It applies nothing. Even a damaged replica may do better. */
+    PARKED
+  }
+
   private LeadershipHandover() {}
 
   /**
@@ -40,7 +50,7 @@ public final class LeadershipHandover {
 
   private static CompletableFuture<Void> repeat(
       List<GroupMember> members, PeerNodes peerNodes, Platform platform, long endNanos) {
-    return handOver(members, peerNodes, platform)
+    return handOver(members, Map.of(), node -> false, peerNodes, platform)
         .thenCompose(
             done -> {
               Map<String, NodeHeartbeat> staying = new HashMap<>(peerNodes.reachable());
@@ -62,24 +72,51 @@ public final class LeadershipHandover {
   /**
    * Spreads those of the given groups that this node leads over the eligible nodes. The future
    * completes when the transfers have finished or timed out.
+   *
+   * @param sick the groups whose replica on this node is sick
+   * @param isInMaintenance accepts the names of the nodes in maintenance
    */
   public static CompletableFuture<?> handOver(
-      List<GroupMember> members, PeerNodes peerNodes, Platform platform) {
+      List<GroupMember> members,
+      Map<Long, Urgency> sick,
+      Predicate<String> isInMaintenance,
+      PeerNodes peerNodes,
+      Platform platform) {
     List<GroupMember> led = members.stream().filter(GroupMember::leads).toList();
     return withTimeout(led.stream().map(GroupMember::refresh).toList(), platform)
         .thenComposeAsync(
-            done -> withTimeout(startTransfers(led, peerNodes.reachable()), platform),
+            done ->
+                withTimeout(
+                    startTransfers(led, sick, isInMaintenance, peerNodes.reachable()), platform),
             platform.scheduler()::execute);
   }
 
   private static List<CompletableFuture<?>> startTransfers(
-      List<GroupMember> led, Map<String, NodeHeartbeat> live) {
+      List<GroupMember> led,
+      Map<Long, Urgency> sick,
+      Predicate<String> isInMaintenance,
+      Map<String, NodeHeartbeat> live) {
     Map<String, Integer> assigned = new HashMap<>();
     List<CompletableFuture<?>> transfers = new ArrayList<>();
     for (GroupMember member : led) {
-      Map<String, NodeHeartbeat> healthy = new HashMap<>(live);
-      healthy.values().removeIf(node -> node.health().containsKey(member.id()));
-      NodeId successor = successor(LogPositions.of(member), healthy, assigned);
+      Predicate<NodeHeartbeat> isHealthy = node -> !node.health().containsKey(member.id());
+      Predicate<NodeHeartbeat> stays = node -> !node.leaving() || isInMaintenance.test(node.node());
+      Urgency urgency = sick.get(member.id());
+      LogPositions positions = LogPositions.of(member);
+      NodeId successor =
+          successor(positions, live, isHealthy.and(node -> !node.leaving()), assigned);
+      if (successor == null && urgency != null) {
+        successor = successor(positions, live, isHealthy.and(stays), assigned);
+      }
+      if (successor == null && urgency == Urgency.PARKED) {
+        successor =
+            successor(
+                positions,
+                live,
+                stays.and(node -> node.health().get(member.id()) == ReplicaHealth.DAMAGED),
+                assigned);
+      }
+
       if (successor != null) {
         assigned.merge(successor.name(), 1, Integer::sum);
         transfers.add(
@@ -112,22 +149,25 @@ public final class LeadershipHandover {
 
   /** Returns the best successor as leader, or null if no voter is eligible. */
   static @Nullable NodeId successor(LogPositions positions, Map<String, NodeHeartbeat> live) {
-    return successor(positions, live, Map.of());
+    return successor(positions, live, node -> !node.leaving(), Map.of());
   }
 
   /**
-   * Returns the least loaded voter that is live, caught up and not leaving. A lagging voter is not
+   * Returns the least loaded voter that is live, caught up and acceptable. A lagging voter is not
    * eligible, because the group would accept no entries until it caught up.
    */
   private static @Nullable NodeId successor(
-      LogPositions positions, Map<String, NodeHeartbeat> live, Map<String, Integer> assigned) {
+      LogPositions positions,
+      Map<String, NodeHeartbeat> live,
+      Predicate<NodeHeartbeat> isAcceptable,
+      Map<String, Integer> assigned) {
     NodeId best = null;
     int minLoad = Integer.MAX_VALUE;
     for (Map.Entry<NodeId, Long> voter : positions.matches().entrySet()) {
       NodeHeartbeat heartbeat = live.get(voter.getKey().name());
       if (heartbeat != null
           && voter.getValue() >= positions.committed()
-          && !heartbeat.leaving()
+          && isAcceptable.test(heartbeat)
           && heartbeat.identity().id().equals(voter.getKey().node())) {
         int load = heartbeat.leads().size() + assigned.getOrDefault(voter.getKey().name(), 0);
         if (load < minLoad) {

@@ -3,18 +3,23 @@ package dev.quoin.kv.consensus.cluster.hosting;
 import dev.quoin.kv.consensus.cluster.Verdict;
 import dev.quoin.kv.consensus.cluster.Verdict.Kind;
 import dev.quoin.kv.consensus.peer.ComparedReplica;
+import dev.quoin.kv.consensus.peer.ComparedReplica.Finding;
+import dev.quoin.kv.consensus.replica.snapshot.Provenance;
 import dev.quoin.kv.core.state.ContentPages;
 import dev.quoin.kv.core.state.ContentPages.Position;
 import dev.quoin.kv.core.state.FrozenState.Digest;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A replica is rebuilt only after the whole pass, and only if a majority has agreed on every
  * range. Otherwise it could be rebuilt from a replica that is wrong in a later range, and the two
- * would then outvote the good one.
+ * would then outvote the good one. For the same reason, a copy and its origin have one vote
+ * together, until a pass has confirmed the copy.
  */
 final class Comparison {
   private final long group;
@@ -38,6 +44,9 @@ final class Comparison {
   private final Set<String> differing = new TreeSet<>();
 
   private final Set<String> skipped = new TreeSet<>();
+
+  /** The provenance of the replicas that reported it when the pass began, by node. */
+  private volatile Map<String, Provenance> atStart = Map.of();
 
   /**
    * Prepares a pass.
@@ -65,9 +74,19 @@ final class Comparison {
     if (replicas.size() < 2) {
       verdict.complete(new Verdict(Kind.INCOMPLETE, "group " + group + " has no second replica"));
     } else {
-      step(ContentPages.BEGIN);
+      var unused =
+          provenances()
+              .thenAccept(
+                  known -> {
+                    atStart = known;
+                    step(ContentPages.BEGIN);
+                  });
     }
     return verdict;
+  }
+
+  private CompletableFuture<Map<String, Provenance>> provenances() {
+    return RangeDigests.askAll(replicas, ComparedReplica::provenance);
   }
 
   private void step(Position from) {
@@ -135,30 +154,61 @@ final class Comparison {
   }
 
   private void finish() {
-    long agreeing =
-        replicas.keySet().stream()
-            .filter(node -> !differing.contains(node) && !skipped.contains(node))
-            .count();
-    if (differing.isEmpty()) {
-      verdict.complete(
-          skipped.isEmpty()
-              ? new Verdict(Kind.EQUAL, "")
-              : new Verdict(
-                  Kind.INCOMPLETE,
-                  "the replicas of group %s on %s were not compared completely; check with kv status that all are healthy and run the same release"
-                      .formatted(group, String.join(",", skipped))));
-    } else if (!isMajority(agreeing)) {
-      verdict.complete(undecided());
-    } else {
-      var unused =
-          CompletableFuture.allOf(
-                  differing.stream()
-                      .map(node -> Objects.requireNonNull(replicas.get(node)).rebuild())
-                      .toArray(CompletableFuture<?>[]::new))
-              .whenComplete(
-                  (done, failure) ->
-                      verdict.complete(failure == null ? rebuilding() : undecided()));
+    var unused = provenances().thenCompose(this::decide).thenAccept(verdict::complete);
+  }
+
+  private CompletableFuture<Verdict> decide(Map<String, Provenance> known) {
+    Set<String> agreeing = new TreeSet<>();
+    Set<String> origins = new TreeSet<>();
+    for (String node : replicas.keySet()) {
+      Provenance first = atStart.get(node);
+      Provenance last = known.get(node);
+      if (first == null || last == null || first.engine() != last.engine()) {
+        skipped.add(node);
+      } else if (!differing.contains(node) && !skipped.contains(node)) {
+        agreeing.add(node);
+        origins.add(last.origin(node));
+      }
     }
+    boolean isDecided = isMajority(origins.size()) || agreeing.size() == replicas.size();
+    if (differing.isEmpty()) {
+      return record(isDecided ? agreeing : Set.of(), true, known)
+          .thenApply(done -> skipped.isEmpty() ? new Verdict(Kind.EQUAL, "") : incomplete());
+    } else if (!isDecided) {
+      return record(replicas.keySet(), false, known).thenApply(done -> undecided(known));
+    }
+    return record(agreeing, true, known)
+        .thenCompose(
+            done ->
+                CompletableFuture.allOf(
+                    differing.stream()
+                        .map(node -> Objects.requireNonNull(replicas.get(node)).rebuild())
+                        .toArray(CompletableFuture<?>[]::new)))
+        .handle((done, failure) -> failure == null ? rebuilding() : undecided(known));
+  }
+
+  /** Informs those replicas for which the finding is new. The next pass repeats a failed call. */
+  private CompletableFuture<?> record(
+      Set<String> nodes, boolean isConfirmed, Map<String, Provenance> known) {
+    List<CompletableFuture<?>> calls = new ArrayList<>();
+    known.forEach(
+        (node, own) -> {
+          boolean isNew =
+              isConfirmed ? own.isDisputed() || own.copyOf() != null : !own.isDisputed();
+          if (isNew && nodes.contains(node) && !own.equals(Provenance.UNKNOWN)) {
+            Finding finding = new Finding(own.engine(), isConfirmed);
+            calls.add(Objects.requireNonNull(replicas.get(node)).record(finding));
+          }
+        });
+    return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+        .handle((done, failure) -> done);
+  }
+
+  private Verdict incomplete() {
+    return new Verdict(
+        Kind.INCOMPLETE,
+        "the replicas of group %s on %s were not compared completely; check with kv status that all are healthy and run the same release"
+            .formatted(group, String.join(",", skipped)));
   }
 
   private Verdict rebuilding() {
@@ -168,10 +218,18 @@ final class Comparison {
             .formatted(group, String.join(",", differing)));
   }
 
-  private Verdict undecided() {
+  private Verdict undecided(Map<String, Provenance> known) {
+    String copies =
+        known.entrySet().stream()
+            .filter(replica -> replica.getValue().copyOf() != null)
+            .map(
+                copy ->
+                    " (%s has a copy of the data of %s)"
+                        .formatted(copy.getKey(), copy.getValue().copyOf()))
+            .collect(Collectors.joining());
     return new Verdict(
         Kind.UNDECIDED,
-        "the replicas of group %s on %s differ from others, and none is rebuilt because no healthy majority agrees; see entry 16 of docs/guides/operations.md"
-            .formatted(group, String.join(",", differing)));
+        "the replicas of group %s on %s differ from others, and none is rebuilt because no healthy majority agrees%s; see entry 16 of docs/guides/operations.md"
+            .formatted(group, String.join(",", differing), copies));
   }
 }

@@ -7,15 +7,14 @@ import dev.quoin.kv.consensus.catalog.Split;
 import dev.quoin.kv.consensus.group.GroupLogView;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupSpec;
-import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
+import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.storage.StorageEngine;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 
 /**
  * Writes the first state of a replica whose group continues another one: the child of a split, or a
@@ -37,45 +36,64 @@ record FirstState(GroupParts parts, NodeId self, CatalogState state) {
 
   /** Writes the first state. The replica that is recovered, if any, must be closed. Blocks. */
   void write(GroupSpec spec) {
-    directory(spec.number()).destroy();
-    Path target = directory(spec.number()).engine();
     Split split = state.lineage().splitOf(spec.number());
-    long index =
-        split == null
-            ? recover(
-                Objects.requireNonNull(state.lineage().recoveries().get(spec.number())), target)
-            : startChild(split, target);
+    long index = split == null ? recover(spec.number()) : startChild(split, spec.number());
+
     new StoredGroup(parts.log().group(spec.number()))
         .seed(self, spec.originalMembers(), index, List.of(Bytes.EMPTY));
     parts.log().sync();
   }
 
-  private long startChild(Split split, Path target) {
-    try (StorageEngine engine = parts.opener().open(target)) {
+  private long startChild(Split split, long group) {
+    directory(group).destroy();
+    try (StorageEngine engine = parts.opener().open(directory(group).engine())) {
       KeyspaceStateMachine.initializeChild(engine, split.baseIndex());
     }
     return split.baseIndex();
   }
 
   /**
-   * Copies the local replica, if any, and applies its whole log, because any entry may have been
-   * acknowledged.
+   * Takes over the engine of the latest predecessor that this node has, if any. It moves instead of
+   * being copied, so a recovery needs no disk space. Continues after a crash at any point.
    */
-  private long recover(long lost, Path target) {
-    GroupLog log = parts.log().group(lost);
-    if (new StoredGroup(log).identity() != null) {
-      try (StorageEngine original = parts.opener().open(directory(lost).engine())) {
-        original.checkpoint(target);
+  private long recover(long group) {
+    StoredGroup stored = new StoredGroup(parts.log().group(group));
+    Map<Long, Long> recoveries = state.lineage().recoveries();
+    Long lost = recoveries.get(group);
+    int gaps = 1;
+    for (; lost != null && new StoredGroup(parts.log().group(lost)).identity() == null; gaps++) {
+      lost = recoveries.get(lost);
+    }
+    if (stored.identity() == null || !parts.platform().files().exists(directory(group).engine())) {
+      directory(group).destroy();
+      if (lost != null) {
+        applyWholeLog(lost);
+        // From now on the engine is this group's, and a restart leaves its directory alone.
+        stored.saveIdentity(self, true);
+        parts.log().sync();
+        directory(lost).moveEngineTo(directory(group));
       }
     }
-    try (StorageEngine engine = parts.opener().open(target)) {
-      KeyspaceStateMachine machine = new GroupLogView(log).applyAll(engine);
+    try (StorageEngine engine = parts.opener().open(directory(group).engine())) {
+      KeyspaceStateMachine machine =
+          KeyspaceStateMachine.open(engine, StoreLayout.unlogged(engine));
       // Clients may hold versions that only the lost replicas had, and conditions on those must
       // fail.
       long applied = machine.appliedIndex();
-      long index = applied == 0 ? aboveLostIndexes() : applied + Lineage.INDEX_GAP;
+      long index = applied == 0 ? aboveLostIndexes() : applied + gaps * Lineage.INDEX_GAP;
       KeyspaceStateMachine.initialize(engine, index, machine.appliedTimestamp());
       return index;
+    }
+  }
+
+  /** Applies uncommitted entries too, because any of them may have been acknowledged. */
+  private void applyWholeLog(long lost) {
+    ReplicaDirectory directory = directory(lost);
+    if (directory.isMarkedAsDiffering()) {
+      throw ReplicaDirectory.difference();
+    }
+    try (StorageEngine engine = parts.opener().open(directory.engine())) {
+      new GroupLogView(parts.log().group(lost)).applyAll(engine).sync();
     }
   }
 

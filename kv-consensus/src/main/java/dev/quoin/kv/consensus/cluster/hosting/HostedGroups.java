@@ -17,6 +17,7 @@ import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -34,12 +35,21 @@ import org.jspecify.annotations.Nullable;
  * The shard replicas on this node; the catalog replica is not among them. Opens, creates and
  * removes replicas in the background, several at a time, to match the catalog. Thread-safe.
  *
- * <p>MicroRaft does not notify a removed member, so the catalog decides when a replica is deleted.
- * A catalog state that is older than the replica is ignored.
+ * <p>MicroRaft does not notify a removed member, so the catalog decides when a replica is closed. A
+ * catalog state that is older than the replica is ignored. The files stay until {@link Disposal}
+ * lets them go.
  */
 public final class HostedGroups implements AutoCloseable {
   private static final int MAX_CONCURRENT = 4;
   private static final int UNUSED_TICK_STRIDE = 4;
+
+  /** The pause after a recovery has failed on a full disk or on damage. */
+  private static final Duration RECOVERY_PAUSE = Duration.ofSeconds(10);
+
+  private static final System.Logger LOG = System.getLogger(HostedGroups.class.getName());
+
+  /** Why a recovered group could not start, and when it tries again. */
+  private record Setback(ReplicaHealth health, long retryAtNanos) {}
 
   private final NodeId self;
   private final GroupParts parts;
@@ -48,6 +58,11 @@ public final class HostedGroups implements AutoCloseable {
   private final Consumer<Throwable> failed;
   private final ConcurrentSkipListMap<Long, GroupReplica> replicas = new ConcurrentSkipListMap<>();
   private final Map<Long, CompletableFuture<Void>> inFlight = new ConcurrentHashMap<>();
+  private final Map<Long, Setback> setbacks = new ConcurrentHashMap<>();
+
+  /** The size of each former Raft replica that is closed and not yet deleted, by group. */
+  private final Map<Long, Long> retired = new ConcurrentHashMap<>();
+
   private CatalogState state = CatalogState.EMPTY;
 
   @GuardedBy("this")
@@ -120,6 +135,13 @@ public final class HostedGroups implements AutoCloseable {
     return engines;
   }
 
+  /** Returns the recovered groups that cannot start on this node, with the reason. */
+  Map<Long, ReplicaHealth> unstarted() {
+    Map<Long, ReplicaHealth> health = new TreeMap<>();
+    setbacks.forEach((group, setback) -> health.put(group, setback.health));
+    return health;
+  }
+
   /** Returns a number that changes whenever a local replica's engine is written to. */
   long lastWrite(long group) {
     GroupReplica replica = replicas.get(group);
@@ -143,6 +165,7 @@ public final class HostedGroups implements AutoCloseable {
     if (closed || !state.isBootstrapped()) {
       return;
     }
+    setbacks.keySet().retainAll(state.groups().keySet());
     Set<Long> groups = new TreeSet<>(state.groups().keySet());
     groups.addAll(parts.log().groups());
     groups.remove(CatalogState.CATALOG_GROUP);
@@ -174,12 +197,31 @@ public final class HostedGroups implements AutoCloseable {
           && hasEnded(group, stored)) {
         // Open the obsolete replica to hand it off: it may hold writes that no other replica has.
         open(group, known, stored);
-      } else if (hasEnded(group, stored) && eventual.isHandedOff(group, state)) {
-        run(group, () -> remove(group));
+      } else if (hasEnded(group, stored)) {
+        end(group);
       }
     } else if (wanted != null && known != null && !isOpen(group)) {
       open(group, known, wanted);
     }
+  }
+
+  /** Takes the next step in the removal of a replica whose membership has ended. */
+  private void end(long group) {
+    Long bytes = retired.get(group);
+    if (state.isEventual(group)) {
+      if (eventual.isHandedOff(group, state)) {
+        run(group, () -> remove(group));
+      }
+    } else if (bytes == null) {
+      run(group, () -> retire(group));
+    } else if (parts.disposal().mayDelete(group, bytes, this::isHealthy)) {
+      run(group, () -> remove(group));
+    }
+  }
+
+  private boolean isHealthy(long group) {
+    GroupReplica replica = replicas.get(group);
+    return replica != null && replica.health() == ReplicaHealth.HEALTHY;
   }
 
   private static GroupSpec spec(long group, CatalogState.Group known, NodeId member) {
@@ -190,7 +232,9 @@ public final class HostedGroups implements AutoCloseable {
   private void begin(GroupSpec spec, FirstState first) {
     // Creating the children of a split all at once would stall the log's syncs. A recovery must
     // also wait for any task on the replica that it replaces.
-    if (!inFlight.isEmpty()) {
+    Setback setback = setbacks.get(spec.number());
+    if (!inFlight.isEmpty()
+        || (setback != null && parts.platform().clock().nanos() - setback.retryAtNanos < 0)) {
       return;
     }
     Long lost = state.lineage().recoveries().get(spec.number());
@@ -199,21 +243,40 @@ public final class HostedGroups implements AutoCloseable {
         () -> {
           GroupReplica replaced = lost == null ? null : replicas.remove(lost);
           if (replaced != null) {
-            replaced.close();
+            replaced.retire();
           }
-          first.write(spec);
-          open(spec, spec.originalMembers().size() > 1);
+          try {
+            first.write(spec);
+          } catch (KvException e) {
+            if (lost == null || (e.code() != ErrorCode.DAMAGED && e.code() != ErrorCode.NO_SPACE)) {
+              throw e;
+            }
+            postpone(spec.number(), e);
+            return;
+          }
+          setbacks.remove(spec.number());
+          open(spec);
         });
+  }
+
+  private void postpone(long group, KvException why) {
+    Setback setback =
+        new Setback(
+            why.code() == ErrorCode.DAMAGED ? ReplicaHealth.DAMAGED : ReplicaHealth.FULL,
+            parts.platform().clock().nanos() + RECOVERY_PAUSE.toNanos());
+    if (setbacks.put(group, setback) == null) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the recovered group {0} cannot start on this node, and no data is deleted meanwhile: {1}; see entry 11 of docs/guides/operations.md",
+          Long.toString(group),
+          why.getMessage());
+    }
   }
 
   private void open(long group, CatalogState.Group known, NodeId member) {
     GroupSpec spec = spec(group, known, member);
     CatalogState now = state;
-    run(
-        group,
-        now.isEventual(group)
-            ? () -> eventual.open(spec, now)
-            : () -> open(spec, known.replicas().size() > 1));
+    run(group, now.isEventual(group) ? () -> eventual.open(spec, now) : () -> open(spec));
   }
 
   private boolean isOpen(long group) {
@@ -249,9 +312,8 @@ public final class HostedGroups implements AutoCloseable {
             });
   }
 
-  private void open(GroupSpec spec, boolean hasPeers) {
-    GroupReplica replica =
-        GroupReplica.open(spec, parts, hasPeers, leaderships.apply(spec.number()));
+  private void open(GroupSpec spec) {
+    GroupReplica replica = GroupReplica.open(spec, parts, leaderships.apply(spec.number()));
     replicas.put(spec.number(), replica);
     var unused =
         replica
@@ -264,16 +326,27 @@ public final class HostedGroups implements AutoCloseable {
                 });
   }
 
-  private void remove(long group) {
+  private void retire(long group) {
     GroupReplica replica = replicas.remove(group);
     if (replica != null) {
-      replica.destroy();
-    } else if (!eventual.remove(group)) {
-      parts.log().forget(group);
-      parts.log().sync();
-      Path home = parts.directory().resolve(Long.toString(group));
-      ReplicaDirectory.open(parts.platform().files(), home).destroy();
+      replica.retire();
     }
+    retired.put(group, directory(group).engineBytes());
+  }
+
+  private void remove(long group) {
+    if (!eventual.remove(group)) {
+      parts.log().forget(group);
+      // Sync first, or a restart could find the group in the log without its engine.
+      parts.log().sync();
+      directory(group).destroy();
+    }
+    retired.remove(group);
+  }
+
+  private ReplicaDirectory directory(long group) {
+    return ReplicaDirectory.open(
+        parts.platform().files(), parts.directory().resolve(Long.toString(group)));
   }
 
   /** Returns whether any group has work beyond puts and deletes, or is not in its steady state. */

@@ -7,6 +7,7 @@ import dev.quoin.kv.consensus.group.PeerHealth;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.replica.ReplicaMemory;
 import dev.quoin.kv.consensus.space.DiskSpace;
+import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import java.time.Duration;
@@ -35,6 +36,9 @@ record LogMaintenance(
   /** The approximate memory of an entry without its payload, in Raft and in the log's index. */
   private static final int ENTRY_BYTES = 160;
 
+  /** The most memory that an entry takes if it is only in the log's index. */
+  private static final int HELD_ENTRY_BYTES = 32;
+
   /** What a group keeps however many there are, so that a slow follower needs no snapshot. */
   private static final int MIN_ENTRIES = 64;
 
@@ -44,6 +48,7 @@ record LogMaintenance(
     List<GroupMember> members = groups.all().stream().map(GroupReplica::member).toList();
     members.forEach(this::truncate);
     limitEntries(members);
+    limitHeldEntries(members);
     if (diskSpace.canCompact()) {
       return log.compact() ? Duration.ZERO : IDLE;
     }
@@ -76,6 +81,16 @@ record LogMaintenance(
         member.consensus().compact(log.lastIndex(member.id()) - kept, absent(member));
       }
     }
+  }
+
+  /** Transfers and parked replicas keep entries for as long as the disk and the index have room. */
+  private void limitHeldEntries(List<GroupMember> members) {
+    long held = members.stream().mapToLong(member -> log.heldEntries(member.id())).sum();
+    boolean isShort =
+        diskSpace.isScarce()
+            || !diskSpace.use().allows(Priority.BACKGROUND)
+            || held * HELD_ENTRY_BYTES > memory.logEntryBytes();
+    groups.all().forEach(replica -> replica.releaseLog(isShort));
   }
 
   private List<NodeId> absent(GroupMember member) {

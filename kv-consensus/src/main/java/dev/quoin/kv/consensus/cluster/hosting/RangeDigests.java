@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 
 /**
  * Gets the digests of one range from a shard's replicas, all at the same log index. Nothing is
@@ -55,15 +56,19 @@ final class RangeDigests {
     return replies.values().stream().mapToLong(Reply::commitIndex).max().orElse(0);
   }
 
-  /** Omits a replica that fails. The comparison reports it as not compared. */
   private CompletableFuture<Map<String, Reply>> ask(Request request) {
-    Map<String, Reply> replies = new ConcurrentSkipListMap<>();
+    return askAll(replicas, replica -> replica.digest(request));
+  }
+
+  /** Omits a replica that fails. The comparison reports it as not compared. */
+  static <T> CompletableFuture<Map<String, T>> askAll(
+      Map<String, ComparedReplica> replicas, Function<ComparedReplica, CompletableFuture<T>> call) {
+    Map<String, T> replies = new ConcurrentSkipListMap<>();
     return CompletableFuture.allOf(
             replicas.entrySet().stream()
                 .map(
                     it ->
-                        it.getValue()
-                            .digest(request)
+                        call.apply(it.getValue())
                             .thenAccept(reply -> replies.put(it.getKey(), reply)))
                 .toArray(CompletableFuture<?>[]::new))
         .handle((done, failure) -> replies);

@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.cluster.membership.CatalogView;
 import dev.quoin.kv.consensus.cluster.membership.FoundingRecord;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
 import dev.quoin.kv.consensus.eventual.EventualReplica;
+import dev.quoin.kv.consensus.group.Disposal;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupReplica;
@@ -113,6 +114,7 @@ public final class Replication implements AutoCloseable {
       IndexBudget indexes = new IndexBudget(options.heap(), given.memoryBytes());
       ReplicaMemory memory = new ReplicaMemory(options.heap(), indexes::spareBytes);
       opened.add(indexes.count(memory::retainedBytes));
+      PeerHealth peers = new PeerHealth();
       this.parts =
           new GroupParts(
               given.platform(),
@@ -120,7 +122,8 @@ public final class Replication implements AutoCloseable {
               log,
               diskSpace,
               new Admission(options.node(), this::isEssential),
-              new PeerHealth(),
+              peers,
+              new Disposal(self, context.view()::state, peers, diskSpace),
               options.heap(),
               HistoryBudget.of(options.heap(), indexes::spareBytes, given.platform().clock()),
               memory,
@@ -326,6 +329,7 @@ public final class Replication implements AutoCloseable {
    */
   public Map<Long, ReplicaHealth> health() {
     Map<Long, ReplicaHealth> health = unopened(context.view().state(), self);
+    health.putAll(groups.unstarted());
     groups.all().forEach(replica -> health.put(replica.member().id(), replica.health()));
     // The other kinds of replica can only share the fate of the log.
     boolean isStalled = isLogStalled();

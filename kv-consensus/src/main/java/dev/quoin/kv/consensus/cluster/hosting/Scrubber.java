@@ -4,7 +4,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Verdict;
 import dev.quoin.kv.consensus.eventual.EventualReplica;
 import dev.quoin.kv.consensus.group.GroupReplica;
-import dev.quoin.kv.consensus.replica.Damage;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.state.Scrub;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
@@ -138,7 +138,7 @@ final class Scrubber {
       return isComplete;
     } catch (KvException e) {
       // Any other failure means that the replica is being closed.
-      if (Damage.isUnreadable(e)) {
+      if (TableReader.isUnreadable(e)) {
         String finding =
             "the replica of eventual group %s on node %s has damaged entries, and fetches them from the other replicas; if the next scrub logs this again, see entry 2 of docs/guides/operations.md"
                 .formatted(current, replica.member().name());

@@ -17,6 +17,7 @@ import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.cluster.routing.ShardMapCache;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.group.GroupReplica;
+import dev.quoin.kv.consensus.group.PeerHealth;
 import dev.quoin.kv.consensus.transaction.UnresolvedTransactions;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Feature;
@@ -155,8 +156,15 @@ final class NodeUpkeep {
         joined.replication().protectLeases();
       }
       joined.replication().consensus().setIdle(pace.isIdle());
-      Map<String, Map<Long, ReplicaHealth>> live = new TreeMap<>();
-      peerNodes.live().forEach((node, heartbeat) -> live.put(node, heartbeat.health()));
+      Map<String, PeerHealth.Report> live = new TreeMap<>();
+      peerNodes
+          .live()
+          .forEach(
+              (node, heartbeat) ->
+                  live.put(
+                      node,
+                      new PeerHealth.Report(
+                          heartbeat.identity().id(), heartbeat.epoch(), heartbeat.health())));
       joined.replication().peerHealth().update(live);
     }
     return pace.isIdle() ? peerNodes.untilNextHeartbeat() : pace.isRelaxed() ? RELAXED_TICK : TICK;
@@ -238,16 +246,26 @@ final class NodeUpkeep {
     if (!handover.isDone() || now - lastHandoverNanos < HANDOVER_INTERVAL.toNanos()) {
       return;
     }
-    List<GroupMember> unfit =
-        avoidsLeading(local)
-            ? local.members()
-            : local.groups().all().stream()
-                .filter(replica -> replica.member().leads() && replica.health().isSick())
-                .map(GroupReplica::member)
-                .toList();
-    if (!unfit.isEmpty()) {
+    Map<Long, LeadershipHandover.Urgency> sick = new TreeMap<>();
+    for (GroupReplica replica : local.groups().all()) {
+      if (replica.member().leads() && replica.health().isSick()) {
+        sick.put(
+            replica.member().id(),
+            replica.replica().damage().isParked()
+                ? LeadershipHandover.Urgency.PARKED
+                : LeadershipHandover.Urgency.SICK);
+      }
+    }
+    boolean avoids = avoidsLeading(local);
+    if (avoids || !sick.isEmpty()) {
       lastHandoverNanos = now;
-      handover = LeadershipHandover.handOver(unfit, peerNodes, platform);
+      List<GroupMember> unfit =
+          local.members().stream()
+              .filter(member -> avoids || sick.containsKey(member.id()))
+              .toList();
+      handover =
+          LeadershipHandover.handOver(
+              unfit, sick, view.state()::isInMaintenance, peerNodes, platform);
     }
   }
 

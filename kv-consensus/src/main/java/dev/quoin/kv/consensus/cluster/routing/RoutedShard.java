@@ -13,6 +13,7 @@ import dev.quoin.kv.consensus.replica.Completion;
 import dev.quoin.kv.consensus.replica.Damage;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.TracedCommands;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.SnapshotQuery;
@@ -343,10 +344,16 @@ public final class RoutedShard implements Shard {
       return leader;
     }
     String healthy = healthyReplica();
-    if (healthy != null || local != null) {
+    if (healthy != null || (local != null && !local.replica().damage().isParked())) {
       return healthy;
     }
-    return isLinearizable ? leader : replicas.get().stream().findFirst().orElse(null);
+    // A parked leader hands over to a replica that still applies entries, if there is one.
+    if (leader != null && !leadsHere() && (isLinearizable || local != null)) {
+      return leader;
+    }
+    return isLinearizable || local != null
+        ? null
+        : replicas.get().stream().findFirst().orElse(null);
   }
 
   private boolean isSick(String node) {
@@ -378,7 +385,8 @@ public final class RoutedShard implements Shard {
     String node = servesHere ? null : otherReader(isLinearizable, local);
     if (local != null && node == null) {
       CompletableFuture<ReadResult> read = local.read(query, consistency, seen, deadlineNanos);
-      return local.replica().damage().isRepairable()
+      Damage damage = local.replica().damage();
+      return damage.hasHealthyPeer() && damage.cause() == null
           ? read
           : orElsewhere(
               read,
@@ -397,8 +405,8 @@ public final class RoutedShard implements Shard {
   }
 
   /**
-   * Repeats a read that fails on damage on each other replica in turn. None of them is healthy, but
-   * their damage is probably in other entries.
+   * Repeats a read that fails on damage on each other replica in turn. Even if none of them is
+   * healthy, their damage is probably in other entries.
    */
   private CompletableFuture<ReadResult> orElsewhere(
       CompletableFuture<ReadResult> first, Function<String, CompletableFuture<ReadResult>> read) {
@@ -406,7 +414,7 @@ public final class RoutedShard implements Shard {
         failure -> {
           CompletableFuture<ReadResult> result = first;
           for (String node :
-              Damage.isUnreadable(Failure.of(failure)) ? replicas.get() : List.<String>of()) {
+              TableReader.isUnreadable(Failure.of(failure)) ? replicas.get() : List.<String>of()) {
             result = result.exceptionallyCompose(again -> read.apply(node));
           }
           return result;

@@ -11,13 +11,19 @@ import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /**
  * A replica's data directory, which holds its engine and any snapshots in transfer.
  *
  * <pre>
  *   current       names the active engine-N; replaced atomically
- *   current-N-differs  marks engine-N as different from the majority
+ *   current-N-…   the {@link EngineMarks} of engine-N
  *   engine-N      the active engine
  *   engine-N+1    a snapshot that is being received
  *   engine-blank  an empty stand-in for an active engine that does not open
@@ -25,13 +31,18 @@ import java.nio.file.Path;
  * </pre>
  *
  * A received snapshot becomes active atomically in {@link #adopt}, so a partial one is never
- * visible. Opening the directory removes whatever a crash left behind. Not thread-safe.
+ * visible. Opening the directory removes whatever a crash left behind. An engine that may hold the
+ * only right copy of disputed entries is never deleted, but moves to the node's folder {@code
+ * kept}. Only the methods for comparisons are thread-safe.
  */
 public final class ReplicaDirectory {
   private static final Bytes CURRENT = Bytes.utf8("current");
   private static final String ENGINE = "engine-";
   private static final String SNAPSHOT = "snapshot-";
   private static final String DELETED_SUFFIX = ".gone";
+  private static final String KEPT = "kept";
+  private static final Pattern NUMBERED_ENGINE = Pattern.compile(ENGINE + "([0-9]{1,18})");
+  private static final System.Logger LOG = System.getLogger(ReplicaDirectory.class.getName());
 
   /** The disk space that a snapshot leaves free for the active engine and the log. */
   static final long MIN_FREE_BYTES = 64L << 20;
@@ -49,22 +60,52 @@ public final class ReplicaDirectory {
   /**
    * Opens or creates the directory, and removes inactive engines and checkpoints.
    *
-   * @throws KvException DAMAGED, FORMAT_TOO_NEW or IO_ERROR
+   * @throws KvException FORMAT_TOO_NEW or IO_ERROR
    */
   public static ReplicaDirectory open(FileStore files, Path root) {
     try {
       files.createDirectories(root);
-      Path current = root.resolve(CURRENT.toUtf8());
-      long number = 1;
-      if (files.exists(current)) {
-        number = MetaRecord.open(CURRENT, UnsafeBytes.wrap(files.readAll(current))).getLong();
-      }
-      ReplicaDirectory home = new ReplicaDirectory(files, root, number);
+      ReplicaDirectory home = new ReplicaDirectory(files, root, activeNumber(files, root));
+
       home.removeOthers();
       return home;
     } catch (IOException e) {
       throw failed(root, e);
     }
+  }
+
+  private static long activeNumber(FileStore files, Path root) throws IOException {
+    Path current = root.resolve(CURRENT.toUtf8());
+    try {
+      return !files.exists(current)
+          ? 1
+          : MetaRecord.open(CURRENT, UnsafeBytes.wrap(files.readAll(current))).getLong();
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.DAMAGED) {
+        throw e;
+      }
+      LOG.log(System.Logger.Level.WARNING, current + " is damaged, and is written again", e);
+    }
+    LongSummaryStatistics engines = engineNumbers(files, root).summaryStatistics();
+    long number = engines.getCount() == 0 ? 1 : engines.getMin();
+    if (engines.getCount() > 1) {
+      // One of them is partly received or partly deleted, so the replica needs a new copy.
+      new EngineMarks(files, root, number).markAsDiffering();
+    }
+    activate(files, root, number);
+    return number;
+  }
+
+  private static LongStream engineNumbers(FileStore files, Path root) throws IOException {
+    return files.list(root).stream()
+        .map(path -> NUMBERED_ENGINE.matcher(path.getFileName().toString()))
+        .filter(Matcher::matches)
+        .mapToLong(name -> Long.parseLong(name.group(1)));
+  }
+
+  private static void activate(FileStore files, Path root, long number) throws IOException {
+    ByteBuffer fields = ByteBuffer.allocate(Long.BYTES).putLong(number);
+    files.replace(root.resolve(CURRENT.toUtf8()), MetaRecord.seal(CURRENT, fields).toByteArray());
   }
 
   /** Returns the directory of the active engine. */
@@ -77,19 +118,97 @@ public final class ReplicaDirectory {
     return root.resolve(ENGINE + "blank");
   }
 
-  /** Returns the file that marks the active engine as different from the other replicas. */
-  private Path differenceMark() {
-    return root.resolve(CURRENT.toUtf8() + "-" + number + "-differs");
+  private EngineMarks marks(long engine) {
+    return new EngineMarks(files, root, engine);
+  }
+
+  /** Returns the damage of a replica that differs from the majority. */
+  public static KvException difference() {
+    return KvException.notApplied(
+        ErrorCode.DAMAGED, "its entries differ from those of the other replicas");
   }
 
   /** Returns whether a comparison has found that the active engine differs from the majority. */
   public boolean isMarkedAsDiffering() {
-    return files.exists(differenceMark());
+    return marks(number).differs();
   }
 
   /** Durably marks the active engine as different from the majority, until it is replaced. */
-  public void markAsDiffering() throws IOException {
-    files.replace(differenceMark(), new byte[0]);
+  public synchronized void markAsDiffering() throws IOException {
+    marks(number).markAsDiffering();
+  }
+
+  /** Returns where the active engine came from, or throws IO_ERROR. */
+  public synchronized Provenance provenance() {
+    try {
+      return marks(number).provenance();
+    } catch (IOException e) {
+      throw failed(root, e);
+    }
+  }
+
+  /** Records the result of a comparison, unless {@code engine} has been replaced since. */
+  public synchronized void record(long engine, boolean isConfirmed) {
+    try {
+      if (engine == number && isConfirmed) {
+        marks(number).confirm();
+      } else if (engine == number) {
+        marks(number).markAsDisputed();
+      }
+    } catch (IOException e) {
+      throw failed(root, e);
+    }
+  }
+
+  /** Durably records whose data the received snapshot is, or throws IO_ERROR or NO_SPACE. */
+  public void markIncomingAsCopy(String origin) {
+    try {
+      marks(number + 1).markAsCopy(origin);
+    } catch (IOException e) {
+      throw failed(root, e);
+    }
+  }
+
+  /** Returns whether the active engine may be the only right one, so that it is never deleted. */
+  boolean mustKeepEngine() throws IOException {
+    return mustKeep(number);
+  }
+
+  private boolean mustKeep(long engine) throws IOException {
+    Provenance provenance = marks(engine).provenance();
+    return provenance.isDisputed() && provenance.copyOf() == null && !marks(engine).differs();
+  }
+
+  /** Returns the size of the active engine's files, or throws IO_ERROR. */
+  public long engineBytes() {
+    try {
+      long bytes = 0;
+      for (Path file : files.exists(engine()) ? files.list(engine()) : List.<Path>of()) {
+        bytes += files.size(file);
+      }
+      return bytes;
+    } catch (IOException e) {
+      throw failed(root, e);
+    }
+  }
+
+  /**
+   * Durably moves the active engine, which must be closed, into an empty directory.
+   *
+   * @throws KvException IO_ERROR or NO_SPACE
+   */
+  public void moveEngineTo(ReplicaDirectory successor) {
+    try {
+      move(engine(), successor.engine());
+    } catch (IOException e) {
+      throw failed(root, e);
+    }
+  }
+
+  private void move(Path engine, Path target) throws IOException {
+    files.rename(engine, target);
+    files.syncDirectory(Objects.requireNonNull(target.getParent()));
+    files.syncDirectory(root);
   }
 
   /** Returns the history file. The "current" prefix makes older releases delete it too. */
@@ -105,6 +224,7 @@ public final class ReplicaDirectory {
   /** Removes the remains of an earlier transfer, and returns the directory for a new one. */
   Path clearIncoming() throws IOException {
     remove(incoming());
+    marks(number + 1).clear();
     return incoming();
   }
 
@@ -119,23 +239,39 @@ public final class ReplicaDirectory {
    *
    * @throws KvException IO_ERROR (IN_DOUBT); a restart then finds either the old or the new engine
    */
-  public void adopt() {
+  public synchronized void adopt() {
     try {
-      long next = number + 1;
-      ByteBuffer fields = ByteBuffer.allocate(Long.BYTES).putLong(next);
-      files.replace(root.resolve(CURRENT.toUtf8()), MetaRecord.seal(CURRENT, fields).toByteArray());
-      Path old = engine();
-      Path mark = differenceMark();
-      number = next;
-      remove(old);
+      long old = number;
+      activate(files, root, old + 1);
+      number = old + 1;
+      retire(old);
       remove(blank());
-      if (files.exists(mark)) {
-        files.delete(mark);
-      }
+
     } catch (IOException e) {
       throw KvException.inDoubt(
           ErrorCode.IO_ERROR, "cannot switch to the received snapshot in " + root, e);
     }
+  }
+
+  /** Deletes or keeps an engine that is no longer needed, and deletes its marks. */
+  private void retire(long engine) throws IOException {
+    Path directory = root.resolve(ENGINE + engine);
+    if (files.exists(directory) && mustKeep(engine)) {
+      Path folder = root.toAbsolutePath().resolve("../..").normalize().resolve(KEPT);
+      files.createDirectories(folder);
+      Path target = folder.resolve("group-" + root.getFileName() + "-" + files.list(folder).size());
+      while (files.exists(target)) {
+        target = folder.resolve(target.getFileName() + "-0");
+      }
+      move(directory, target);
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "{0} differed from other replicas, and no majority decided which were right; it is kept in {1} until you delete it",
+          directory,
+          target);
+    }
+    remove(directory);
+    marks(engine).clear();
   }
 
   /** Removes a directory and its files, if it exists. Does not descend into subdirectories. */
@@ -158,8 +294,11 @@ public final class ReplicaDirectory {
    *
    * @throws KvException IO_ERROR (IN_DOUBT)
    */
-  public void destroy() {
+  public synchronized void destroy() {
     try {
+      if (mustKeep(number)) {
+        retire(number);
+      }
       Path deleted = root.resolveSibling(root.getFileName() + DELETED_SUFFIX);
       files.rename(root, deleted);
       removeDeleted(files, deleted);
@@ -207,6 +346,9 @@ public final class ReplicaDirectory {
   }
 
   private void removeOthers() throws IOException {
+    for (long engine : engineNumbers(files, root).filter(other -> other != number).toArray()) {
+      retire(engine);
+    }
     for (Path path : files.list(root)) {
       String name = path.getFileName().toString();
       boolean isEngineOrSnapshot = name.startsWith(ENGINE) || name.startsWith(SNAPSHOT);

@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.replica.snapshot;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.EngineStatistics;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a replica's engine, which a received snapshot can replace. Thread-safe; only the apply
@@ -34,26 +36,45 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
   private volatile Consumer<KvException> onDamage = cause -> {};
   private volatile long diskBytes;
 
-  /** Whether an empty engine stands in for the active one, whose files remain. */
-  private volatile boolean isStandIn;
+  /** Why an empty engine stands in for the active one, whose files remain; or null. */
+  private volatile @Nullable KvException openFailure;
 
-  /** Opens the active engine and its state machine, or throws KvException. */
+  /**
+   * Opens the active engine and its state machine. If they are unreadable, an empty engine stands
+   * in until a snapshot replaces them; see {@link #openFailure}.
+   *
+   * @throws KvException for any other failure, or if the empty engine does not open either
+   */
+  @SuppressWarnings("NullAway.Init") // open() sets the engine and the machine
   public ReplicaEngine(ReplicaDirectory home, Opener opener) {
-    this(home, opener, false);
-  }
-
-  private ReplicaEngine(ReplicaDirectory home, Opener opener, boolean isStandIn) {
     this.home = home;
     this.opener = opener;
-    this.isStandIn = isStandIn;
-    this.engine = opener.open(isStandIn ? home.blank() : home.engine());
-    this.machine = machineOf(engine);
+    open();
     this.applied = () -> machine.appliedIndex();
   }
 
-  /** Opens an empty engine instead of the active one, which stays until a snapshot replaces it. */
-  public static ReplicaEngine standIn(ReplicaDirectory home, Opener opener) {
-    return new ReplicaEngine(home, opener, true);
+  private void open() {
+    try {
+      open(home.engine());
+      openFailure = null;
+    } catch (KvException e) {
+      if (!TableReader.isUnreadable(e)) {
+        throw e;
+      }
+      open(home.blank());
+      openFailure = KvException.notApplied(e.code(), String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private void open(Path directory) {
+    StorageEngine opened = opener.open(directory);
+    machine = machineOf(opened);
+    engine = opened;
+  }
+
+  /** Returns why the active engine has not opened, or null if it has. */
+  public @Nullable KvException openFailure() {
+    return openFailure;
   }
 
   /**
@@ -76,7 +97,7 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
       return loaded;
     } finally {
       if (!usable) {
-        opened.close();
+        close(opened);
       }
     }
   }
@@ -97,7 +118,7 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
     try {
       diskBytes = engine.statistics().diskBytes();
     } catch (KvException e) {
-      if (e.code() != ErrorCode.CLOSED) {
+      if (e.code() != ErrorCode.CLOSED && !TableReader.isUnreadable(e)) {
         throw e;
       }
     }
@@ -108,15 +129,22 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
    * Closes the engine and opens the snapshot that a {@link SnapshotInstall} has received. Pass this
    * method to {@code Replica.replace}.
    *
-   * @throws dev.quoin.kv.KvException if the switch fails; the replica must then stop
+   * @throws KvException NOT_APPLIED if the snapshot is unreadable; IN_DOUBT if the switch fails
    */
   public KeyspaceStateMachine adopt() {
-    engine.close();
+    close();
     home.adopt();
-    isStandIn = false;
-    engine = opener.open(home.engine());
-    machine = machineOf(engine);
+    open();
+    KvException unreadable = openFailure;
+    if (unreadable != null) {
+      throw unreadable;
+    }
     return machine;
+  }
+
+  /** Implements {@link ReplicaDirectory#markIncomingAsCopy}. */
+  public void markIncomingAsCopy(String origin) {
+    home.markIncomingAsCopy(origin);
   }
 
   /** Replaces the engine with an empty one, atomically. No transfer may be running. */
@@ -131,7 +159,7 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
 
   /** Returns whether {@link #discard} would free any space. */
   public boolean hasData() {
-    return isStandIn || machine.appliedIndex() > 0;
+    return openFailure != null || machine.appliedIndex() > 0;
   }
 
   /** Returns whether a copy of this size would fit after {@link #discard}. */
@@ -140,7 +168,9 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
       long usable = home.files().usableBytes(home.engine());
       // The size of an engine that does not open is unknown.
       return usable >= SWITCH_BYTES
-          && (isStandIn || usable - ReplicaDirectory.MIN_FREE_BYTES >= bytes - diskBytes());
+          && !home.mustKeepEngine()
+          && (openFailure != null
+              || usable - ReplicaDirectory.MIN_FREE_BYTES >= bytes - diskBytes());
     } catch (IOException e) {
       // The next transfer reports the problem.
       return false;
@@ -182,6 +212,19 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
   /** Closes the engine. Idempotent. */
   @Override
   public void close() {
-    engine.close();
+    close(engine);
+  }
+
+  /** A damaged engine may fail to flush. The log still has whatever it has not synced. */
+  private static void close(StorageEngine opened) {
+    try {
+      opened.close();
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.DAMAGED) {
+        throw e;
+      }
+      System.getLogger(ReplicaEngine.class.getName())
+          .log(System.Logger.Level.WARNING, "a damaged engine has not closed cleanly", e);
+    }
   }
 }

@@ -2,7 +2,9 @@ package dev.quoin.kv.consensus.replica.snapshot;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.state.FrozenState;
 import dev.quoin.kv.spi.runtime.Scheduler;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -14,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * no effect, and the next one starts from scratch.
  *
  * <p>A full transfer streams the live entries. It copies the engine's files only if the peer may be
- * too old for that, or if the peer's snapshot has lost a dropped table, which a checkpoint cannot.
+ * too old for that, or if it had to drop a table during the transfer, which a checkpoint survives.
  *
  * <p>Runs on the scheduler.
  */
@@ -26,6 +28,16 @@ public final class SnapshotInstall implements AutoCloseable {
    * @param minFreeBytes the disk space to leave free, or 0 for no more than any transfer leaves
    */
   public record Policy(boolean streams, long minFreeBytes) {}
+
+  /** The local replica as a second source, for the entries that the peer cannot read. */
+  @FunctionalInterface
+  public interface OwnState {
+    /** Has no state to offer. */
+    OwnState NONE = index -> CompletableFuture.completedFuture(Optional.empty());
+
+    /** Returns the state at exactly this index, if it can. The caller closes it. */
+    CompletableFuture<Optional<FrozenState>> at(long index);
+  }
 
   private final Transfer.Parts parts;
   private final Transfer incremental;
@@ -43,7 +55,8 @@ public final class SnapshotInstall implements AutoCloseable {
       Scheduler scheduler,
       SnapshotListener listener,
       long index,
-      Policy policy) {
+      Policy policy,
+      OwnState own) {
     this.parts =
         new Transfer.Parts(
             engine,
@@ -53,6 +66,7 @@ public final class SnapshotInstall implements AutoCloseable {
             listener,
             index,
             policy,
+            own,
             new AtomicLong(),
             new CompletableFuture<>());
     this.files = new FileTransfer(parts, parts.done()::completeExceptionally);
@@ -74,7 +88,7 @@ public final class SnapshotInstall implements AutoCloseable {
     return parts.done();
   }
 
-  /** Like {@link #begin}, but reuses nothing of the local engine. */
+  /** Like {@link #begin}, but reads the local engine only where the peer is damaged. */
   public CompletableFuture<Long> beginFullCopy() {
     (parts.policy().streams() ? stream : files).begin();
     return parts.done();

@@ -38,6 +38,7 @@ abstract class Transfer {
       SnapshotListener listener,
       long index,
       SnapshotInstall.Policy policy,
+      SnapshotInstall.OwnState own,
       AtomicLong copyBytes,
       CompletableFuture<Long> done) {}
 
@@ -171,6 +172,7 @@ abstract class Transfer {
       applied = machine.appliedIndex();
       engine.sync();
     }
+    checkApplied(applied);
     if (applied < parts.index()) {
       throw KvException.notApplied(
           ErrorCode.DAMAGED,
@@ -179,6 +181,9 @@ abstract class Transfer {
     }
     parts.done().complete(applied);
   }
+
+  /** Throws if the received state must not be used with the index that it turns out to have. */
+  void checkApplied(long applied) {}
 
   /** Rejects a snapshot that does not cover the required index. */
   final void checkIndex(long offered) {

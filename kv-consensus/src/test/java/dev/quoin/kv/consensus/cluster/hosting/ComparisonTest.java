@@ -7,6 +7,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Verdict;
 import dev.quoin.kv.consensus.peer.ComparedReplica;
+import dev.quoin.kv.consensus.replica.snapshot.Provenance;
 import dev.quoin.kv.core.state.ContentPages.Position;
 import dev.quoin.kv.core.state.FrozenState.Digest;
 import dev.quoin.kv.tck.reference.ManualScheduler;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,6 +32,7 @@ class ComparisonTest {
     private final String node;
     private final String ranges;
     private boolean wasWrong;
+    private Provenance provenance = new Provenance(1, null, false);
 
     ScriptedReplica(String node, String ranges) {
       this.node = node;
@@ -50,6 +53,20 @@ class ComparisonTest {
       wasWrong |= content == '?';
       Position next = range + 1 < ranges.length() ? new Position(range + 1, Bytes.EMPTY) : null;
       return CompletableFuture.completedFuture(new Reply(7, new Digest(checksum, 1, next)));
+    }
+
+    @Override
+    public CompletableFuture<Provenance> provenance() {
+      return CompletableFuture.completedFuture(provenance);
+    }
+
+    @Override
+    public CompletableFuture<Void> record(Finding finding) {
+      provenance =
+          finding.isConfirmed()
+              ? new Provenance(1, null, false)
+              : new Provenance(1, provenance.copyOf(), true);
+      return CompletableFuture.completedFuture(null);
     }
 
     @Override
@@ -76,21 +93,51 @@ class ComparisonTest {
   })
   void rebuildsOnlyReplicasThatDifferFromAMajorityThatAgreesEverywhere(
       String contents, Verdict.Kind expected, String expectedRebuilds) {
-    Map<String, ComparedReplica> replicas = new TreeMap<>();
-    for (String ranges : contents.split(" ", -1)) {
-      String node = "n" + (replicas.size() + 1);
-      replicas.put(node, new ScriptedReplica(node, ranges));
-    }
-    ManualScheduler scheduler = new ManualScheduler();
+    assertThat(compare(replicas(contents)).kind()).isEqualTo(expected);
+    assertThat(String.join(" ", rebuilt)).isEqualTo(expectedRebuilds);
+  }
 
+  @ParameterizedTest
+  @CsvSource({
+    "aba aaa aba, UNDECIDED, '', n1, true",
+    "aba aaa aaa, REBUILDING, n1, , false",
+    "aaa aaa aaa, EQUAL, '', , false",
+    "aaa --- aaa, INCOMPLETE, '', n1, false"
+  })
+  void copyHasNoVoteOfItsOwnUntilAnIndependentReplicaAgrees(
+      String contents,
+      Verdict.Kind expected,
+      String rebuilds,
+      @Nullable String copyOf,
+      boolean isDisputed) {
+    List<ScriptedReplica> replicas = replicas(contents);
+    replicas.get(2).provenance = new Provenance(1, "n1", false);
+
+    assertThat(compare(replicas).kind()).isEqualTo(expected);
+
+    assertThat(String.join(" ", rebuilt)).isEqualTo(rebuilds);
+    assertThat(replicas.get(2).provenance.copyOf()).isEqualTo(copyOf);
+    assertThat(replicas.get(1).provenance.isDisputed()).isEqualTo(isDisputed);
+  }
+
+  private List<ScriptedReplica> replicas(String contents) {
+    List<ScriptedReplica> replicas = new ArrayList<>();
+    for (String ranges : contents.split(" ", -1)) {
+      replicas.add(new ScriptedReplica("n" + (replicas.size() + 1), ranges));
+    }
+    return replicas;
+  }
+
+  private static Verdict compare(List<ScriptedReplica> scripted) {
+    Map<String, ComparedReplica> replicas = new TreeMap<>();
+    scripted.forEach(replica -> replicas.put(replica.node, replica));
+    ManualScheduler scheduler = new ManualScheduler();
     CompletableFuture<Verdict> verdict =
         new Comparison(1, replicas, scheduler, Duration.ZERO, bytes -> {}).begin();
     while (scheduler.size() > 0) {
       scheduler.runAll();
     }
-
     assertThat(verdict).isDone();
-    assertThat(verdict.join().kind()).isEqualTo(expected);
-    assertThat(String.join(" ", rebuilt)).isEqualTo(expectedRebuilds);
+    return verdict.join();
   }
 }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.membership.CatalogFile;
 import dev.quoin.kv.consensus.cluster.recovery.QuorumLossRecovery;
@@ -21,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -102,16 +99,17 @@ class DamagedStartTest {
   }
 
   @Test
-  void soleReplicaStopsItsNodeAndNamesTheProcedure() throws Exception {
+  void soleReplicaIsParkedWithItsFilesWhileItsNodeRuns() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1, 1)) {
       write(cluster);
       cluster.stop("n1");
       corruptData(engine(cluster, "n1"));
 
-      KvException failure = cluster.start("n1").failure().get(20, TimeUnit.SECONDS);
+      Cluster alone = cluster.start("n1");
 
-      assertThat(failure.code()).isEqualTo(ErrorCode.DAMAGED);
-      assertThat(failure).hasMessageContaining("restart it with an empty one");
+      Awaits.until(() -> alone.replicaHealth().get(1L) == ReplicaHealth.DAMAGED);
+      assertThat(alone.failure()).isNotDone();
+      assertThat(engine(cluster, "n1")).isNotEmptyDirectory();
     }
   }
 

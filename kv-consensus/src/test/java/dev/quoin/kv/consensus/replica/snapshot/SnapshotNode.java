@@ -31,6 +31,7 @@ final class SnapshotNode implements AutoCloseable, ReplicaEngine.Opener, Snapsho
   final SnapshotSource source;
   private final TestEngine kind;
   int valueBytes = 30_000;
+  SnapshotInstall.OwnState own = SnapshotInstall.OwnState.NONE;
   SnapshotInstall.Policy policy = new SnapshotInstall.Policy(false, 0);
 
   /** The causes of each fallback from a difference to a full copy. */
@@ -86,7 +87,7 @@ final class SnapshotNode implements AutoCloseable, ReplicaEngine.Opener, Snapsho
 
   SnapshotInstall install(SnapshotPeer peer, long index) {
     return new SnapshotInstall(
-        engine, peer, new Throttle(clock, 1L << 40), scheduler, this, index, policy);
+        engine, peer, new Throttle(clock, 1L << 40), scheduler, this, index, policy, own);
   }
 
   @Override

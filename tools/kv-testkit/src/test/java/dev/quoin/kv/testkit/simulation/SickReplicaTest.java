@@ -77,7 +77,7 @@ class SickReplicaTest {
   }
 
   @Test
-  void shardWithDifferentDamageOnEachReplicaServesAllEntriesAndHealsWhenTheyAreRewritten() {
+  void shardWithDifferentDamageOnEachReplicaServesAllEntriesAndHeals() {
     try (VirtualCluster cluster = start(3, 1)) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       fill(keyspace, 5);
@@ -85,19 +85,23 @@ class SickReplicaTest {
       for (int i = 1; i <= 3; i++) {
         assertThat(cluster.node("n" + i).changeStored("value-" + i)).isPositive();
       }
-      cluster.run(Duration.ofSeconds(80));
-      assertThat(cluster.nodes()).noneMatch(name -> node(cluster, name).replicaHealth().isEmpty());
+      cluster.until(
+          "all replicas to be damaged",
+          () ->
+              cluster.nodes().stream()
+                  .noneMatch(name -> node(cluster, name).replicaHealth().isEmpty()));
+
       for (int i = 1; i <= 3; i++) {
         assertThat(keyspace.get(utf8("key-" + i)).orElseThrow().value())
             .isEqualTo(utf8("value-" + i));
       }
-
-      fill(keyspace, 5);
       cluster.until(
           "all replicas to be healthy",
           () ->
               cluster.nodes().stream()
                   .allMatch(name -> node(cluster, name).replicaHealth().isEmpty()));
+      assertThat(Simulation.areReplicasEqual(cluster, Kv.DEFAULT_KEYSPACE)).isTrue();
+      assertThat(ClusterOperations.entries(keyspace)).hasSize(5);
     }
   }
 
