@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * The watch of a cache's entries, which is replaced when it fails. Thread-safe.
  *
  * <p>A store answers a poll at once if it has changes, but delays one that was already waiting, to
- * collect more. The consumer can therefore postpone the next poll until a write has been made.
+ * collect more. The receiver can therefore postpone the next poll until a write has been made.
  */
 final class CacheWatch {
   private static final Duration REWATCH_DELAY = Duration.ofSeconds(1);
   private static final Duration MAX_PAUSE = Duration.ofMillis(10);
 
   /** Receives the changes, one at a time. */
-  interface Consumer {
+  interface Receiver {
     /** Called once a watch is open, which reports every later change. */
     void began();
 
@@ -36,7 +36,7 @@ final class CacheWatch {
   private final String cache;
   private final Supplier<Watch> source;
   private final Scheduler scheduler;
-  private final Consumer consumer;
+  private final Receiver receiver;
 
   /** Guarded by this. */
   private @Nullable Watch watch;
@@ -47,11 +47,11 @@ final class CacheWatch {
   private Scheduler.@Nullable Cancellable pause;
   private Flow.@Nullable Subscription postponed;
 
-  CacheWatch(String cache, Supplier<Watch> source, Scheduler scheduler, Consumer consumer) {
+  CacheWatch(String cache, Supplier<Watch> source, Scheduler scheduler, Receiver receiver) {
     this.cache = cache;
     this.source = source;
     this.scheduler = scheduler;
-    this.consumer = consumer;
+    this.receiver = receiver;
   }
 
   /** Opens the watch, unless it is open or being replaced. */
@@ -64,7 +64,7 @@ final class CacheWatch {
   private void open() {
     Watch opened = source.get();
     watch = opened;
-    consumer.began();
+    receiver.began();
     opened.subscribe(new Changes(opened));
   }
 
@@ -72,13 +72,13 @@ final class CacheWatch {
     if (watch != null) {
       watch.close();
       watch = null;
-      consumer.ended();
+      receiver.ended();
     }
   }
 
   private synchronized void failed(Watch failed) {
     if (failed.equals(watch)) {
-      consumer.ended();
+      receiver.ended();
       scheduler.schedule(() -> replace(failed), REWATCH_DELAY);
     }
   }
@@ -143,7 +143,7 @@ final class CacheWatch {
 
     @Override
     public void onNext(Change change) {
-      consumer.changed(change);
+      receiver.changed(change);
       requestNext(Objects.requireNonNull(subscription));
     }
 

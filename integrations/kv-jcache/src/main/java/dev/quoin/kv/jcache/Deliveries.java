@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -24,9 +23,6 @@ final class Deliveries {
   private static final int MIN_BYTES = 64 << 10;
 
   private static final int SHARE_OF_BUDGET = 8;
-
-  /** Other queues free memory without notifying this one. */
-  private static final long RECHECK_NANOS = Duration.ofMillis(100).toNanos();
 
   private static final AtomicLong PROCESS_BYTES = new AtomicLong();
 
@@ -107,20 +103,7 @@ final class Deliveries {
   }
 
   private boolean awaitRoom(BooleanSupplier isFull, long timeoutNanos) {
-    long start = platform.clock().nanos();
-    try {
-      while (isFull.getAsBoolean()) {
-        long left = timeoutNanos - (platform.clock().nanos() - start);
-        if (left <= 0) {
-          return false;
-        }
-        TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, RECHECK_NANOS));
-      }
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    return Monitors.await(this, () -> !isFull.getAsBoolean(), timeoutNanos, platform.clock());
   }
 
   private void drain() {

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,20 +51,15 @@ final class KeyQueues {
    * @param timeoutNanos how long to wait for a call that another thread is making
    * @return false if that wait timed out
    */
-  boolean run(Bytes id, List<ListenerCall> calls, long timeoutNanos) throws InterruptedException {
+  boolean run(Bytes id, List<ListenerCall> calls, long timeoutNanos) {
     ListenerCall last = calls.get(calls.size() - 1);
     while (true) {
       KeyQueue queue;
       Thread outer;
       ListenerCall next;
       synchronized (this) {
-        long start = clock.nanos();
-        while (!last.isDone() && isBusy(id)) {
-          long left = timeoutNanos - (clock.nanos() - start);
-          if (left <= 0) {
-            return false;
-          }
-          TimeUnit.NANOSECONDS.timedWait(this, left);
+        if (!Monitors.await(this, () -> last.isDone() || !isBusy(id), timeoutNanos, clock)) {
+          return false;
         }
         if (last.isDone()) {
           return true;

@@ -161,7 +161,7 @@ final class Listeners<K, V> implements AutoCloseable {
     }
   }
 
-  private final class Changes implements CacheWatch.Consumer {
+  private final class Changes implements CacheWatch.Receiver {
     @Override
     public void began() {
       events.watchBegan();

@@ -7,8 +7,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.cache.event.CacheEntryListenerException;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +26,6 @@ final class OrderedEvents {
 
   /** How long the watch may still report a write whose outcome is unknown. */
   private static final Duration IN_DOUBT_PERIOD = Duration.ofMinutes(1);
-
-  /** How often a waiting writer checks whether the watch is waiting for it. */
-  private static final long RECHECK_NANOS = Duration.ofMillis(10).toNanos();
 
   private final Platform platform;
   private final CacheWatch watch;
@@ -116,17 +111,13 @@ final class OrderedEvents {
     }
     Runnable task =
         () -> {
-          for (boolean isDone = false; !isDone; ) {
-            try {
-              isDone = synchronous.run(event.id(), event.synchronous(), Long.MAX_VALUE);
-            } catch (InterruptedException e) {
-              // Only a listener interrupts this thread, and the other calls are still due.
+          var unused = synchronous.run(event.id(), event.synchronous(), Long.MAX_VALUE);
+          for (ListenerCall call : event.synchronous()) {
+            Throwable failure = call.failure();
+            if (failure != null) {
+              failures.accept(failure);
             }
           }
-          event.synchronous().stream()
-              .map(ListenerCall::failure)
-              .filter(Objects::nonNull)
-              .forEach(failures);
         };
     unattended.add(List.of(task), event.bytes());
   }
@@ -151,7 +142,7 @@ final class OrderedEvents {
     private boolean isWritten;
     private boolean isQueued;
     private boolean isAttended = true;
-    private boolean isWaitingForItself;
+    private boolean hasStoppedWatch;
 
     private OwnWrite(long sequence, Notification event, boolean fits) {
       this.sequence = sequence;
@@ -233,10 +224,13 @@ final class OrderedEvents {
      */
     void await() {
       List<ListenerCall> calls = event.synchronous();
-      if (!calls.isEmpty() && !awaitCalls(calls)) {
+      boolean isDone =
+          calls.isEmpty()
+              || (awaitQueued() && synchronous.run(event.id(), calls, WRITER_TIMEOUT.toNanos()));
+      if (!isDone) {
         if (!leave()) {
           throw late("a synchronous listener misses the event, because too many wait for it");
-        } else if (!isWaitingForItself) {
+        } else if (!hasStoppedWatch) {
           throw late("a synchronous listener has not received the event yet");
         }
       } else {
@@ -247,28 +241,22 @@ final class OrderedEvents {
       }
     }
 
-    private boolean awaitCalls(List<ListenerCall> calls) {
-      try {
-        return awaitQueued() && synchronous.run(event.id(), calls, WRITER_TIMEOUT.toNanos());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return false;
+    private boolean awaitQueued() {
+      synchronized (OrderedEvents.this) {
+        return Monitors.await(
+                OrderedEvents.this,
+                () -> isQueued || isWaitingForItself(),
+                WRITER_TIMEOUT.toNanos(),
+                platform.clock())
+            && isQueued;
       }
     }
 
-    private boolean awaitQueued() throws InterruptedException {
-      long end = platform.clock().nanos() + WRITER_TIMEOUT.toNanos();
-      synchronized (OrderedEvents.this) {
-        while (!isQueued && end - platform.clock().nanos() > 0) {
-          // A listener that is so far behind that the watch has stopped must return first.
-          if (unattended.isWatchWaitingForCaller() || asynchronous.isWatchWaitingForCaller()) {
-            isWaitingForItself = true;
-            break;
-          }
-          TimeUnit.NANOSECONDS.timedWait(OrderedEvents.this, RECHECK_NANOS);
-        }
-        return isQueued;
-      }
+    /** A listener that is so far behind that the watch has stopped must return first. */
+    private boolean isWaitingForItself() {
+      hasStoppedWatch =
+          unattended.isWatchWaitingForCaller() || asynchronous.isWatchWaitingForCaller();
+      return hasStoppedWatch;
     }
   }
 

@@ -3,9 +3,14 @@ package dev.quoin.kv.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.testkit.TestKv;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +18,8 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import javax.cache.Cache;
 import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
@@ -166,6 +173,46 @@ final class ListenerOrderTest {
     assertThatThrownBy(() -> mine.put("k", 1))
         .isInstanceOf(CacheEntryListenerException.class)
         .hasRootCauseMessage("broken");
+  }
+
+  @Test
+  void writeThatIsInDoubtHasAnEventIfItTookEffect(@TestKv Kv kv) {
+    Cache<String, Integer> mine = open(losingResponses(kv));
+    List<Integer> values = values(mine, true);
+
+    assertThatThrownBy(() -> mine.put("k", 1)).hasRootCauseMessage("the response was lost");
+    mine.put("k", 2);
+
+    assertThat(values).containsExactly(1, 2);
+  }
+
+  /** Returns a store that creates an entry, but then reports a failure. */
+  private static Kv losingResponses(Kv kv) {
+    UnaryOperator<Keyspace> losing =
+        keyspace ->
+            proxy(
+                Keyspace.class,
+                keyspace,
+                (method, result) -> {
+                  if (method.equals("putIfAbsent")) {
+                    throw new KvException(
+                        ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT, "the response was lost");
+                  }
+                  return result;
+                });
+    return proxy(
+        Kv.class,
+        kv,
+        (method, result) -> result instanceof Keyspace it ? losing.apply(it) : result);
+  }
+
+  private static <T> T proxy(Class<T> type, T real, BiFunction<String, Object, Object> results) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (self, method, arguments) ->
+                results.apply(method.getName(), method.invoke(real, arguments))));
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -84,7 +85,7 @@ final class KeyspaceTails {
       int idlest =
           Collections.min(tails.entrySet(), Comparator.comparingLong(it -> it.getValue().end()))
               .getKey();
-      Tail forgotten = tails.remove(idlest);
+      Tail forgotten = Objects.requireNonNull(tails.remove(idlest));
       floor = Math.max(floor, forgotten.end());
       bytes -= forgotten.bytes;
     }
