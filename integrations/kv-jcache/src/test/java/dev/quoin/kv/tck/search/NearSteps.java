@@ -76,7 +76,7 @@ final class NearSteps {
 
   private static boolean explains(
       Optional<Stored> state, Optional<TypedEntry<Bytes, Bytes>> found) {
-    return state.isEmpty() || found.isEmpty()
+    return (state.isEmpty() || found.isEmpty())
         ? state.isEmpty() && found.isEmpty()
         : state.get().value().equals(found.get().value())
             && state.get().stamp().allows(found.get().version());
