@@ -264,7 +264,12 @@ public final class NodeDirectory implements AutoCloseable {
 
   /** Returns the directory of a group's engine, for offline tools. */
   public Path engine(long group) {
-    return ReplicaDirectory.open(files, groups().resolve(Long.toString(group))).engine();
+    return replica(group).engine();
+  }
+
+  /** Opens or creates the directory of a group's replica. */
+  public ReplicaDirectory replica(long group) {
+    return ReplicaDirectory.open(files, groups().resolve(Long.toString(group)));
   }
 
   /** Opens the log of a stopped node, with a target size that avoids truncation. */

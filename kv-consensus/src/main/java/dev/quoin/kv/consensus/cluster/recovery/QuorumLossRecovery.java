@@ -9,6 +9,8 @@ import dev.quoin.kv.consensus.catalog.Lineage;
 import dev.quoin.kv.consensus.cluster.membership.CatalogFile;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
 import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
+import dev.quoin.kv.consensus.cluster.recovery.ShardSalvage.Copy;
+import dev.quoin.kv.consensus.cluster.recovery.ShardSalvage.Loss;
 import dev.quoin.kv.consensus.eventual.CellCodec;
 import dev.quoin.kv.consensus.group.GroupLogView;
 import dev.quoin.kv.consensus.log.GroupLog;
@@ -17,6 +19,7 @@ import dev.quoin.kv.consensus.log.SnapshotMetadata;
 import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Row;
@@ -33,8 +36,6 @@ import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.storage.Cursor;
-import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ import java.util.stream.Stream;
  * Recovers a backup image from the surviving disks of a cluster that has lost its majority. Each
  * Raft group is taken from the replica that Raft would elect, including its whole log, because an
  * entry that is not known to be committed may still have been acknowledged. Logs are applied to
- * copies of the engines. Not thread-safe.
+ * copies of the engines, and what is damaged on one disk is taken from another. Not thread-safe.
  */
 public final class QuorumLossRecovery implements Image, AutoCloseable {
   /**
@@ -80,6 +81,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
   private final Map<Long, StorageEngine> engines = new TreeMap<>();
   private final Map<Long, KeyspaceStateMachine> machines = new TreeMap<>();
   private final List<Finding> findings = new ArrayList<>();
+  private final List<String> losses = new ArrayList<>();
   private final Path scratch;
   private final NodeStorage storage;
   private final Layout layout;
@@ -187,22 +189,20 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
 
   private void read(CatalogState.Group group, PoolMode mode, Lineage lineage) {
     long number = group.number();
-    List<Disk> holders = holders(number);
+    ShardSalvage salvage =
+        new ShardSalvage(storage, scratch.resolve(Long.toString(number)), opened);
+    List<Disk> holders =
+        mode == PoolMode.RAFT ? readRaft(number, lineage, salvage) : holders(number);
+    KeyspaceStateMachine machine = machines.get(number);
     long latest = 0;
-    if (!holders.isEmpty()) {
-      Path copy = scratch.resolve(Long.toString(number));
-      copyEngine(number, holders, mode, copy);
-      StorageEngine engine = storage.open(copy);
-      opened.add(engine::close);
-      engines.put(number, engine);
-      latest =
-          mode == PoolMode.RAFT
-              ? applyLog(engine, holders.get(0).log().group(number))
-              : mergeAll(engine, number, holders);
-      if (lineage.isUnfilled(number, holders.get(0).log().group(number).lastIndex())) {
-        latest = 0;
-      }
+    if (mode == PoolMode.EVENTUAL && !holders.isEmpty()) {
+      latest = mergeAll(number, holders, salvage);
+    } else if (machine != null
+        && (holders.isEmpty()
+            || !lineage.isUnfilled(number, holders.get(0).log().group(number).lastIndex()))) {
+      latest = machine.appliedTimestamp();
     }
+
     int members =
         (int)
             holders.stream()
@@ -219,44 +219,83 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
   }
 
   /**
-   * Copies the first engine that opens and that the best log continues. A replica that is being
-   * rebuilt may have the best log, and no data.
+   * Recovers a Raft shard with the best log that some engine continues. A replica that is being
+   * rebuilt may have the best log, and no data. If the shard was recovered before and that group
+   * has left nothing usable, the replicas that it replaced may still exist.
+   *
+   * @return the disks of this group whose logs are included
    */
-  private void copyEngine(long group, List<Disk> holders, PoolMode mode, Path copy) {
-    GroupLogView best = new GroupLogView(holders.get(0).log().group(group));
+  private List<Disk> readRaft(long number, Lineage lineage, ShardSalvage salvage) {
     KvException first = null;
-    for (Disk disk : holders) {
-      try (StorageEngine original = storage.open(disk.directory().engine(group))) {
-        if (mode == PoolMode.RAFT) {
-          best.checkFollows(
-              KeyspaceStateMachine.open(original, StoreLayout.unlogged(original)).appliedIndex());
+    for (Long group = number; group != null; group = lineage.recoveries().get(group)) {
+      long source = group;
+      // A recovered group has an empty log until it has taken over its engine.
+      List<Disk> holders =
+          holders(source).stream()
+              .filter(
+                  disk ->
+                      !lineage.recoveries().containsKey(source)
+                          || disk.log().group(source).lastIndex() > 0
+                          || storage.platform().files().exists(disk.directory().engine(source)))
+              .toList();
+      for (int best = 0; best < holders.size(); best++) {
+        GroupLogView log = new GroupLogView(holders.get(best).log().group(source));
+        try {
+          Copy copy =
+              salvage.recover(
+                  holders.stream().map(disk -> disk.directory().replica(source)).toList(),
+                  log::applyAll);
+          StorageEngine engine = copy.engine();
+          engines.put(number, engine);
+          machines.put(number, KeyspaceStateMachine.open(engine, StoreLayout.unlogged(engine)));
+          copy.losses().forEach(loss -> report(number, loss));
+          return source == number ? holders.subList(best, holders.size()) : List.of();
+        } catch (KvException e) {
+          if (e.code() != ErrorCode.DAMAGED) {
+            throw e;
+          }
+          first = first == null ? e : first;
         }
-        original.checkpoint(copy);
-        return;
-      } catch (KvException e) {
-        if (e.code() != ErrorCode.DAMAGED) {
-          throw e;
-        }
-        first = first == null ? e : first;
       }
     }
-    throw Objects.requireNonNull(first);
+    if (first != null) {
+      throw first;
+    }
+    return List.of();
   }
 
-  private long applyLog(StorageEngine engine, GroupLog log) {
-    KeyspaceStateMachine machine = new GroupLogView(log).applyAll(engine);
-    machines.put(log.group(), machine);
-    return machine.appliedTimestamp();
-  }
-
-  private long mergeAll(StorageEngine engine, long group, List<Disk> holders) {
-    LastWriteWinsStore store =
-        LastWriteWinsStore.open(engine, StoreLayout.unlogged(engine), Duration.ZERO);
-    new GroupLogView(holders.get(0).log().group(group)).checkFollows(store.position());
-    for (Disk other : holders.subList(1, holders.size())) {
-      try (StorageEngine source = storage.open(other.directory().engine(group))) {
-        forEachCell(source, cell -> store.merge(List.of(cell)));
+  /** Merges all readable cells. Their damage is a loss unless one replica is intact. */
+  private long mergeAll(long group, List<Disk> holders, ShardSalvage salvage) {
+    LastWriteWinsStore store = null;
+    List<Loss> lost = new ArrayList<>();
+    boolean hasIntact = false;
+    for (Disk disk : holders) {
+      try {
+        Copy readable = salvage.recover(List.of(disk.directory().replica(group)), any -> {});
+        StorageEngine copy = readable.engine();
+        LastWriteWinsStore own =
+            LastWriteWinsStore.open(copy, StoreLayout.unlogged(copy), Duration.ZERO);
+        LastWriteWinsStore merged = store;
+        if (merged == null) {
+          store = own;
+          engines.put(group, copy);
+        } else {
+          forEachCell(copy, cell -> merged.merge(List.of(cell)));
+        }
+        lost.addAll(readable.losses());
+        new GroupLogView(disk.log().group(group)).checkFollows(own.position());
+        hasIntact |= readable.losses().isEmpty();
+      } catch (KvException e) {
+        if (!TableReader.isUnreadable(e)) {
+          throw e;
+        }
+        lost.add(Loss.unknown(String.valueOf(e.getMessage())));
       }
+    }
+    if (store == null) {
+      StorageEngine empty = salvage.newEngine();
+      engines.put(group, empty);
+      store = LastWriteWinsStore.open(empty, StoreLayout.unlogged(empty), Duration.ZERO);
     }
     for (Disk disk : holders) {
       GroupLog log = disk.log().group(group);
@@ -264,7 +303,31 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
         store.merge(CellCodec.decode(log.entry(index).data()));
       }
     }
+    for (Loss loss : hasIntact ? List.<Loss>of() : lost) {
+      String table = loss.table();
+      Bytes key = loss.key();
+      if (table == null
+          || key == null
+          || !StoreLayout.isKeyspace(table)
+          || store.find(StoreLayout.keyspace(table), key) == null) {
+        report(group, loss);
+      }
+    }
     return store.latest();
+  }
+
+  private void report(long group, Loss loss) {
+    String place =
+        layout.routes().values().stream()
+            .filter(keyspace -> StoreLayout.table(keyspace.number()).equals(loss.table()))
+            .map(
+                keyspace ->
+                    ", keyspace "
+                        + keyspace.name()
+                        + (loss.key() == null ? "" : ", key " + loss.key()))
+            .findFirst()
+            .orElse("");
+    losses.add("group " + group + place + ": " + loss.description());
   }
 
   private void resolveTransactions(KeyspaceStateMachine machine) {
@@ -290,13 +353,21 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
     for (KeyspaceRoute keyspace : layout.routes().values()) {
       String table = StoreLayout.table(keyspace.number());
       if (tables.contains(table)) {
-        try (Cursor cursor = engine.scan(engine.table(table), ScanRange.all())) {
-          while (cursor.next()) {
-            action.accept(new Cell(keyspace.number(), cursor.key(), cursor.value()));
-          }
-        }
+        TableReader.of(engine)
+            .read(
+                engine.table(table),
+                null,
+                row -> {
+                  action.accept(new Cell(keyspace.number(), row.key(), row.stored()));
+                  return true;
+                });
       }
     }
+  }
+
+  /** Returns the data that is damaged on every disk, as one sentence for each key or range. */
+  public List<String> losses() {
+    return List.copyOf(losses);
   }
 
   /** Returns the recovery result of each shard. */

@@ -115,6 +115,7 @@ public final class RecoverCommand extends TerminalCommand implements Callable<In
           each.isComplete() ? "nothing" : new RowPrinter.Alarm(missing(each)));
     }
     rows.end();
+    recovery.losses().forEach(loss -> out.println("damaged on every disk: " + loss));
     out.println("keyspaces: " + String.join(", ", recovery.layout().routes().keySet()));
     out.println("undecided transaction parts that will be discarded: " + recovery.undecided());
     if (!recovery.findings().stream().allMatch(QuorumLossRecovery.Finding::isComplete)) {

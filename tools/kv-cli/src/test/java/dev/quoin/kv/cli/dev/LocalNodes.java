@@ -3,6 +3,7 @@ package dev.quoin.kv.cli.dev;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
@@ -70,6 +71,14 @@ public final class LocalNodes implements AutoCloseable {
 
   public String endpoints() {
     return layout.stream().map(node -> "localhost:" + node.port()).collect(Collectors.joining(","));
+  }
+
+  public Path config(int index) {
+    return layout.get(index).config();
+  }
+
+  public Cluster cluster(int index) {
+    return running.get(index).cluster();
   }
 
   public void start(int index) {
