@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The part of a {@link Cluster} that reports its status to operators. */
 @Internal
@@ -35,6 +36,14 @@ public interface ClusterReports {
    */
   default Set<String> stoppedNodes() {
     return Set.of();
+  }
+
+  /**
+   * Returns a responding node that has data of a Raft shard without being one of its replicas, or
+   * null. That is the target of a move, or else a node that held the shard before a recovery.
+   */
+  default @Nullable String remainder(long group) {
+    return null;
   }
 
   /** Returns the highest feature level that each responding node supports, by name. */

@@ -81,6 +81,10 @@ public final class NodeProcess implements AutoCloseable {
     return process.exitValue();
   }
 
+  public boolean isAlive() {
+    return process.isAlive();
+  }
+
   /** Kills the process with SIGKILL and returns its exit code. */
   public int kill() throws InterruptedException {
     return process.destroyForcibly().waitFor();

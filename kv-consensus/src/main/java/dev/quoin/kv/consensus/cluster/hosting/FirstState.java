@@ -7,6 +7,7 @@ import dev.quoin.kv.consensus.catalog.Split;
 import dev.quoin.kv.consensus.group.GroupLogView;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupSpec;
+import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.core.entry.StoreLayout;
@@ -61,7 +62,7 @@ record FirstState(GroupParts parts, NodeId self, CatalogState state) {
     Map<Long, Long> recoveries = state.lineage().recoveries();
     Long lost = recoveries.get(group);
     int gaps = 1;
-    for (; lost != null && new StoredGroup(parts.log().group(lost)).identity() == null; gaps++) {
+    for (; lost != null && !hasData(lost); gaps++) {
       lost = recoveries.get(lost);
     }
     if (stored.identity() == null || !parts.platform().files().exists(directory(group).engine())) {
@@ -84,6 +85,12 @@ record FirstState(GroupParts parts, NodeId self, CatalogState state) {
       KeyspaceStateMachine.initialize(engine, index, machine.appliedTimestamp());
       return index;
     }
+  }
+
+  /** Returns false for a group that this node never held, or had only begun to copy. */
+  private boolean hasData(long group) {
+    GroupLog log = parts.log().group(group);
+    return log.lastIndex() > 0 || log.state().applied() > 0;
   }
 
   /** Applies uncommitted entries too, because any of them may have been acknowledged. */

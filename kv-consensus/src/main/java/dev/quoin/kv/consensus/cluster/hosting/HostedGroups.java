@@ -135,6 +135,11 @@ public final class HostedGroups implements AutoCloseable {
     return engines;
   }
 
+  /** Returns the groups of which this node still has the files, although it is no member. */
+  Set<Long> retired() {
+    return Set.copyOf(retired.keySet());
+  }
+
   /** Returns the recovered groups that cannot start on this node, with the reason. */
   Map<Long, ReplicaHealth> unstarted() {
     Map<Long, ReplicaHealth> health = new TreeMap<>();

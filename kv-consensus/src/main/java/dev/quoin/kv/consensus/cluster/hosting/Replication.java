@@ -447,9 +447,15 @@ public final class Replication implements AutoCloseable {
     return leads;
   }
 
-  /** Returns the applied index of each group in which this node is still catching up. */
+  /**
+   * Returns the applied index of each group in which this node is still catching up, and 0 for each
+   * group that has been replaced and whose files it still has.
+   */
   public Map<Long, Long> catchingUp() {
     Map<Long, Long> catchingUp = new TreeMap<>();
+    groups.retired().stream()
+        .filter(group -> !context.view().state().groups().containsKey(group))
+        .forEach(group -> catchingUp.put(group, 0L));
     for (GroupMember member : members()) {
       // A learner that restarted before its promotion has the role of a follower.
       if (member.role() == ReplicaStatus.Role.LEARNER || !member.voters().contains(member.self())) {

@@ -414,6 +414,11 @@ public final class ClusterNode implements Cluster {
   }
 
   @Override
+  public @Nullable String remainder(long group) {
+    return health.remainder(group);
+  }
+
+  @Override
   public Set<String> stoppedNodes() {
     return health.stoppedNodes();
   }

@@ -64,6 +64,20 @@ record NodeHealth(
     return all;
   }
 
+  /** Implements {@link ClusterNode#remainder}. */
+  @Nullable String remainder(long group) {
+    Map<String, NodeHeartbeat> nodes = new TreeMap<>(running());
+    for (Long each = group; each != null; each = view.state().lineage().recoveries().get(each)) {
+      for (NodeHeartbeat node : nodes.values()) {
+        // The target of a move reports 0 until it has data.
+        if (node.catchingUp().getOrDefault(each, -1L) >= (each == group ? 1 : 0)) {
+          return node.node();
+        }
+      }
+    }
+    return null;
+  }
+
   Set<String> stoppedNodes() {
     Set<String> stopped = new TreeSet<>();
     for (CatalogState.Node node : view.state().nodes().values()) {

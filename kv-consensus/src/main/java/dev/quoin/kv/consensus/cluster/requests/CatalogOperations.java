@@ -261,12 +261,14 @@ final class CatalogOperations {
                 .formatted(group, node.name()));
       }
     }
-    // The target of an unfinished move may have the entries.
+    // The target of an unfinished move may have the entries, and so may a former replica.
+    String remainder = cluster.remainder(group);
     CatalogState.Node first =
         live.stream()
             .min(
                 Comparator.<CatalogState.Node, Boolean>comparing(
-                        node -> state.member(group, node.id()) == null)
+                        node -> !node.name().equals(remainder))
+                    .thenComparing(node -> state.member(group, node.id()) == null)
                     .thenComparing(node -> node.state() != CatalogState.NodeState.UP))
             .orElseThrow(
                 () -> KvException.notApplied(ErrorCode.UNAVAILABLE, "no admitted node responds"));

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,9 +148,18 @@ public final class CrashableFiles implements FileStore {
    *
    * @return the file, or null if no file with nonzero content was found
    */
-  public synchronized @Nullable Path rot(long seed) {
+  public @Nullable Path rot(long seed) {
+    return rot(seed, file -> true);
+  }
+
+  /** Like {@link #rot(long)}, for the files in a directory and its subdirectories. */
+  public @Nullable Path rot(long seed, Path directory) {
+    return rot(seed, file -> file.startsWith(normalize(directory)));
+  }
+
+  private synchronized @Nullable Path rot(long seed, Predicate<Path> isCandidate) {
     Random random = new Random(seed);
-    List<Path> files = new ArrayList<>(names.keySet());
+    List<Path> files = new ArrayList<>(names.keySet().stream().filter(isCandidate).toList());
     Collections.shuffle(files, random);
     for (Path file : files) {
       Inode inode = names.get(file);

@@ -92,6 +92,7 @@ final class SimulatedNode {
   private final World world;
   private final Map<String, Endpoint> founders;
   private final SplittableRandom random;
+  private final EngineFaults engines;
   private CrashableFiles disk = new CrashableFiles();
   private @Nullable Running running;
   private long slowSyncNanos;
@@ -102,7 +103,10 @@ final class SimulatedNode {
 
   private long diskBytes = Long.MAX_VALUE;
 
-  /** Whether a bit on the disk has been flipped. The node may not have detected it yet. */
+  /**
+   * Whether a bit has been flipped outside the replicas' directories, as in the log. That is the
+   * only damage for which a node may stop, and it may not have been detected yet.
+   */
   private boolean corrupted;
 
   SimulatedNode(
@@ -123,6 +127,7 @@ final class SimulatedNode {
     this.world = world;
     this.founders = founders;
     this.random = world.random().split();
+    this.engines = new EngineFaults(options.engine());
   }
 
   /** Starts the node on its disk, or on an empty disk if corruption prevents that. */
@@ -143,6 +148,7 @@ final class SimulatedNode {
   void replaceDisk() {
     world.trace().say(name + " gets an empty disk");
     disk = new CrashableFiles();
+    engines.diskReplaced();
     corrupted = false;
   }
 
@@ -177,7 +183,7 @@ final class SimulatedNode {
         Node.builder()
             .settings(NodeSettings.of(config()))
             .platform(platform)
-            .engine(options.engine())
+            .engine(engines)
             .transport(server)
             .log(options.log())
             .peerTransport(peers.factory())
@@ -279,7 +285,9 @@ final class SimulatedNode {
       @Override
       public void replicasDiffer(long group) {
         String finding = name + " finds that the replicas of group " + group + " differ";
-        world.invariants().broken(finding, new AssertionError(finding));
+        if (!world.expectsDifferences()) {
+          world.invariants().broken(finding, new AssertionError(finding));
+        }
       }
     };
   }
@@ -401,17 +409,31 @@ final class SimulatedNode {
 
   /** Flips a random bit on the node's disk. */
   void rot() {
+    Path file = disk.rot(random.nextLong());
     corrupted = true;
-    world.trace().say("a bit of " + name + " flips in " + disk.rot(random.nextLong()));
+    world.trace().say("a bit of " + name + " flips in " + file);
+  }
+
+  /** Flips a random bit in the files of the node's replicas. */
+  void rotReplicas() {
+    world.trace().say("a bit of " + name + " flips in " + disk.rot(random.nextLong(), groups()));
+  }
+
+  private Path groups() {
+    return Path.of("/" + name, "groups").toAbsolutePath();
+  }
+
+  EngineFaults engines() {
+    return engines;
   }
 
   /**
    * Changes the first byte of every copy of {@code text} in the files of the replicas, and returns
-   * how many there were. Unlike {@link #rot}, this is no reason for the node to stop.
+   * how many there were.
    */
   int changeStored(String text) {
     try {
-      return change(Path.of("/" + name, "groups"), text);
+      return change(groups(), text);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -447,6 +469,7 @@ final class SimulatedNode {
     Running last = running();
     running = null;
     slowSyncNanos = 0;
+    engines.processEnded();
     last.process.end();
     last.peers.close();
     last.server.close();

@@ -35,9 +35,9 @@ import java.util.function.UnaryOperator;
  * on the seed, nodes join, leave, enter maintenance or are replaced, and a pool is split while
  * backups are taken. The simulation then reverts all faults, and checks that the clients' results
  * are consistent and that all replicas are equal. Some seeds also check, on a second cluster, that
- * the loss of one shard fails no call to another, that one sick replica fails no call, that a
- * cluster fills up without failing, that a node may stop whenever the cluster says so, or that
- * scheduled backups restore exactly.
+ * the loss of one shard fails no call to another, that one sick replica fails no call, that repair
+ * survives a second fault, that a cluster fills up without failing, that a node may stop whenever
+ * the cluster says so, or that scheduled backups restore exactly.
  */
 public final class Simulation {
 
@@ -138,6 +138,10 @@ public final class Simulation {
       try (BackupDrill drill = new BackupDrill(seed)) {
         outcome = plus(outcome, drill.run());
       }
+    }
+    if (knowsEngine && RepairDrill.runsIn(seed)) {
+      VirtualCluster repaired = RepairDrill.start(seed);
+      outcome = plus(outcome, repaired, () -> RepairDrill.of(repaired).run());
     }
     if (clients > 0 && ShardOutage.runsIn(seed)) {
       SimulationOptions own = SimulatedLogins.choose(options, seed);

@@ -34,6 +34,7 @@ final class World {
   private final RequestFaults peerFaults = new RequestFaults(this);
   private final PeerExchanges peerExchanges = new PeerExchanges(peerFaults);
   private @Nullable Reach reach;
+  private boolean expectsDifferences;
 
   World(long seed) {
     this.random = new SplittableRandom(seed);
@@ -105,6 +106,17 @@ final class World {
         reach.record(entries, results, executed);
       }
     };
+  }
+
+  /**
+   * Records that a fault has made replicas differ, so that finding a difference is no violation.
+   */
+  void expectDifferences() {
+    expectsDifferences = true;
+  }
+
+  boolean expectsDifferences() {
+    return expectsDifferences;
   }
 
   CallDeadlines deadlines() {
