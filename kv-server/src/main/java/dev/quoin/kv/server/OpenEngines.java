@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.EngineStatistics;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
@@ -43,6 +44,15 @@ final class OpenEngines {
         StorageEngine engine = factory.open(directory, platform, listener, settings);
         engines.add(new WeakReference<>(engine));
         return engine;
+      }
+
+      @Override
+      public StorageEngine openDamaged(
+          Path directory,
+          Platform platform,
+          Map<String, String> settings,
+          Consumer<Damage> findings) {
+        return factory.openDamaged(directory, platform, settings, findings);
       }
     };
   }

@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.transport.PeerTransport;
+import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -22,6 +23,7 @@ import java.util.function.Supplier;
  * @param peers the transport between nodes; the node closes it
  * @param memoryBytes a simulated node's budget for the indexes of its replicas, or 0
  * @param executions creates an observer for each replica
+ * @param tombstoneGrace how long eventual replicas keep tombstones; only a simulation changes it
  */
 @Internal
 public record ClusterParts(
@@ -34,7 +36,11 @@ public record ClusterParts(
     PeerTransport peers,
     ClusterListener listener,
     long memoryBytes,
-    Supplier<ExecutionListener> executions) {
+    Supplier<ExecutionListener> executions,
+    Duration tombstoneGrace) {
+  /** The default of {@link #tombstoneGrace}. */
+  public static final Duration DEFAULT_TOMBSTONE_GRACE = Duration.ofHours(1);
+
   public ClusterParts {
     engineSettings = LocatedSettings.copyOf(engineSettings);
   }
@@ -55,7 +61,8 @@ public record ClusterParts(
         peers,
         ClusterListener.NONE,
         0,
-        () -> ExecutionListener.NONE);
+        () -> ExecutionListener.NONE,
+        DEFAULT_TOMBSTONE_GRACE);
   }
 
   public ClusterParts platform(Platform other) {
@@ -69,7 +76,8 @@ public record ClusterParts(
         peers,
         listener,
         memoryBytes,
-        executions);
+        executions,
+        tombstoneGrace);
   }
 
   /** Returns a copy with other engine settings and another storage listener. */
@@ -84,7 +92,8 @@ public record ClusterParts(
         peers,
         listener,
         memoryBytes,
-        executions);
+        executions,
+        tombstoneGrace);
   }
 
   public ClusterParts listener(ClusterListener other) {
@@ -98,7 +107,8 @@ public record ClusterParts(
         peers,
         other,
         memoryBytes,
-        executions);
+        executions,
+        tombstoneGrace);
   }
 
   public ClusterParts memoryBytes(long other) {
@@ -112,7 +122,8 @@ public record ClusterParts(
         peers,
         listener,
         other,
-        executions);
+        executions,
+        tombstoneGrace);
   }
 
   public ClusterParts executions(Supplier<ExecutionListener> other) {
@@ -126,6 +137,22 @@ public record ClusterParts(
         peers,
         listener,
         memoryBytes,
+        other,
+        tombstoneGrace);
+  }
+
+  public ClusterParts tombstoneGrace(Duration other) {
+    return new ClusterParts(
+        platform,
+        consensus,
+        log,
+        engine,
+        engineSettings,
+        storage,
+        peers,
+        listener,
+        memoryBytes,
+        executions,
         other);
   }
 }

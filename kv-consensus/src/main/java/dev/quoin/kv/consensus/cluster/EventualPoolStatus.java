@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     bounds their lag; null until each has done so once
  * @param repairedEntries the number of writes that anti-entropy has fetched
  * @param repairBytes the bytes that anti-entropy has transferred
+ * @param purgedTombstones the number of tombstones that the open local replicas have purged
  */
 @Internal
 public record EventualPoolStatus(
@@ -25,10 +26,11 @@ public record EventualPoolStatus(
     List<String> suspects,
     @Nullable Duration sinceComparison,
     long repairedEntries,
-    long repairBytes) {
+    long repairBytes,
+    long purgedTombstones) {
   /** Returns the line that {@code kv status} shows. */
   public String describe() {
-    return "coordinates %s of %s shards; %s; %s; last compared %s; repaired %s entries, %s bytes sent"
+    return "coordinates %s of %s shards; %s; %s; last compared %s; repaired %s entries, %s bytes sent; purged %s tombstones"
         .formatted(
             coordinated,
             shards,
@@ -38,6 +40,7 @@ public record EventualPoolStatus(
                 : "cannot reach " + String.join(", ", suspects),
             sinceComparison == null ? "never" : sinceComparison.toSeconds() + " s ago",
             repairedEntries,
-            repairBytes);
+            repairBytes,
+            purgedTombstones);
   }
 }

@@ -45,6 +45,14 @@ public final class Redundancy {
     boolean isHealthy() {
       return health == ReplicaHealth.HEALTHY;
     }
+
+    /**
+     * Returns a full eventual replica as a healthy one. In a group that has no majority with room,
+     * it does all that the group can do, and more room may take a rolling restart.
+     */
+    Voter countingFull() {
+      return health == ReplicaHealth.FULL ? new Voter(id, ReplicaHealth.HEALTHY) : this;
+    }
   }
 
   private record Group(long number, List<Voter> voters) {
@@ -88,7 +96,10 @@ public final class Redundancy {
         voters.add(voter);
       }
     }
-    return new Group(group.number(), voters);
+    Group found = new Group(group.number(), voters);
+    return catalog.isEventual(group.number()) && found.healthy() <= voters.size() / 2
+        ? new Group(group.number(), voters.stream().map(Voter::countingFull).toList())
+        : found;
   }
 
   private Voter voter(String id, long group) {
@@ -171,7 +182,7 @@ public final class Redundancy {
       // can be rebuilt.
       boolean votes =
           voter.health == ReplicaHealth.FULL
-              || (voter.health == ReplicaHealth.DAMAGED && group.healthy() == 0);
+              || (voter.health == ReplicaHealth.DAMAGED && !canRebuild(group));
       if (!voter.isHealthy() && lacksLeader(group)) {
         return "no leader";
       } else if (!voter.isHealthy() && !votes) {
@@ -186,6 +197,40 @@ public final class Redundancy {
     return own.isEmpty() && needsEveryNode && usable.contains(self.id())
         ? "node " + self.name() + " does not vote yet"
         : null;
+  }
+
+  private boolean canRebuild(Group group) {
+    if (!catalog.isEventual(group.number)) {
+      return group.healthy() > 0;
+    }
+    // An eventual replica is refilled from so many others that they meet every majority.
+    long absent = group.voters.stream().filter(voter -> voter.health == null).count();
+    return absent + 1 <= group.voters.size() / 2
+        && group.voters.stream().anyMatch(it -> voter(it.id, group.number).isHealthy());
+  }
+
+  /**
+   * Returns whether a node has an eventual replica that can serve clients, and waits only for
+   * groups that have no majority.
+   */
+  public boolean servesOnlyEventualPools(String node) {
+    CatalogState.Node self = catalog.nodes().get(node);
+    if (self == null || !isPresent(self.id())) {
+      return false;
+    }
+    List<Long> stuck = withoutMajority();
+    Set<String> usable = catalog.usable();
+    return groups.stream()
+            .allMatch(group -> stuck.contains(group.number) || debt(self, group, usable) == null)
+        && !stuck.isEmpty()
+        && groups.stream()
+            .filter(group -> catalog.isEventual(group.number))
+            .flatMap(group -> group.voters.stream())
+            .anyMatch(
+                it ->
+                    it.id.equals(self.id())
+                        && it.health != ReplicaHealth.STALLED
+                        && it.health != ReplicaHealth.DAMAGED);
   }
 
   /** Returns why a group has no replica to spare. */

@@ -1,24 +1,35 @@
 package dev.quoin.kv.consensus.eventual;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.eventual.EventualCalls.Comparison;
+import dev.quoin.kv.consensus.eventual.EventualCalls.Progress;
 import dev.quoin.kv.consensus.eventual.RepairState.PeerState;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.ContentDigest;
 import dev.quoin.kv.core.state.ContentPages;
 import dev.quoin.kv.core.state.ContentPages.Page;
 import dev.quoin.kv.core.state.ContentPages.Position;
+import dev.quoin.kv.core.state.ContentPages.Scope;
 import dev.quoin.kv.core.state.ContentPages.Summary;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One anti-entropy exchange with a peer: compares digests, then fetches the missing writes of the
  * differing buckets page by page.
+ *
+ * <p>A full replica asks only for writes of the keys that it holds. Its digest then stays different
+ * from those of its peers, so such sessions are paced by their cost, and end at once while neither
+ * replica changes.
  */
 final class AntiEntropySession {
   /**
@@ -36,10 +47,18 @@ final class AntiEntropySession {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** The interval between routine sessions with a peer that is in sync. */
-  private static final Duration PERIOD = Duration.ofSeconds(10);
+  /** The revisions of both replicas at a session that fetched all of a scope. */
+  record Standstill(long localRevision, long remoteRevision, Scope scope, boolean wasWhole) {}
 
-  private static final int PAGE_BYTES = 1 << 20;
+  static final int MAX_PAGE_BYTES = 1 << 20;
+  private static final int MIN_PAGE_BYTES = 4 << 10;
+
+  /** The index memory of small cells, as a multiple of their size. */
+  private static final int MEMORY_PER_BYTE = 4;
+
+  /** The pause after a session with a full replica, as a multiple of its duration. */
+  private static final int PAUSE_FACTOR = 5;
+
   private static final int MAX_FRUITLESS_ROUNDS = 5;
 
   private final Context context;
@@ -52,7 +71,13 @@ final class AntiEntropySession {
   private final long beganNanos;
   private final long salt;
   private final BitSet buckets = new BitSet(ContentDigest.BUCKETS);
-  private Comparison comparison = new Comparison(0, 0, null);
+  private final long revision;
+  private final Scope firstScope;
+  private Comparison comparison = Comparison.NONE;
+
+  /** Whether the replica has had room for all that the peer has. */
+  private boolean isWhole = true;
+
   private boolean digestsDiffer;
   private int entries;
   private long bytes;
@@ -67,6 +92,8 @@ final class AntiEntropySession {
     this.config = replica.configuration();
 
     this.beganNanos = context.platform().clock().nanos();
+    this.revision = replica.revision();
+    this.firstScope = replica.scope();
     this.salt = context.platform().random().nextLong();
   }
 
@@ -85,11 +112,25 @@ final class AntiEntropySession {
                             name(),
                             replica.group(),
                             config.epoch(),
-                            ContentDigest.total(localSums),
-                            peer.fetchedUntil,
+                            new Progress(
+                                ContentDigest.total(localSums),
+                                peer.fetchedUntil,
+                                peer.deletedUntil,
+                                knownRevision()),
                             deadline())
                         .thenCompose(response -> onComparison(localSums, response)))
-            .whenComplete((complete, failure) -> finish(failure == null && complete));
+            .whenComplete((complete, failure) -> finish(failure == null && complete, failure));
+  }
+
+  private long knownRevision() {
+    Standstill last = peer.standstill;
+    return last != null && last.localRevision() == revision && last.scope() == firstScope
+        ? last.remoteRevision()
+        : 0;
+  }
+
+  private boolean involvesFullReplica() {
+    return firstScope != Scope.ALL || comparison.isFull();
   }
 
   private String name() {
@@ -98,10 +139,19 @@ final class AntiEntropySession {
 
   /** Fetches the differing buckets, and returns whether the session has covered all differences. */
   private CompletableFuture<Boolean> onComparison(long[] localSums, Comparison response) {
+    if (response.epoch() < config.since()) {
+      // The response may be from a replica that has left, and whose node has yet to learn that.
+      return CompletableFuture.completedFuture(false);
+    }
     comparison = response;
     long[] remoteSums = response.sums();
-    if (!config.members().before().contains(replica.member().node().text())) {
-      // A joining replica fetches every bucket, because digests exclude tombstones. Without the
+    Standstill last = peer.standstill;
+    if (last != null && response.revision() != 0 && response.revision() == knownRevision()) {
+      isWhole = last.wasWhole();
+      return CompletableFuture.completedFuture(true);
+    } else if (!config.members().before().contains(replica.member().node().text())
+        || (replica.isRefilling() && peer.syncedNanos == 0)) {
+      // A new replica fetches every bucket, because digests exclude tombstones. Without the
       // tombstones, it and a stale replica could form a quorum that returns deleted values.
       buckets.set(0, ContentDigest.BUCKETS);
       return fetch(ContentPages.BEGIN).thenApply(done -> true);
@@ -110,7 +160,7 @@ final class AntiEntropySession {
     }
     digestsDiffer = true;
     bytes += (long) Long.BYTES * remoteSums.length;
-    boolean isUrgent = peer.isUrgent;
+    boolean isUrgent = peer.isUrgent || involvesFullReplica();
     long[] previousLocal = peer.localSums;
     long[] previousRemote = peer.remoteSums;
     for (int i = 0; i < localSums.length; i++) {
@@ -129,8 +179,13 @@ final class AntiEntropySession {
   }
 
   private CompletableFuture<Void> fetch(Position from) {
+    Scope scope = replica.scope();
+    isWhole &= scope == Scope.ALL;
+    long room = scope == Scope.ALL ? replica.spareBytes() / MEMORY_PER_BYTE : MAX_PAGE_BYTES;
+    int pageBytes = (int) Math.max(MIN_PAGE_BYTES, Math.min(peer.pageBytes, room));
+    long now = context.stamps().wall();
     return CompletableFuture.supplyAsync(
-            () -> replica.store().pages().summary(from, buckets, salt, context.stamps().wall()),
+            () -> Repair.read(replica, pages -> pages.summary(from, buckets, salt, now, scope)),
             context.diskExecutor())
         .thenCompose(
             summary ->
@@ -143,7 +198,7 @@ final class AntiEntropySession {
                         summary,
                         buckets,
                         salt,
-                        PAGE_BYTES,
+                        pageBytes,
                         deadline())
                     .thenCompose(page -> storePage(summary, page)));
   }
@@ -163,38 +218,92 @@ final class AntiEntropySession {
             .scheduler()
             .schedule(() -> paced.complete(null), Duration.ofNanos(context.throttle().take(size)));
     Position next = page.next();
-    CompletableFuture<?> stored =
-        page.cells().isEmpty()
-            ? CompletableFuture.completedFuture(null)
-            : replica.store(page.cells());
-    return stored
-        .thenCompose(done -> paced)
+    return new Intake(replica, context.stamps(), context.diskExecutor())
+        .storeFetched(page.cells())
+        .whenComplete((hasFit, failure) -> resizePages(failure == null && hasFit))
+        .thenCompose(
+            hasFit -> {
+              isWhole &= hasFit;
+              // Unless the replica is full now, the next pages would be fetched in vain too.
+              return hasFit || replica.isFull()
+                  ? paced
+                  : CompletableFuture.<Void>failedFuture(
+                      KvException.notApplied(ErrorCode.NO_SPACE, "a page of writes did not fit"));
+            })
         .thenCompose(done -> next == null ? CompletableFuture.completedFuture(null) : fetch(next));
   }
 
-  private void finish(boolean isComplete) {
+  private void resizePages(boolean hasFit) {
+    peer.pageBytes =
+        hasFit
+            ? Math.min(MAX_PAGE_BYTES, peer.pageBytes + peer.pageBytes / 4)
+            : Math.max(MIN_PAGE_BYTES, peer.pageBytes / 4);
+  }
+
+  private void finish(boolean isComplete, @Nullable Throwable failure) {
     long now = context.platform().clock().nanos();
     state.entries.addAndGet(entries);
     state.bytes.addAndGet(bytes);
     if (entries > 0 || bytes > 0) {
       context.listener().repaired(replica.group(), name(), entries, bytes);
     }
-    boolean isFruitless = digestsDiffer && !buckets.isEmpty() && entries == 0;
+    boolean isFruitless =
+        digestsDiffer
+            && !buckets.isEmpty()
+            && entries == 0
+            && failure == null
+            && !involvesFullReplica();
     peer.fruitlessRounds = isFruitless ? peer.fruitlessRounds + 1 : 0;
     if (peer.fruitlessRounds == MAX_FRUITLESS_ROUNDS) {
       replica.rebuildDigest();
       peer.fruitlessRounds = 0;
     }
+    peer.failures = failure == null ? 0 : peer.failures + 1;
+    peer.isUnreadable =
+        failure != null
+            && Futures.unwrap(failure) instanceof KvException why
+            && TableReader.isUnreadable(why);
+    peer.standstill =
+        isComplete && involvesFullReplica()
+            ? new Standstill(revision, comparison.revision(), firstScope, isWhole)
+            : null;
     if (isComplete) {
-      peer.epoch = comparison.epoch();
-      peer.fetchedUntil = comparison.time();
-      peer.syncedNanos = Math.max(1, beganNanos);
-      peer.isUrgent = false;
+      recordComplete();
     }
-    boolean isSettled = isComplete && !digestsDiffer;
-    Duration pause = isSettled ? PERIOD : peer.isUrgent ? Repair.RETRY_DELAY : Repair.SETTLE_TIME;
-    peer.nextNanos = now + pause.toNanos();
+    scheduleNext(isComplete, now);
     context.busy().remove(peer);
     state.isBusy = false;
+  }
+
+  private void recordComplete() {
+    Stamps stamps = context.stamps();
+    // Earlier releases do not say what they have purged.
+    long purged =
+        comparison.revision() == 0 ? stamps.ago(stamps.timing().grace()) : comparison.purgedUntil();
+    stamps.observe(purged);
+    replica.store().recordPurged(purged);
+    peer.deletedUntil = comparison.time();
+    peer.coveredNanos = Math.max(1, beganNanos);
+    if (isWhole) {
+      peer.wasRefilling = comparison.isRefilling();
+      peer.epoch = comparison.epoch();
+      peer.fetchedUntil = comparison.time();
+      peer.syncedNanos = peer.coveredNanos;
+      peer.isUrgent = false;
+    }
+  }
+
+  private void scheduleNext(boolean isComplete, long now) {
+    long period = context.stamps().timing().period().toNanos();
+    long settle = Math.min(period, Repair.SETTLE_TIME.toNanos());
+    long retry = Repair.RETRY_DELAY.toNanos();
+    boolean isCostly = isComplete && involvesFullReplica();
+    long pause =
+        isCostly
+            ? Math.max(period, PAUSE_FACTOR * (now - beganNanos))
+            : isComplete && !digestsDiffer ? period : peer.isUrgent ? retry : settle;
+    peer.nextNanos = now + pause;
+    peer.restsUntilNanos =
+        now + (isComplete && !isWhole ? pause : Math.min(settle, retry * (peer.failures / 2)));
   }
 }

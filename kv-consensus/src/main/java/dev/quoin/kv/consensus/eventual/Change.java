@@ -1,18 +1,16 @@
 package dev.quoin.kv.consensus.eventual;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.Lifespan;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteOperation;
-import dev.quoin.kv.core.operation.DeleteRangeOperation;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Result;
@@ -38,13 +36,12 @@ record Change(
     Function<ValueHeader, List<Cell>> cells,
     Function<Version, Result> result) {
   /**
-   * Translates a command.
+   * Translates a command other than a range deletion.
    *
-   * @param now the hybrid time at which expiry is evaluated
    * @throws KvException UNSUPPORTED if the command depends on the previous value, on which the
    *     replicas may disagree
    */
-  static Change of(Command command, LastWriteWinsStore store, long now) {
+  static Change of(Command command, LastWriteWinsStore store, Stamps stamps) {
     if (command instanceof PutOperation put
         && put.condition() instanceof Condition.Always
         && put.lifespan() != Lifespan.KEPT) {
@@ -52,25 +49,17 @@ record Change(
           put.keyspace(),
           List.of(put.key()),
           stamp -> {
-            ValueHeader header = stamp.withLifespan(put.lifespan(), ValueHeader.NEVER);
+            ValueHeader header = stamps.withLifespan(stamp, put.lifespan());
             return List.of(Cell.put(put.keyspace(), put.key(), header, put.value()));
           },
           Result.Written::new);
     } else if (command instanceof DeleteOperation delete
         && delete.condition() instanceof Condition.Always) {
-      boolean exists = exists(store, delete, now);
-      return removal(delete.keyspace(), List.of(delete.key()), exists ? 1 : 0, false);
-    } else if (command instanceof DeleteRangeOperation range) {
-      Scan first = Scan.range(range.range()).keysOnly().limit(range.limit());
-      Response.Page page =
-          (Response.Page) store.read(new Query.ReadPage(range.keyspace(), first), now, () -> false);
-      List<Bytes> keys = page.entries().stream().map(Entry::key).toList();
-      return removal(
-          range.keyspace(), keys, keys.size(), page.more() || keys.size() == range.limit());
+      return removal(delete.keyspace(), delete.key(), exists(store, delete, stamps.wall()));
     } else if (command instanceof BatchOperation batch
         && batch.writes().stream()
             .noneMatch(write -> BatchOperation.lifespan(write) == Lifespan.KEPT)) {
-      return batch(batch);
+      return batch(batch, stamps);
     }
     throw KvException.notApplied(
         ErrorCode.UNSUPPORTED,
@@ -84,7 +73,7 @@ record Change(
       Query.Get get = new Query.Get(delete.keyspace(), delete.key());
       return ((Response.Found) store.read(get, now, () -> false)).entry() != null;
     } catch (KvException e) {
-      if (e.code() != ErrorCode.DAMAGED) {
+      if (!TableReader.isUnreadable(e)) {
         throw e;
       }
       return true;
@@ -93,20 +82,20 @@ record Change(
 
   /** Returns this change with the result of a single-key delete corrected by a quorum read. */
   Change withExistence(boolean exists) {
-    return result.apply(new Version(0, 0)) instanceof Result.Deleted && keys.size() == 1
-        ? removal(keyspace, keys, exists ? 1 : 0, false)
+    return result.apply(new Version(0, 0)) instanceof Result.Deleted
+        ? removal(keyspace, keys.get(0), exists)
         : this;
   }
 
-  private static Change removal(int keyspace, List<Bytes> keys, int count, boolean more) {
+  private static Change removal(int keyspace, Bytes key, boolean exists) {
     return new Change(
         keyspace,
-        keys,
-        stamp -> keys.stream().map(key -> Cell.removal(keyspace, key, stamp)).toList(),
-        version -> new Result.Deleted(count, more));
+        List.of(key),
+        stamp -> List.of(Cell.removal(keyspace, key, stamp)),
+        version -> new Result.Deleted(exists ? 1 : 0, false));
   }
 
-  static Change batch(BatchOperation batch) {
+  static Change batch(BatchOperation batch, Stamps stamps) {
     int keyspace = batch.keyspace();
     // All writes of a batch have the same version, so keep only the last write of each key.
     Map<Bytes, dev.quoin.kv.Batch.Write> last = new LinkedHashMap<>();
@@ -122,7 +111,7 @@ record Change(
                     ? Cell.put(
                         keyspace,
                         put.key(),
-                        stamp.withLifespan(BatchOperation.lifespan(put), ValueHeader.NEVER),
+                        stamps.withLifespan(stamp, BatchOperation.lifespan(put)),
                         put.value())
                     : Cell.removal(keyspace, write.key(), stamp));
           }

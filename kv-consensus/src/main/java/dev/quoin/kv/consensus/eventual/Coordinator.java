@@ -8,10 +8,11 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.consensus.peer.EventualWrite;
+import dev.quoin.kv.consensus.peer.ShardCalls;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
-import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.Command;
@@ -61,10 +62,12 @@ public final class Coordinator {
   private final Stamps stamps;
   private final Clock clock;
   private final LongFunction<Executor> diskExecutors;
+  private final Deletions deletions;
 
   /** Creates a coordinator that runs each group's blocking tasks on {@code diskExecutors}. */
   public Coordinator(
       EventualCalls calls,
+      ShardCalls shards,
       PeerDirectory others,
       WriteFeed feed,
       Stamps stamps,
@@ -76,6 +79,7 @@ public final class Coordinator {
     this.stamps = stamps;
     this.clock = clock;
     this.diskExecutors = diskExecutors;
+    this.deletions = new Deletions(calls, shards, others, stamps, clock, diskExecutors);
   }
 
   /**
@@ -86,8 +90,9 @@ public final class Coordinator {
       EventualReplica own, EventualWrite write, long deadlineNanos) {
     stamps.observe(write.after());
     Command command = write.command();
-    boolean reads = command instanceof DeleteOperation || command instanceof DeleteRangeOperation;
-    if (reads && !(own.canReadInline() && command instanceof DeleteOperation)) {
+    if (command instanceof DeleteRangeOperation range) {
+      return deletions.deleteRange(own, range, write.after(), () -> stamp(write), deadlineNanos);
+    } else if (command instanceof DeleteOperation && !own.canReadInline()) {
       return CompletableFuture.completedFuture(write)
           .thenComposeAsync(
               same -> writeNow(own, same, deadlineNanos), diskExecutors.apply(own.group()));
@@ -101,16 +106,33 @@ public final class Coordinator {
       if (write.command() instanceof BatchOperation batch) {
         own.checkSize(batch);
       }
-      Change change = Change.of(write.command(), own.store(), stamps.wall());
+      Change change = Change.of(write.command(), own.store(), stamps);
       if (write.mode() == EventualWrite.Mode.STAMPED) {
+        checkAge(write.after());
         return writeFast(
-            own, change, new ValueHeader(write.after(), 0, write.after(), ValueHeader.NEVER), true);
+            own,
+            change,
+            new ValueHeader(write.after(), 0, write.after(), ValueHeader.NEVER),
+            true,
+            deadlineNanos);
       }
       return write.mode() == EventualWrite.Mode.STRONG && !change.keys().isEmpty()
           ? writeStrongly(own, change, write, deadlineNanos)
-          : writeFast(own, change, stamp(write), false);
+          : writeFast(own, change, stamp(write), false, deadlineNanos);
     } catch (KvException e) {
       return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** Rejects a copy so late that the tombstone of a later delete may have been purged. */
+  private void checkAge(long stamp) {
+    if (stamp < stamps.ago(stamps.timing().maxAge())) {
+      throw KvException.notApplied(
+          ErrorCode.SESSION_EXPIRED,
+          "the write arrived %s ms after its timestamp (expected: <= %s)"
+              .formatted(
+                  HybridLogicalClock.millis(stamps.wall() - stamp),
+                  stamps.timing().maxAge().toMillis()));
     }
   }
 
@@ -119,7 +141,7 @@ public final class Coordinator {
    * retried it elsewhere, and this copy must not override later writes.
    */
   private ValueHeader stamp(EventualWrite write) {
-    ValueHeader stamp = stamps.next();
+    ValueHeader stamp = stamps.next(write.mode() == EventualWrite.Mode.STRONG);
     if (stamp.index() > write.until()) {
       throw KvException.notApplied(
           ErrorCode.UNAVAILABLE,
@@ -132,7 +154,11 @@ public final class Coordinator {
   }
 
   private CompletableFuture<Applied> writeFast(
-      EventualReplica own, Change change, ValueHeader stamp, boolean reportsLoss) {
+      EventualReplica own,
+      Change change,
+      ValueHeader stamp,
+      boolean reportsLoss,
+      long deadlineNanos) {
     List<Cell> cells = change.cells().apply(stamp);
     CompletableFuture<Long> stored = own.store(cells);
     if (!stored.isCompletedExceptionally()) {
@@ -142,11 +168,15 @@ public final class Coordinator {
         }
       }
     }
-    return stored.thenApply(
-        winner ->
-            reportsLoss && winner != 0
-                ? new Applied(winner, new Result.ConditionFailed(new Version(winner, 0)))
-                : applied(change, stamp));
+    return stored
+        .exceptionallyCompose(
+            failure ->
+                deletions.whereHeld(own, cells, failure, deadlineNanos).thenApply(done -> 0L))
+        .thenApply(
+            winner ->
+                reportsLoss && winner != 0
+                    ? new Applied(winner, new Result.ConditionFailed(new Version(winner, 0)))
+                    : applied(change, stamp));
   }
 
   private static Applied applied(Change change, ValueHeader stamp) {
@@ -165,7 +195,7 @@ public final class Coordinator {
               ValueHeader stamp = stamp(write);
               List<Cell> cells = change.cells().apply(stamp);
               own.checkSize(cells);
-              return store(own, config, cells, Set.of(), deadlineNanos)
+              return storeOrDelete(own, config, cells, Set.of(), deadlineNanos)
                   .thenApply(done -> applied(corrected, stamp))
                   .exceptionallyCompose(
                       failure -> CompletableFuture.failedFuture(asInDoubt(failure)));
@@ -222,9 +252,20 @@ public final class Coordinator {
         own,
         config,
         CompletableFuture.supplyAsync(
-            () -> own.store().findAll(keyspace, keys, ResponseBudget.MAX_BYTES, meter),
-            diskExecutors.apply(own.group())),
+            () -> own.findAll(keyspace, keys, meter), diskExecutors.apply(own.group())),
         node -> calls.find(node, own.group(), config.epoch(), keyspace, keys, deadlineNanos));
+  }
+
+  /** Like {@link #store}, but a deletion also succeeds if the replicas are full. */
+  private CompletableFuture<Void> storeOrDelete(
+      EventualReplica own,
+      Configuration config,
+      List<Cell> cells,
+      Set<String> holders,
+      long deadlineNanos) {
+    return store(own, config, cells, holders, deadlineNanos)
+        .thenRun(() -> {})
+        .exceptionallyCompose(failure -> deletions.whereHeld(own, cells, failure, deadlineNanos));
   }
 
   /** Stores writes durably on a quorum. {@code holders} are the ids of replicas that have them. */
@@ -238,13 +279,26 @@ public final class Coordinator {
     return callQuorum(
         own,
         config,
-        holders.contains(others.self()) ? done : own.store(cells).thenApply(stored -> true),
+        holders.contains(others.self())
+            ? done
+            : intake(own).store(cells, Intake.Source.QUORUM, false).thenApply(stored -> true),
         node ->
             holders.stream().anyMatch(id -> node.equals(Members.name(id)))
                 ? done
                 : orOverloaded(
-                        calls.store(node, own.group(), config.epoch(), cells, deadlineNanos), cells)
+                        calls.store(
+                            node,
+                            own.group(),
+                            config.epoch(),
+                            cells,
+                            Intake.Source.QUORUM,
+                            deadlineNanos),
+                        cells)
                     .thenApply(stored -> true));
+  }
+
+  private Intake intake(EventualReplica own) {
+    return new Intake(own, stamps, diskExecutors.apply(own.group()));
   }
 
   /**
@@ -314,7 +368,7 @@ public final class Coordinator {
   }
 
   private static boolean isDamaged(Throwable failure) {
-    return Futures.unwrap(failure) instanceof KvException why && why.code() == ErrorCode.DAMAGED;
+    return Futures.unwrap(failure) instanceof KvException why && TableReader.isUnreadable(why);
   }
 
   /** Answers a query from a quorum read, and repairs the damaged local entries with its result. */
@@ -326,8 +380,11 @@ public final class Coordinator {
             newest -> {
               List<Cell> cells = present(newest);
               CompletableFuture<?> stored =
-                  cells.isEmpty() ? CompletableFuture.completedFuture(null) : own.store(cells);
-              return stored.thenApply(done -> new ReadResult(0, toResponse(query, newest)));
+                  cells.isEmpty()
+                      ? CompletableFuture.completedFuture(null)
+                      : intake(own).store(cells, Intake.Source.QUORUM, false);
+              // The scrub reports an entry that could not be repaired.
+              return stored.handle((done, failure) -> new ReadResult(0, toResponse(query, newest)));
             });
   }
 
@@ -366,7 +423,8 @@ public final class Coordinator {
     if (config.members().isMajority(holders)) {
       return CompletableFuture.completedFuture(newest);
     }
-    return store(own, config, present(newest), holders, deadlineNanos).thenApply(done -> newest);
+    return storeOrDelete(own, config, present(newest), holders, deadlineNanos)
+        .thenApply(done -> newest);
   }
 
   private Response toResponse(Query query, List<@Nullable Cell> newest) {

@@ -6,11 +6,11 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
-import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.ContentDigest;
 import dev.quoin.kv.core.state.ContentPages.Page;
 import dev.quoin.kv.core.state.ContentPages.Position;
+import dev.quoin.kv.core.state.ContentPages.Scope;
 import dev.quoin.kv.core.state.ContentPages.Summary;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client and server sides of the requests between eventual replicas. Each message is a format
  * byte followed by its fields, written by {@link BinaryWriter}. Thread-safe.
+ *
+ * <p>Earlier releases ignore fields at the end of a request, and send none. A response has further
+ * fields only if its request had.
  */
 public final class EventualCalls {
   private static final int FORMAT = 1;
@@ -35,14 +38,36 @@ public final class EventualCalls {
   private static final int MAX_KNOWN_BYTES = 1 << 20;
 
   /**
+   * What a replica tells a peer when it compares digests.
+   *
+   * @param total its digest, combined over all buckets
+   * @param fetchedUntil the peer's hybrid time up to which it has all of the peer's writes
+   * @param deletedUntil the same for the peer's deletions of keys that it holds
+   * @param knownRevision a revision of the peer from which it needs nothing more, or 0
+   */
+  record Progress(long total, long fetchedUntil, long deletedUntil, long knownRevision) {}
+
+  /**
    * A peer's response to a digest comparison.
    *
    * @param epoch the peer's catalog epoch
    * @param time the peer's hybrid time when it responded
-   * @param sums the peer's checksum of each bucket, or null if the digests match
+   * @param sums the peer's checksum of each bucket, or null if the digests match or the peer is at
+   *     the known revision
+   * @param revision the peer's revision, or 0 if its release reports none of the remaining fields
+   * @param purgedUntil the hybrid time before which tombstones may have been purged
    */
   @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-  record Comparison(long epoch, long time, long @Nullable [] sums) {}
+  record Comparison(
+      long epoch,
+      long time,
+      long @Nullable [] sums,
+      long revision,
+      long purgedUntil,
+      boolean isFull,
+      boolean isRefilling) {
+    static final Comparison NONE = new Comparison(0, 0, null, 0, 0, false, false);
+  }
 
   /** Serves one kind of request on a local replica. */
   private interface Handler {
@@ -72,9 +97,15 @@ public final class EventualCalls {
 
   /** Stores writes durably on another replica. */
   CompletableFuture<Void> store(
-      String node, long group, long epoch, List<Cell> cells, long deadlineNanos) {
+      String node,
+      long group,
+      long epoch,
+      List<Cell> cells,
+      Intake.Source source,
+      long deadlineNanos) {
     BinaryWriter request = request(group, epoch);
     CellCodec.write(cells, request);
+    request.number(source.ordinal());
     return calls.call(node, Kind.STORE, request.finish(), deadlineNanos).thenApply(done -> null);
   }
 
@@ -111,15 +142,16 @@ public final class EventualCalls {
     return calls.call(node, Kind.PUSH_WRITES, request.finish(), deadlineNanos);
   }
 
-  /**
-   * Compares digests with another replica.
-   *
-   * @param total the local digest, combined over all buckets
-   * @param fetchedUntil the peer's hybrid time up to which this replica has all of its writes
-   */
+  /** Compares digests with another replica. */
   CompletableFuture<Comparison> compare(
-      String node, long group, long epoch, long total, long fetchedUntil, long deadlineNanos) {
-    Bytes request = request(group, epoch).number(total).number(fetchedUntil).finish();
+      String node, long group, long epoch, Progress own, long deadlineNanos) {
+    Bytes request =
+        request(group, epoch)
+            .number(own.total())
+            .number(own.fetchedUntil())
+            .number(own.deletedUntil())
+            .number(own.knownRevision())
+            .finish();
     return calls
         .call(node, Kind.COMPARE, request, deadlineNanos)
         .thenApply(
@@ -129,8 +161,17 @@ public final class EventualCalls {
               long peerEpoch = in.number();
               long time = in.number();
               Bytes sums = in.optional("sums", MAX_SUMS_BYTES);
-              in.end();
-              return new Comparison(peerEpoch, time, sums == null ? null : longs(sums));
+              long[] remote = sums == null ? null : longs(sums);
+              return in.remaining() == 0
+                  ? new Comparison(peerEpoch, time, remote, 0, 0, false, false)
+                  : new Comparison(
+                      peerEpoch,
+                      time,
+                      remote,
+                      in.number(),
+                      in.number(),
+                      in.flag("full"),
+                      in.flag("refilling"));
             });
   }
 
@@ -148,8 +189,9 @@ public final class EventualCalls {
     position(summary.from(), request);
     optionalPosition(summary.to(), request);
     request.bytes(bytes(summary.known())).bytes(UnsafeBytes.wrap(buckets.toByteArray()));
+    request.number(salt).number(pageBytes).number(summary.scope().ordinal());
     return calls
-        .call(node, Kind.MISSING, request.number(salt).number(pageBytes).finish(), deadlineNanos)
+        .call(node, Kind.MISSING, request.finish(), deadlineNanos)
         .thenApply(
             response -> {
               BinaryReader in = new BinaryReader(response, "anti-entropy page");
@@ -202,7 +244,18 @@ public final class EventualCalls {
         (replica, in, from) -> {
           List<Cell> cells = CellCodec.read(in);
           stamps.observe(cells);
-          return replica.store(cells).thenApply(done -> Bytes.EMPTY);
+          Intake.Source source =
+              in.remaining() > 0
+                  ? constant(in, "source", Intake.Source.values())
+                  : replica.configuration().members().all().stream()
+                          .map(Members::name)
+                          .anyMatch(from::equals)
+                      ? Intake.Source.QUORUM
+                      : Intake.Source.HANDOFF;
+          boolean isCurrent = !repair.isBehind(replica.group());
+          return new Intake(replica, stamps, diskExecutors.apply(replica.group()))
+              .store(cells, source, isCurrent)
+              .thenApply(done -> Bytes.EMPTY);
         });
     serve(
         Kind.FIND,
@@ -213,33 +266,55 @@ public final class EventualCalls {
         });
     serve(
         Kind.COMPARE,
-        (replica, in, from) -> {
-          long total = in.number();
-          repair.recordPeerProgress(replica, from, in.number());
-          long[] sums = replica.store().pages().sums();
-          if (sums == null) {
-            repair.startComputingDigest(replica);
-            throw KvException.notApplied(
-                ErrorCode.UNAVAILABLE,
-                "the digest of group " + replica.group() + " is still being computed");
-          }
-          boolean isSame = total == ContentDigest.total(sums);
-          BinaryWriter out = new BinaryWriter().octet(FORMAT);
-          out.number(replica.configuration().epoch()).number(stamps.now());
-          return CompletableFuture.completedFuture(
-              out.optional(isSame ? null : bytes(sums)).finish());
-        });
+        (replica, in, from) ->
+            CompletableFuture.completedFuture(compared(replica, in, from, repair, stamps)));
     serve(Kind.MISSING, (replica, in, from) -> missing(replica, in, stamps.wall()));
     calls.serve(Kind.PUSH_WRITES, (from, input) -> receivePush(input, stamps));
+  }
+
+  private static <E> E constant(BinaryReader in, String name, E[] constants) {
+    return constants[in.number(name, 0, constants.length - 1)];
+  }
+
+  private static Bytes compared(
+      EventualReplica replica, BinaryReader in, String from, Repair repair, Stamps stamps) {
+    long total = in.number();
+    long fetchedUntil = in.number();
+    boolean isExtended = in.remaining() > 0;
+    Progress peer =
+        isExtended
+            ? new Progress(total, fetchedUntil, in.number(), in.number())
+            : new Progress(total, fetchedUntil, fetchedUntil, 0);
+    repair.recordPeerProgress(replica, from, peer);
+    // The time and the revision must not cover a write that the sums lack.
+    long time = stamps.now();
+    long revision = replica.revision();
+    long[] sums = replica.store().pages().sums();
+    KvException damage = replica.damage();
+    if (damage != null && (sums == null || replica.isParked())) {
+      throw KvException.notApplied(
+          ErrorCode.DAMAGED, "the replica of group " + replica.group() + " is damaged", damage);
+    } else if (sums == null) {
+      repair.startComputingDigest(replica);
+      throw KvException.notApplied(
+          ErrorCode.UNAVAILABLE,
+          "the digest of group " + replica.group() + " is still being computed");
+    }
+    boolean needsNothing = total == ContentDigest.total(sums) || revision == peer.knownRevision();
+    BinaryWriter out = new BinaryWriter().octet(FORMAT);
+    out.number(replica.configuration().epoch()).number(time);
+    out.optional(needsNothing ? null : bytes(sums));
+    if (isExtended) {
+      out.number(revision).number(replica.store().purgedUntil());
+      out.flag(replica.isFull()).flag(replica.isRefilling());
+    }
+    return out.finish();
   }
 
   private Bytes found(EventualReplica replica, int keyspace, List<Bytes> keys) {
     try (var memory = calls.workingMemory().reserve()) {
       List<@Nullable Cell> cells =
-          replica
-              .store()
-              .findAll(
-                  keyspace, keys, ResponseBudget.MAX_BYTES, (count, bytes) -> memory.growTo(bytes));
+          replica.findAll(keyspace, keys, (count, bytes) -> memory.growTo(bytes));
       BinaryWriter out = new BinaryWriter().octet(FORMAT);
       cells.forEach(cell -> out.optional(cell == null ? null : cell.stored()));
       return out.finish();
@@ -258,11 +333,10 @@ public final class EventualCalls {
     BitSet buckets = BitSet.valueOf(in.bytes("buckets", MAX_KNOWN_BYTES).toByteArray());
     long salt = in.number();
     int pageBytes = in.number("bytes", 1, PeerCalls.MAX_BYTES);
+    Scope scope = in.remaining() > 0 ? constant(in, "scope", Scope.values()) : Scope.ALL;
+    Summary summary = new Summary(from, to, numbers, scope);
     Page page =
-        replica
-            .store()
-            .pages()
-            .missing(new Summary(from, to, numbers), buckets, salt, now, pageBytes);
+        Repair.read(replica, pages -> pages.missing(summary, buckets, salt, now, pageBytes));
     BinaryWriter out = new BinaryWriter().octet(FORMAT);
     optionalPosition(page.next(), out);
     CellCodec.write(page.cells(), out);
@@ -277,7 +351,7 @@ public final class EventualCalls {
       List<Cell> cells = CellCodec.read(in);
       stamps.observe(cells);
       if (replica != null) {
-        var unused = replica.store(cells);
+        new Intake(replica, stamps, diskExecutors.apply(replica.group())).storePushed(cells);
       }
     }
     return CompletableFuture.completedFuture(Bytes.EMPTY);
@@ -296,13 +370,14 @@ public final class EventualCalls {
           long group = in.number();
           long epoch = in.number();
           EventualReplica replica = replicas.apply(group);
-          if (replica == null || epoch < replica.configuration().since()) {
+          if (replica == null || replica.isObsolete()) {
+            throw KvException.notApplied(
+                ErrorCode.UNAVAILABLE, "this node has no replica of group " + group);
+          } else if (epoch < replica.configuration().since()) {
             throw KvException.notApplied(
                 ErrorCode.UNAVAILABLE,
-                replica == null
-                    ? "this node has no replica of group " + group
-                    : "the members of group %s changed in epoch %s, but the request is from epoch %s"
-                        .formatted(group, replica.configuration().since(), epoch));
+                "the members of group %s changed in epoch %s, but the request is from epoch %s"
+                    .formatted(group, replica.configuration().since(), epoch));
           }
           return kind == Kind.STORE
               ? handler.serve(replica, in, from)

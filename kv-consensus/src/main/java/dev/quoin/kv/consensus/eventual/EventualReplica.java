@@ -10,20 +10,21 @@ import dev.quoin.kv.consensus.group.GroupSpec;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SnapshotMetadata;
 import dev.quoin.kv.consensus.log.StoredGroup;
-import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.consensus.space.Priority;
-import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.operation.BatchOperation;
+import dev.quoin.kv.core.operation.ReadMeter;
 import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.core.state.Cell;
+import dev.quoin.kv.core.state.ContentPages.Scope;
 import dev.quoin.kv.core.state.LastWriteWinsStore;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.StorageEngine;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,11 +35,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One node's replica of an eventual shard. Writes are appended to the node's shared log, become
  * durable with its group commit, and are then merged into an engine, where the last write of a key
  * wins. Thread-safe.
+ *
+ * <p>Neither a full disk nor damage in the engine stops the node. The replica reports both, and
+ * serves what it can until it has room or a {@link Rebuild} replaces it.
  */
 public final class EventualReplica implements AutoCloseable {
   private static final int KIND = 1;
@@ -47,6 +52,7 @@ public final class EventualReplica implements AutoCloseable {
   private static final long ENTRY_BYTES = 4L << 20;
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
   private static final Duration MAINTENANCE_INTERVAL = Duration.ofMillis(200);
+  private static final System.Logger LOG = System.getLogger(EventualReplica.class.getName());
   private static final String RETIRED = "the replica on this node is being removed";
 
   private record Logged(long index, List<PendingWrites.Write> writes) {}
@@ -54,7 +60,9 @@ public final class EventualReplica implements AutoCloseable {
   private final GroupSpec spec;
   private final GroupParts parts;
   private final GroupLog log;
-  private final ReplicaDirectory home;
+  private final ReplicaFiles files;
+  private final Stamps stamps;
+  private final PurgeHorizon horizon;
   private final StorageEngine engine;
   private final LastWriteWinsStore store;
   private final boolean canReadInline;
@@ -65,42 +73,57 @@ public final class EventualReplica implements AutoCloseable {
   private final PendingWrites pending;
   private final Queue<Logged> durable = new ConcurrentLinkedQueue<>();
 
-  /** Accessed only by the merge task, as are the next three fields. */
+  /** The last entry that the log had at the opening. */
+  private final long lastReplayed;
+
+  /** Makes the revisions of different processes differ. */
+  private final long firstRevision;
+
+  /** Accessed only by the merge task, as are the next five fields. */
   private final List<Logged> unmerged = new ArrayList<>();
 
   private long merged;
   private long sweptNanos;
   private long syncedNanos;
+  private long markedPurged;
+  private long markedShared;
 
   private volatile boolean isSyncing;
   private volatile long synced;
   private volatile long maintainedNanos;
   private volatile IntPredicate dropped = keyspace -> false;
   private volatile Configuration configuration = Configuration.NONE;
-  private volatile long purgeBefore;
   private volatile boolean lacksRoom;
+  private volatile @Nullable KvException damage;
+
+  /** Whether damage has stopped the merges. */
+  private volatile boolean isParked;
+
+  private volatile boolean isRefilling;
+  private volatile boolean isObsolete;
   private volatile boolean isDigestSuspect;
   private volatile boolean retired;
   private volatile boolean closing;
 
   private EventualReplica(
-      GroupSpec spec,
-      GroupParts parts,
-      ReplicaDirectory home,
-      StorageEngine engine,
-      LastWriteWinsStore store) {
+      GroupSpec spec, GroupParts parts, Stamps stamps, ReplicaFiles files, StorageEngine engine) {
     this.spec = spec;
     this.parts = parts;
-    this.home = home;
+    this.stamps = stamps;
+    this.files = files;
+    this.horizon = new PurgeHorizon(stamps);
+    this.firstRevision = parts.platform().random().nextLong() >>> 2;
     this.pending = new PendingWrites(parts.heap(), parts.memory().merging());
     this.engine = engine;
-    this.store = store;
+    this.store = LastWriteWinsStore.open(engine, StoreLayout.unlogged(engine));
     this.log = parts.log().group(spec.number());
     this.logging = new SerialTask(parts.consensus()::beforeSync, this::log);
     this.merging = new SerialTask(parts.applyExecutor(), this::merge);
     this.canReadInline = engine.capabilities().contains(Capability.MAPPED_READS);
     this.maxBatchBytes = engine.limits().batchBytes();
-    this.merged = log.lastIndex();
+    this.merged = log.firstIndex() - 1;
+    this.lastReplayed = log.lastIndex();
+    this.isRefilling = files.hasPredecessors();
     this.synced = log.state().snapshot().index();
     this.syncedNanos = parts.platform().clock().nanos();
   }
@@ -108,29 +131,64 @@ public final class EventualReplica implements AutoCloseable {
   /**
    * Opens or creates the replica and replays its log. Blocks.
    *
-   * @param grace the minimum time to keep tombstones
    * @throws KvException if the engine cannot be opened, or DAMAGED if it has lost durable writes
    */
-  public static EventualReplica open(GroupSpec spec, GroupParts parts, Duration grace) {
-    Path directory = parts.directory().resolve(Long.toString(spec.number()));
-    ReplicaDirectory home = ReplicaDirectory.open(parts.platform().files(), directory);
-    StorageEngine engine = parts.opener().open(home.engine());
-    boolean opened = false;
+  public static EventualReplica open(GroupSpec spec, GroupParts parts, Stamps stamps) {
+    ReplicaFiles files = ReplicaFiles.open(parts, spec.number());
+    StorageEngine engine = parts.opener().open(files.engine());
     try {
-      LastWriteWinsStore store =
-          LastWriteWinsStore.open(engine, StoreLayout.unlogged(engine), grace);
-      GroupLog log = parts.log().group(spec.number());
-      log.checkNoDataLost(store.position());
-      new StoredGroup(log).saveIdentity(spec.self(), true);
-      for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
-        store.merge(CellCodec.decode(log.entry(index).data()));
-      }
-      opened = true;
-      return new EventualReplica(spec, parts, home, engine, store);
-    } finally {
-      if (!opened) {
+      EventualReplica replica = new EventualReplica(spec, parts, stamps, files, engine);
+      replica.start();
+      return replica;
+    } catch (RuntimeException | Error e) {
+      try {
         engine.close();
+      } catch (KvException closing) {
+        e.addSuppressed(closing);
       }
+      throw e;
+    }
+  }
+
+  private void start() {
+    if (isRefilling && store.position() == 0) {
+      // The entries that the log has released come from the other replicas.
+      store.mark(log.state().applied());
+      engine.sync();
+    }
+    log.checkNoDataLost(store.position());
+    new StoredGroup(log).saveIdentity(spec.self(), true);
+    markedPurged = store.purgedUntil();
+    markedShared = store.sharedUntil();
+    if (store.isOfEarlierRelease()) {
+      store.recordPurged(stamps.ago(stamps.timing().grace()));
+    }
+    try {
+      replay();
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.NO_SPACE) {
+        throw e;
+      }
+      lacksRoom = true;
+    }
+    stamps.observe(Math.max(store.latest(), store.purgedUntil()));
+    if (store.sharedUntil() == 0) {
+      // Nothing is known about older writes, so they count as shared and cannot undo a delete.
+      store.recordShared(stamps.ago(stamps.timing().maxSkew()));
+    }
+  }
+
+  private void replay() {
+    for (; merged < lastReplayed; merged++) {
+      List<Cell> cells;
+      try {
+        cells = CellCodec.decode(log.entry(merged + 1).data());
+      } catch (KvException e) {
+        // Unlike its engines, a node needs its log.
+        fail(e);
+        throw e;
+      }
+      store.merge(cells);
     }
   }
 
@@ -143,16 +201,16 @@ public final class EventualReplica implements AutoCloseable {
     return spec.self();
   }
 
-  public String pool() {
-    return spec.pool();
+  public GroupSpec spec() {
+    return spec;
   }
 
-  /** Returns the engine's size on disk, or 0 if the engine is closed. */
+  /** Returns the engine's size on disk, or 0 if the engine is closed or cannot tell. */
   public long diskBytes() {
     try {
       return engine.statistics().diskBytes();
     } catch (KvException e) {
-      if (e.code() != ErrorCode.CLOSED) {
+      if (e.code() != ErrorCode.CLOSED && !TableReader.isUnreadable(e)) {
         throw e;
       }
       return 0;
@@ -180,6 +238,24 @@ public final class EventualReplica implements AutoCloseable {
   public void follow(CatalogState state) {
     dropped = state::isDropped;
     configuration = configuration.next(state, spec.number());
+    isObsolete = !spec.self().equals(state.member(spec.number(), spec.self().node().text()));
+  }
+
+  /**
+   * Returns whether the replica has left its group. Its node may be joining again, but the members
+   * must not take this replica's writes for that of a member.
+   */
+  public boolean isObsolete() {
+    return isObsolete;
+  }
+
+  /** Returns a positive number that changes whenever the replica's cells do. */
+  long revision() {
+    return 1 + firstRevision + store.revision();
+  }
+
+  PurgeHorizon horizon() {
+    return horizon;
   }
 
   /**
@@ -200,6 +276,8 @@ public final class EventualReplica implements AutoCloseable {
       return refused(ErrorCode.UNAVAILABLE, "the replica is closed");
     } else if (retired) {
       return refused(ErrorCode.UNAVAILABLE, RETIRED);
+    } else if (isParked) {
+      return refused(ErrorCode.UNAVAILABLE, "the replica on this node is damaged");
     } else if (lacksRoom || !parts.diskSpace().hasRoom(bytes + pending.bytes())) {
       return refused(
           ErrorCode.NO_SPACE,
@@ -207,12 +285,14 @@ public final class EventualReplica implements AutoCloseable {
     }
     KvException rejection = parts.admission().admit(group(), store::contains, cells);
     if (rejection != null) {
-      return CompletableFuture.failedFuture(rejection);
+      return record(rejection)
+          ? refused(ErrorCode.UNAVAILABLE, "the replica on this node is damaged")
+          : CompletableFuture.failedFuture(rejection);
     }
     PendingWrites.Write write = pending.add(cells, bytes);
     if (write == null) {
       return refused(ErrorCode.OVERLOADED, "too many writes are queued on this node; retry later");
-    } else if (closing) {
+    } else if (closing || isParked) {
       pending.fail(closed());
     }
     logging.run();
@@ -253,10 +333,83 @@ public final class EventualReplica implements AutoCloseable {
     return retired;
   }
 
-  /** Returns whether the node is too full to accept all writes, so that the replica may lag. */
-  public boolean lacksRoom() {
+  /** Returns the writes that the node has room for. */
+  Scope scope() {
     Fullness own = parts.admission().own();
-    return lacksRoom || (own != null && !own.allows(Priority.DATA));
+    if (lacksRoom || (own != null && own.disk().isFull())) {
+      return Scope.DELETIONS;
+    }
+    return parts.admission().spareMemoryBytes(group()) > 0 ? Scope.ALL : Scope.HELD_KEYS;
+  }
+
+  /** Returns how much memory and disk space new keys may still take, whichever is less. */
+  long spareBytes() {
+    Fullness own = parts.admission().own();
+    long memory = parts.admission().spareMemoryBytes(group());
+    return own == null ? memory : Math.min(memory, own.disk().spareBytes(Priority.DATA));
+  }
+
+  /** Returns whether the node is too full to accept all writes, so that the replica may lag. */
+  public boolean isFull() {
+    return scope() != Scope.ALL;
+  }
+
+  /** Returns the damage that no single write can repair, or null. */
+  public @Nullable KvException damage() {
+    return damage;
+  }
+
+  /** Records a failure of the engine as {@link #damage}, if it is that. Returns whether it is. */
+  public boolean record(KvException failure) {
+    if (!TableReader.isUnreadable(failure)) {
+      return false;
+    } else if (damage == null && !closing) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the replica of eventual group %s is damaged, and is rebuilt once the other replicas allow it"
+              .formatted(group()),
+          failure);
+      damage = failure;
+    }
+    return true;
+  }
+
+  /** Forgets damage that a complete scrub no longer finds, because its entries were replaced. */
+  public void forgetDamage() {
+    if (damage != null && !isParked) {
+      damage = null;
+      rebuildDigest();
+    }
+  }
+
+  /** Returns whether damage keeps the replica from storing any write. */
+  boolean isParked() {
+    return isParked;
+  }
+
+  /**
+   * Returns whether the replica replaces a damaged one, and may still lack writes that its
+   * predecessor had acknowledged.
+   */
+  public boolean isRefilling() {
+    return isRefilling;
+  }
+
+  void endRefilling() {
+    isRefilling = false;
+  }
+
+  ReplicaFiles files() {
+    return files;
+  }
+
+  /** Returns the newest cell of each key for a quorum. Throws UNAVAILABLE if it cannot know. */
+  List<@Nullable Cell> findAll(int keyspace, List<Bytes> keys, ReadMeter meter) {
+    if (isRefilling) {
+      throw KvException.notApplied(
+          ErrorCode.UNAVAILABLE, "group " + group() + ": a damaged replica is being rebuilt");
+    }
+    return store.findAll(keyspace, keys, ResponseBudget.MAX_BYTES, meter);
   }
 
   private CompletableFuture<Long> refused(ErrorCode code, String why) {
@@ -292,19 +445,18 @@ public final class EventualReplica implements AutoCloseable {
 
   /** Makes the durable writes visible by merging them into the engine, on an apply thread. */
   private void merge() {
-    if (closing) {
+    if (closing || isParked) {
+      durable.clear();
       return;
     }
     try {
+      replay();
       mergeDurable();
       lacksRoom = false;
       maintain();
     } catch (KvException e) {
-      if (e.code() != ErrorCode.NO_SPACE) {
-        fail(e);
-      }
-      // The next tick retries the merge.
-      lacksRoom = true;
+      // A failed write, unlike a failed read, means that the device is unusable.
+      onFailure(e, e.outcome() == Outcome.NOT_APPLIED);
     } catch (RuntimeException | Error e) {
       fail(e);
     }
@@ -340,6 +492,20 @@ public final class EventualReplica implements AutoCloseable {
     unmerged.clear();
   }
 
+  private void onFailure(KvException failure, boolean mayBeRead) {
+    if (failure.code() == ErrorCode.NO_SPACE) {
+      // The next tick retries.
+      lacksRoom = true;
+    } else if ((failure.code() == ErrorCode.DAMAGED || mayBeRead || damage != null)
+        && record(failure)) {
+      // The log keeps what is not merged for the replica's successor.
+      isParked = true;
+      pending.fail(closed());
+    } else {
+      fail(failure);
+    }
+  }
+
   /** Reports a fatal error, unless the replica is closing: the next start then replays the log. */
   private void fail(Throwable why) {
     if (!closing) {
@@ -358,37 +524,75 @@ public final class EventualReplica implements AutoCloseable {
     }
     if (now - sweptNanos >= SWEEP_INTERVAL.toNanos() || store.needsSweep()) {
       sweptNanos = now;
-      store.drop(dropped);
-      if (store.sweep(HybridLogicalClock.at(parts.platform().clock().wallMillis()), purgeBefore)) {
+      if (sweep()) {
         sweptNanos = now - SWEEP_INTERVAL.toNanos();
         merging.run();
       }
     }
     boolean isDue = now - syncedNanos >= parts.replica().syncInterval().toNanos();
-    if (isDue && merged > synced && !isSyncing) {
+    if (isDue && !isSyncing && (merged > synced || hasUnmarkedTimes())) {
       syncedNanos = now;
       long index = merged;
+      long purged = store.purgedUntil();
+      long shared = store.sharedUntil();
       store.mark(index);
+      markedPurged = purged;
+      markedShared = shared;
       isSyncing = true;
       parts.platform().scheduler().execute(() -> sync(index));
     }
   }
 
+  /** Returns whether more work is due. Damage ends the sweep, but need not keep writes out. */
+  private boolean sweep() {
+    try {
+      store.drop(dropped);
+      boolean hasMore = store.sweep(stamps.wall());
+      Fullness own = parts.admission().own();
+      boolean isFull = isFull();
+      boolean isLow = isFull || (own != null && (own.memory().isLow() || own.disk().isLow()));
+      long before = horizon.advance(store.takeOldestDeletion(), isLow, isFull);
+      return store.purge(before, isFull) || hasMore;
+    } catch (KvException e) {
+      if (e.outcome() != Outcome.NOT_APPLIED || !record(e)) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /** An idle replica stops writing once the stored record covers its latest write. */
+  private boolean hasUnmarkedTimes() {
+    return store.purgedUntil() > markedPurged
+        || (store.sharedUntil() > markedShared && markedShared <= store.latest());
+  }
+
   private void sync(long index) {
     try {
       engine.sync();
-      log.saveSnapshotMetadata(new SnapshotMetadata(index, TERM, Bytes.EMPTY, List.of()));
-      log.appliedDurably(index);
-      synced = index;
+    } catch (KvException e) {
+      onFailure(e, false);
+      isSyncing = false;
+      return;
+    } catch (RuntimeException | Error e) {
+      fail(e);
+      return;
+    }
+    try {
+      release(index);
     } catch (RuntimeException | Error e) {
       fail(e);
     }
     isSyncing = false;
   }
 
-  /** Allows purging the tombstones before a hybrid time, because all replicas have them. */
-  void allowPurgeBefore(long hybridTime) {
-    purgeBefore = hybridTime;
+  /** Releases log entries, unless the replica is closed and a successor may be replaying them. */
+  private synchronized void release(long index) {
+    if (index > synced && !closing) {
+      log.saveSnapshotMetadata(new SnapshotMetadata(index, TERM, Bytes.EMPTY, List.of()));
+      log.appliedDurably(index);
+      synced = index;
+    }
   }
 
   /**
@@ -413,34 +617,54 @@ public final class EventualReplica implements AutoCloseable {
    */
   @Override
   public void close() {
-    closing = true;
+    synchronized (this) {
+      closing = true;
+    }
     pending.fail(closed());
-    store.pages().close();
-    engine.close();
+    try {
+      store.pages().close();
+      engine.close();
+    } catch (KvException e) {
+      // The log still has the writes that a damaged engine cannot sync.
+      if (damage == null && e.code() != ErrorCode.DAMAGED) {
+        throw e;
+      }
+      LOG.log(System.Logger.Level.DEBUG, "closing a damaged engine failed", e);
+    }
+  }
+
+  /** Closes the replica, and returns once another one may append to its log. Blocks. */
+  void closeForSuccessor() {
+    close();
+    onLoop(() -> {});
+  }
+
+  private void onLoop(Runnable task) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    parts
+        .consensus()
+        .execute(
+            () -> {
+              task.run();
+              done.complete(null);
+            });
+    parts.consensus().await(done);
   }
 
   private static KvException closed() {
     return new KvException(
         ErrorCode.UNAVAILABLE,
         Outcome.IN_DOUBT,
-        "the replica was closed before the write completed");
+        "the replica was closed or damaged before the write completed");
   }
 
   /** Closes the replica and deletes its log entries and files. */
   public void destroy() {
     close();
     // Forget the group on the loop, so that no append can follow.
-    CompletableFuture<Void> forgotten = new CompletableFuture<>();
-    parts
-        .consensus()
-        .execute(
-            () -> {
-              parts.log().forget(spec.number());
-              forgotten.complete(null);
-            });
-    parts.consensus().await(forgotten);
+    onLoop(() -> parts.log().forget(spec.number()));
     // Sync first, or a restart could find the group in the log but its engine empty.
     parts.log().sync();
-    home.destroy();
+    files.destroy();
   }
 }

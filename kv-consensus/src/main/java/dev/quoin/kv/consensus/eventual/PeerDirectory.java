@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.eventual;
 
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import org.jspecify.annotations.Nullable;
 
 /** The liveness of the cluster's nodes, by node id, as eventual replicas need it. Thread-safe. */
@@ -15,4 +16,13 @@ public interface PeerDirectory {
 
   /** Returns whether a node may be missing writes of a group, or is unreachable or leaving. */
   boolean isBehind(String id, long group);
+
+  /** Returns the state of a node's replica, or null if the node is unreachable. */
+  @Nullable ReplicaHealth health(String id, long group);
+
+  /**
+   * Returns whether some node may have a replica that has left a group and has not handed over its
+   * writes yet. That is possible for every member of the cluster that is unreachable.
+   */
+  boolean mayAwaitHandoff(long group);
 }

@@ -95,7 +95,7 @@ final class PendingWrites {
     write.done().complete(winner);
   }
 
-  /** Fails all pending writes, in arrival order. */
+  /** Fails all pending writes, in arrival order. They still count in {@link #bytes}. */
   void fail(KvException why) {
     all.values().stream()
         .sorted(Comparator.comparingLong(Write::number))

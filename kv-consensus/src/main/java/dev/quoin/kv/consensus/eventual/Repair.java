@@ -5,6 +5,7 @@ import dev.quoin.kv.consensus.eventual.RepairState.PeerState;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.state.ContentPages;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * Schedules anti-entropy, by which each local replica pulls the writes that it is missing from its
@@ -25,11 +27,8 @@ public final class Repair {
   /** A difference that persists for this long is not caused by writes in flight. */
   static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
-  /**
-   * The longest time without a complete session. Under constant writes the digests always differ,
-   * so after this time all differences are fetched.
-   */
-  private static final Duration MAX_UNSYNCED_TIME = Duration.ofMinutes(10);
+  /** How long a peer that is catching up is left to converge before it is asked all the same. */
+  private static final Duration MAX_SKIPPED_TIME = Duration.ofSeconds(30);
 
   /** The delay before an urgent session that failed is retried. */
   static final Duration RETRY_DELAY = Duration.ofMillis(200);
@@ -81,14 +80,32 @@ public final class Repair {
     calls.serve(this, stamps);
   }
 
-  static long[] sums(EventualReplica replica) {
-    ContentPages pages = replica.store().pages();
-    long[] sums = pages.sums();
-    while (sums == null) {
-      pages.computeDigest();
-      sums = pages.sums();
+  /** Reads a replica's cells, and records the damage that keeps it from doing so. */
+  static <T> T read(EventualReplica replica, Function<ContentPages, T> reader) {
+    try {
+      return reader.apply(replica.store().pages());
+    } catch (KvException e) {
+      replica.record(e);
+      throw e;
     }
-    return sums;
+  }
+
+  static long[] sums(EventualReplica replica) {
+    return read(
+        replica,
+        pages -> {
+          long[] sums = pages.sums();
+          while (sums == null) {
+            KvException damage = replica.damage();
+            if (damage != null) {
+              // Another attempt would count the readable cells twice.
+              throw damage;
+            }
+            pages.computeDigest();
+            sums = pages.sums();
+          }
+          return sums;
+        });
   }
 
   /** Starts computing a replica's digest in the background, unless that is in progress. */
@@ -103,7 +120,7 @@ public final class Repair {
                 try {
                   sums(replica);
                 } catch (KvException e) {
-                  // The replica is closing, or is damaged, which the next read will report.
+                  // The replica is closing, or has recorded its damage.
                 }
                 state.isComputingDigest = false;
               });
@@ -157,6 +174,12 @@ public final class Repair {
             });
   }
 
+  /** Returns whether a peer had all the writes that it has ever acknowledged when last synced. */
+  public boolean wasWhole(long group, String id) {
+    PeerState peer = state(group).peers.get(id);
+    return peer != null && !peer.wasRefilling;
+  }
+
   /**
    * Makes the sessions with a peer urgent until {@link #hasSynced} holds for an epoch. Under
    * constant writes, routine sessions are rarely complete.
@@ -169,14 +192,23 @@ public final class Repair {
     }
   }
 
-  /** Records the hybrid time up to which a peer has all of a local replica's writes. */
-  void recordPeerProgress(EventualReplica replica, String node, long hybridTime) {
+  /** Records how much of a local replica's writes a peer has. */
+  void recordPeerProgress(EventualReplica replica, String node, EventualCalls.Progress progress) {
+    if (progress.deletedUntil() > stamps.now()) {
+      // The times are from before a restart of this node, whose clock was ahead.
+      return;
+    }
     state(replica.group())
         .peers
         .forEach(
             (id, peer) -> {
               if (node.equals(Members.name(id))) {
-                peer.sharedUntil = Math.max(peer.sharedUntil, hybridTime);
+                peer.sharedUntil = Math.max(peer.sharedUntil, progress.fetchedUntil());
+                peer.deletesSharedUntil =
+                    Math.max(peer.deletesSharedUntil, progress.deletedUntil());
+                // The stamp of a write is a little older than its arrival.
+                long skew = HybridLogicalClock.at(stamps.timing().maxSkew().toMillis());
+                replica.store().recordShared(peer.sharedUntil - skew);
               }
             });
   }
@@ -185,15 +217,21 @@ public final class Repair {
   public void tick(Collection<EventualReplica> replicas) {
     long now = clock.nanos();
     for (EventualReplica replica : replicas) {
-      if (replica.isRetired()) {
+      if (replica.isRetired() || replica.isObsolete()) {
         continue;
       }
       RepairState state = state(replica.group());
       Members members = replica.configuration().members();
+      boolean isFull = replica.isFull();
+      if (state.wasFull && !isFull) {
+        state.behindNanos = Math.max(1, now);
+        state.peers.values().forEach(peer -> peer.restsUntilNanos = now);
+      }
+      state.wasFull = isFull;
       Set<String> live = new HashSet<>(Set.of(others.self()));
       for (String id : members.all()) {
         if (!id.equals(others.self())) {
-          PeerState peer = state.peers.computeIfAbsent(id, unseen -> new PeerState());
+          PeerState peer = state.peers.computeIfAbsent(id, unseen -> new PeerState(now));
           checkPeer(replica, state, id, peer, now);
           if (others.isLive(id)) {
             live.add(id);
@@ -201,8 +239,15 @@ public final class Repair {
         }
       }
       state.peers.keySet().retainAll(members.all());
-      updateBehind(state, members, live, now);
-      advancePurgeTime(replica, state);
+      updateBehind(replica.group(), state, members, live, now);
+      replica
+          .horizon()
+          .confirm(
+              state.peers.values().stream()
+                  .mapToLong(peer -> peer.deletesSharedUntil)
+                  .min()
+                  .orElse(stamps.now()),
+              () -> others.mayAwaitHandoff(replica.group()));
       // Without a live peer, no comparison computes it.
       if (replica.store().takeNeedsDigest()) {
         startComputingDigest(replica);
@@ -215,11 +260,12 @@ public final class Repair {
     boolean isLive = others.isLive(id);
     if (isLive && !peer.wasLive) {
       peer.isUrgent = true;
+      peer.restsUntilNanos = now;
       // Give a returning peer time to announce that it is catching up.
       peer.nextNanos = isBehind(replica.group()) ? now : now + SETTLE_TIME.toNanos() / 2;
     }
     peer.wasLive = isLive;
-    if (now - peer.syncedNanos >= MAX_UNSYNCED_TIME.toNanos()) {
+    if (now - peer.syncedNanos >= stamps.timing().maxUnsynced().toNanos()) {
       peer.isUrgent = true;
     }
     if (peer.epoch < Math.max(replica.configuration().since(), peer.awaitedEpoch)) {
@@ -227,10 +273,21 @@ public final class Repair {
       makeUrgent(peer);
     }
     // Skip a peer that is catching up: it has few writes of its own and will converge soon.
-    boolean isUseful = !others.isBehind(id, replica.group()) || isBehind(replica.group());
+    ReplicaHealth health = others.health(id, replica.group());
+    boolean isUseful =
+        health == ReplicaHealth.HEALTHY
+            || health == ReplicaHealth.FULL
+            || isBehind(replica.group())
+            || replica.isRefilling()
+            || now - peer.attemptedNanos >= MAX_SKIPPED_TIME.toNanos();
+    if (replica.isRefilling() && peer.syncedNanos == 0) {
+      makeUrgent(peer);
+    }
     if (isLive
         && isUseful
         && !state.isBusy
+        && !replica.isParked()
+        && now - peer.restsUntilNanos >= 0
         && now - peer.nextNanos >= 0
         && busy.size() < MAX_SESSIONS) {
       // Sync with one peer at a time, so that no write is fetched twice.
@@ -243,16 +300,24 @@ public final class Repair {
 
   /**
    * Marks a replica as behind while it cannot reach a majority, and clears the mark once it has
-   * synced with all live peers.
+   * fetched what it has room for from all live peers that can supply it.
    */
-  private void updateBehind(RepairState state, Members members, Set<String> live, long now) {
+  private void updateBehind(
+      long group, RepairState state, Members members, Set<String> live, long now) {
     if (!members.isMajority(live)) {
       state.behindNanos = Math.max(1, now);
     } else if (state.behindNanos != 0) {
       boolean hasSynced = true;
       for (String id : live) {
         PeerState peer = state.peers.get(id);
-        if (peer != null && peer.syncedNanos - state.behindNanos <= 0) {
+        ReplicaHealth health = others.health(id, group);
+        if (peer == null
+            || peer.isUnreadable
+            || health == ReplicaHealth.DAMAGED
+            || health == ReplicaHealth.STALLED) {
+          continue;
+        }
+        if ((state.wasFull ? peer.coveredNanos : peer.syncedNanos) - state.behindNanos <= 0) {
           // A routine session is never complete while this replica has writes that the peer lacks,
           // and the peer does not fetch those from a replica that is behind.
           hasSynced = false;
@@ -266,24 +331,5 @@ public final class Repair {
   private static void makeUrgent(PeerState peer) {
     peer.isUrgent = true;
     peer.nextNanos = Math.min(peer.nextNanos, peer.attemptedNanos + RETRY_DELAY.toNanos());
-  }
-
-  /**
-   * Advances the time before which tombstones may be purged. Every peer must have synced past a
-   * tombstone twice, because after the first round a replica may have got the deleted entry back
-   * from a peer that did not have the tombstone yet.
-   */
-  private void advancePurgeTime(EventualReplica replica, RepairState state) {
-    long sharedUntil =
-        state.peers.values().stream()
-            .mapToLong(peer -> peer.sharedUntil)
-            .min()
-            .orElse(stamps.now());
-    if (sharedUntil > state.mark) {
-      // A tombstone may arrive late, with a stamp from before the mark.
-      replica.allowPurgeBefore(state.lastMark - HybridLogicalClock.at(Stamps.MAX_AGE.toMillis()));
-      state.lastMark = state.mark;
-      state.mark = stamps.now();
-    }
   }
 }

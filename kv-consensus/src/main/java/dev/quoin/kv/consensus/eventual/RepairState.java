@@ -18,6 +18,30 @@ final class RepairState {
     long nextNanos;
     long attemptedNanos;
 
+    /** No session begins before this, however urgent, after a failure or with a full replica. */
+    volatile long restsUntilNanos;
+
+    /** The number of consecutive sessions that failed. */
+    int failures;
+
+    /** Whether the last session failed because the peer cannot read its data. */
+    volatile boolean isUnreadable;
+
+    /** The size of the pages to ask for, which shrinks while they do not fit. */
+    int pageBytes = AntiEntropySession.MAX_PAGE_BYTES;
+
+    /** The state after which a session with a full replica can find nothing new, or null. */
+    AntiEntropySession.@Nullable Standstill standstill;
+
+    /** When the last session began that fetched all that the local replica had room for, or 0. */
+    volatile long coveredNanos;
+
+    /** The peer's hybrid time at that session. */
+    volatile long deletedUntil;
+
+    /** Whether the peer lacked writes of its damaged predecessor in the last complete session. */
+    volatile boolean wasRefilling;
+
     /** The number of consecutive sessions in which buckets differed but no write was missing. */
     int fruitlessRounds;
 
@@ -38,6 +62,15 @@ final class RepairState {
 
     /** The hybrid time up to which the peer has all of the local replica's writes. */
     volatile long sharedUntil;
+
+    /** The hybrid time up to which the peer holds no entry that the local replica has deleted. */
+    volatile long deletesSharedUntil;
+
+    PeerState(long now) {
+      this.nextNanos = now;
+      this.attemptedNanos = now;
+      this.restsUntilNanos = now;
+    }
   }
 
   final Map<String, PeerState> peers = new ConcurrentHashMap<>();
@@ -50,10 +83,8 @@ final class RepairState {
   final AtomicLong entries = new AtomicLong();
   final AtomicLong bytes = new AtomicLong();
 
-  /** The last two hybrid times that the peers had to sync past before tombstones are purged. */
-  long lastMark;
-
-  long mark;
+  /** Whether the replica was full at the last tick. */
+  boolean wasFull;
 
   RepairState(long now) {
     this.behindNanos = now;

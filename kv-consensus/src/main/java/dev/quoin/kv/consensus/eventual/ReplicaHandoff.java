@@ -3,88 +3,87 @@ package dev.quoin.kv.consensus.eventual;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.state.ContentPages;
-import dev.quoin.kv.core.state.ContentPages.Page;
 import dev.quoin.kv.core.state.ContentPages.Position;
-import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the writes of a replica that has left its group to a current member. The replica may have
- * accepted writes during a partition that no member has yet. Not thread-safe.
+ * Sends the writes of a replica that has left its group to the current members. The replica may
+ * have accepted writes during a partition that no member has yet. Not thread-safe.
  */
 public final class ReplicaHandoff {
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final int PAGE_BYTES = 1 << 20;
+  /** The pause after a failure, which lasts for as long as the members are full. */
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final EventualCalls calls;
   private final PeerDirectory others;
+  private final Stamps stamps;
   private final EventualReplica replica;
   private final long since;
-  private final Clock clock;
-  private final Executor diskExecutor;
-  private CompletableFuture<Boolean> inFlight = CompletableFuture.completedFuture(false);
+  private final Platform platform;
+
+  /** The first write that no member has confirmed, or null after the last. */
+  private volatile @Nullable Position next = ContentPages.BEGIN;
+
+  private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
+  private long retryNanos;
 
   /**
    * Creates a handoff, which {@link #isDone} starts.
    *
-   * @param sharedUntil the hybrid time up to which some peer already has all of the replica's
+   * @param sharedUntil the hybrid time up to which some member already has all of the replica's
    *     writes
-   * @param diskExecutor runs tasks that may block on the disk
    */
   public ReplicaHandoff(
       EventualCalls calls,
       PeerDirectory others,
+      Stamps stamps,
       EventualReplica replica,
       long sharedUntil,
-      Clock clock,
-      Executor diskExecutor) {
+      Platform platform) {
     this.calls = calls;
     this.others = others;
+    this.stamps = stamps;
     this.replica = replica;
     // A write may arrive long after its sender stamped it, so start earlier by the maximum age.
-    this.since = Math.max(0, sharedUntil - HybridLogicalClock.at(Stamps.MAX_AGE.toMillis()));
-    this.clock = clock;
-    this.diskExecutor = diskExecutor;
+    long maxAge = HybridLogicalClock.at(stamps.timing().maxAge().toMillis());
+    this.since = Math.max(0, sharedUntil - maxAge);
+    this.platform = platform;
+    this.retryNanos = platform.clock().nanos();
   }
 
-  /** Starts or retries the transfer if needed; returns true once a member has all writes. */
+  /** Starts or resumes the transfer if needed; returns true once the members have all writes. */
   public boolean isDone(CatalogState state) {
     if (!replica.retire() || !inFlight.isDone()) {
       return false;
-    }
-    if (!inFlight.isCompletedExceptionally() && inFlight.join()) {
+    } else if (next == null) {
       return true;
     }
-    Members members = Members.of(state, replica.group());
-    // Skip this node: it may be rejoining the group, but with a new replica.
-    String target =
-        members.after().stream()
-            .filter(id -> !id.equals(others.self()) && others.isLive(id))
-            .findFirst()
-            .orElse(null);
-    if (target != null) {
-      inFlight = send(Members.name(target), state.epoch(), ContentPages.BEGIN);
+    long now = platform.clock().nanos();
+    HandoffTarget target = HandoffTarget.choose(state, replica.group(), others);
+    if (target != null && now - retryNanos >= 0) {
+      retryNanos = now + RETRY_DELAY.toNanos();
+      inFlight = send(target);
     }
     return false;
   }
 
-  private CompletableFuture<Boolean> send(String node, long epoch, @Nullable Position from) {
+  private CompletableFuture<Void> send(HandoffTarget target) {
+    Position from = next;
     if (from == null) {
-      return CompletableFuture.completedFuture(true);
+      return CompletableFuture.completedFuture(null);
     }
+    long sharedUntil = replica.store().sharedUntil();
     return CompletableFuture.supplyAsync(
-            () -> replica.store().pages().since(since, from, PAGE_BYTES), diskExecutor)
+            () -> Repair.read(replica, pages -> pages.since(since, from, HandoffTarget.PAGE_BYTES)),
+            platform.scheduler()::execute)
         .thenCompose(
-            page -> store(node, epoch, page).thenCompose(done -> send(node, epoch, page.next())));
-  }
-
-  private CompletableFuture<Void> store(String node, long epoch, Page page) {
-    return page.cells().isEmpty()
-        ? CompletableFuture.completedFuture(null)
-        : calls.store(
-            node, replica.group(), epoch, page.cells(), clock.nanos() + TIMEOUT.toNanos());
+            page ->
+                target
+                    .send(page.cells(), sharedUntil, calls, stamps, platform.clock())
+                    .thenRun(() -> next = page.next()))
+        .thenCompose(done -> send(target));
   }
 }

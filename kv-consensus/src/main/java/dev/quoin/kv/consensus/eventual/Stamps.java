@@ -15,23 +15,46 @@ import java.util.Collection;
  * beat one later write elsewhere. Thread-safe.
  */
 public final class Stamps {
-  /** The maximum age of a client's stamp, which is far below the lifetime of a tombstone. */
-  public static final Duration MAX_AGE = Duration.ofMinutes(5);
+  /** How far a stamp may be ahead of the wall clock and still be the start of a time to live. */
+  private static final long MAX_EXPIRY_LEAD = HybridLogicalClock.at(5_000);
 
   private final HybridLogicalClock clock;
   private final Clock time;
   private final int node;
+  private final Timing timing;
 
   /** Creates a node's clock. The hash of its name breaks ties between writes with the same time. */
-  public Stamps(Clock clock, String name) {
+  public Stamps(Clock clock, String name, Timing timing) {
+    this.timing = timing;
     this.time = clock;
     this.clock = new HybridLogicalClock(clock, 0);
     this.node = (int) KeyHash.of(Bytes.utf8(name));
   }
 
-  ValueHeader next() {
+  /** Returns a new stamp. Its ordinal is odd for a strong write and even for a fast one. */
+  ValueHeader next(boolean isStrong) {
     long time = clock.next();
-    return new ValueHeader(time, node, time, ValueHeader.NEVER);
+    return new ValueHeader(time, isStrong ? node | 1 : node & ~1, time, ValueHeader.NEVER);
+  }
+
+  /** Returns whether this node may have accepted a write as a fast one. */
+  boolean mayBeOwnFast(ValueHeader header) {
+    return header.ordinal() == 0 || header.ordinal() == (node & ~1);
+  }
+
+  /**
+   * Returns a stamp with the expiry of a write. The wall clock judges it, so it also starts the
+   * time to live while stamps run ahead, which one wrong clock can cause for hours. Otherwise the
+   * stamp does, so that all copies of a write are identical.
+   */
+  ValueHeader withLifespan(ValueHeader stamp, long lifespan) {
+    if (lifespan == ValueHeader.NEVER) {
+      return stamp;
+    }
+    long wall = wall();
+    long start = stamp.timestamp() - wall > MAX_EXPIRY_LEAD ? wall : stamp.timestamp();
+    ValueHeader started = new ValueHeader(0, 0, start, ValueHeader.NEVER);
+    return stamp.expiringAt(started.withLifespan(lifespan, ValueHeader.NEVER).expiresAtMillis());
   }
 
   /** Returns a new hybrid time, for a write that another replica will store. */
@@ -42,6 +65,15 @@ public final class Stamps {
   /** Returns the wall-clock time in hybrid format, ignoring observed stamps. Used for expiry. */
   long wall() {
     return HybridLogicalClock.at(time.wallMillis());
+  }
+
+  /** Returns the wall-clock time of a while ago, in hybrid format. */
+  long ago(Duration time) {
+    return wall() - HybridLogicalClock.at(time.toMillis());
+  }
+
+  public Timing timing() {
+    return timing;
   }
 
   /** Returns the current hybrid time. */

@@ -91,6 +91,16 @@ public final class Admission {
   }
 
   /**
+   * Returns how much index memory new keys of a local replica may still take; 0 or less if none.
+   */
+  public long spareMemoryBytes(long group) {
+    Fullness own = own();
+    return fullIndex(group) != null
+        ? 0
+        : own == null ? Long.MAX_VALUE : own.memory().spareBytes(Priority.DATA);
+  }
+
+  /**
    * Admits a command that this node is about to propose.
    *
    * @param peers the other nodes that vote in the group
@@ -170,11 +180,6 @@ public final class Admission {
     boolean needsMemory = growth.memoryBytes() > 0;
     boolean needsDisk = growth.diskBytes() > 0;
     if (needsMemory && !fullness.memory().allows(growth.memoryPriority())) {
-      if (growth.memoryPriority() == Priority.TOMBSTONES) {
-        return noSpace(
-            "the index memory of node %s is full (%s), and a delete in an eventual pool needs more of it until its tombstone is purged; drop a keyspace, or give the node a larger heap"
-                .formatted(report.node, fullness.memory().describe()));
-      }
       return noSpace(
           fullness.memory().isFull() ? fullness.memoryWarning(report.node) : null, report);
     } else if (needsDisk && !fullness.disk().allows(growth.diskPriority())) {

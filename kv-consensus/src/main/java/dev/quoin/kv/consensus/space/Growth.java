@@ -87,14 +87,15 @@ final class Growth {
     return this;
   }
 
-  /** Adds the writes to an eventual shard. A tombstone stays in both indexes until it is purged. */
+  /** Adds the writes to an eventual shard. A tombstone takes the place of its key's entry. */
   Growth add(List<Cell> cells) {
     for (Cell cell : cells) {
       if (cell.isTombstone()) {
-        memoryBytes +=
-            (stored.contains(cell.keyspace(), cell.key()) ? 1L : 2L) * MEMORY_BYTES_PER_KEY;
-        memoryPriority = memoryPriority == Priority.DATA ? Priority.DATA : Priority.TOMBSTONES;
-      } else {
+        if (!stored.contains(cell.keyspace(), cell.key())) {
+          memoryBytes += MEMORY_BYTES_PER_KEY;
+          memoryPriority = memoryPriority == Priority.DATA ? Priority.DATA : Priority.TOMBSTONES;
+        }
+      } else if (!cell.isDeletion()) {
         addEntry(cell.keyspace(), cell.key(), cell.valueBytes(), cell.expires());
       }
     }

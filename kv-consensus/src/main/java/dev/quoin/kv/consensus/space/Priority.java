@@ -11,7 +11,7 @@ public enum Priority {
   /** Writes that add data. They stop at the limit. */
   DATA(0),
 
-  /** Deletes in an eventual pool, whose tombstones take more memory than the entries did. */
+  /** Tombstones for keys that an eventual replica lacks, and that another one may have. */
   TOMBSTONES(1),
 
   /** Locks, accounts, changes of expiry and the repair of a shard. They use the headroom. */

@@ -9,7 +9,6 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.LastWriteWinsStore;
 import dev.quoin.kv.spi.storage.Durability;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +16,6 @@ import java.util.stream.LongStream;
 
 /** A replica of an eventual shard. Its log has one command, a list of puts and tombstones. */
 final class EventualShard implements Machine {
-  private static final Duration GRACE = Duration.ofSeconds(1);
-
   private final Storage storage = new Storage();
   private final List<List<Cell>> log = new ArrayList<>();
   private LastWriteWinsStore store = open();
@@ -46,7 +43,7 @@ final class EventualShard implements Machine {
   }
 
   private LastWriteWinsStore open() {
-    return LastWriteWinsStore.open(storage.engine(), Durability.BUFFERED, GRACE);
+    return LastWriteWinsStore.open(storage.engine(), Durability.BUFFERED);
   }
 
   @Override
@@ -77,7 +74,8 @@ final class EventualShard implements Machine {
     store.mark(log.size());
     Map<?, ?> rows = storage.rows();
     // Each replica sweeps at its own pace, so a sweep only has to accept what was stored.
-    store.sweep(HybridLogicalClock.at(60_000), Long.MAX_VALUE);
+    store.sweep(HybridLogicalClock.at(60_000));
+    store.purge(Long.MAX_VALUE, true);
     return rows;
   }
 

@@ -8,6 +8,7 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.state.Cell;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +16,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class BatchSizeTest {
+  private static final Stamps STAMPS =
+      new Stamps(Platform.system().clock(), "n1", new Timing(Duration.ofHours(1)));
+
   @Test
   void sizeIsThatOfTheCells() {
     Random random = new Random(Seeds.next("batch sizes"));
@@ -31,7 +35,7 @@ class BatchSizeTest {
       }
       BatchOperation batch = new BatchOperation(1 + random.nextInt(300), writes.build().writes());
       List<Cell> cells =
-          Change.batch(batch).cells().apply(new ValueHeader(1, 0, 1, ValueHeader.NEVER));
+          Change.batch(batch, STAMPS).cells().apply(new ValueHeader(1, 0, 1, ValueHeader.NEVER));
 
       BatchSize size = BatchSize.atLeast(batch);
 

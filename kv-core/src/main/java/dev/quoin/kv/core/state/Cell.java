@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.WriteCost;
 import java.util.List;
@@ -29,6 +30,22 @@ public record Cell(int keyspace, Bytes key, Bytes stored) {
     return put(keyspace, key, header.expiringAt(TOMBSTONE_EXPIRY), Bytes.EMPTY);
   }
 
+  /** Returns the tombstone that replaces this entry at its expiry. It keeps the version. */
+  Cell expired(ValueHeader header) {
+    long timestamp = Math.max(header.timestamp(), endOf(header));
+    return removal(
+        keyspace,
+        key,
+        new ValueHeader(header.index(), header.ordinal(), timestamp, ValueHeader.NEVER));
+  }
+
+  /** Returns the hybrid time at which a tombstone or an expiring entry deletes its key. */
+  static long endOf(ValueHeader header) {
+    long end =
+        isRemoval(header) ? header.timestamp() : HybridLogicalClock.at(header.expiresAtMillis());
+    return Math.max(header.index(), end);
+  }
+
   /** Verifies the cell and returns its header. Throws DAMAGED or FORMAT_TOO_NEW. */
   public ValueHeader header() {
     return ValueHeader.decode("d" + keyspace, key, stored);
@@ -38,6 +55,11 @@ public record Cell(int keyspace, Bytes key, Bytes stored) {
   public boolean isTombstone() {
     return stored.length() == ValueHeader.MAX_BYTES
         && ValueHeader.expiresAtMillis(stored) == TOMBSTONE_EXPIRY;
+  }
+
+  /** Returns whether the cell is a tombstone of a key or of a range. */
+  public boolean isDeletion() {
+    return keyspace == RangeTombstone.KEYSPACE || isTombstone();
   }
 
   /** Returns whether the cell has an expiry, without verifying its checksum. */

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,24 @@ public final class ContentPages implements AutoCloseable {
   /** The maximum number of keys examined for a page, which bounds its time if few keys differ. */
   private static final int MAX_EXAMINED = 200_000;
 
+  /** The cells that a requester has room for. The ordinals are sent between nodes. */
+  public enum Scope {
+    ALL,
+
+    /** Writes of the keys that it holds. Its summary also has a fingerprint of each key. */
+    HELD_KEYS,
+
+    /** Deletions of those keys. */
+    DELETIONS;
+
+    /** Returns whether the scope includes a cell, given whether the requester holds its key. */
+    public boolean includes(Cell cell, BooleanSupplier isHeld) {
+      return this == ALL
+          || cell.keyspace() == RangeTombstone.KEYSPACE
+          || ((this == HELD_KEYS || cell.isTombstone()) && isHeld.getAsBoolean());
+    }
+  }
+
   /** A position in keyspace and key order. The key need not exist. */
   public record Position(int keyspace, Bytes key) {}
 
@@ -44,7 +63,7 @@ public final class ContentPages implements AutoCloseable {
    * @param to the end of the range, exclusive, or null if it is unbounded
    * @param known the salted fingerprints of the cells
    */
-  public record Summary(Position from, @Nullable Position to, List<Integer> known) {
+  public record Summary(Position from, @Nullable Position to, List<Integer> known, Scope scope) {
     public Summary {
       known = List.copyOf(known);
     }
@@ -153,8 +172,7 @@ public final class ContentPages implements AutoCloseable {
         cell -> {
           ValueHeader header = cell.intactHeader();
           if (header != null
-              && (Long.compareUnsigned(header.index(), hybridTime) >= 0
-                  || Cell.isRemoval(header))) {
+              && (Long.compareUnsigned(header.index(), hybridTime) >= 0 || cell.isDeletion())) {
             if (bytes[0] >= maxBytes) {
               next[0] = new Position(cell.keyspace(), cell.key());
               return false;
@@ -168,7 +186,7 @@ public final class ContentPages implements AutoCloseable {
   }
 
   /** Copies a cell, which may be a view of an array that also holds the entries around it. */
-  private static Cell detached(Cell cell) {
+  public static Cell detached(Cell cell) {
     return new Cell(
         cell.keyspace(),
         Bytes.copyOf(cell.key().asByteBuffer()),
@@ -194,7 +212,8 @@ public final class ContentPages implements AutoCloseable {
         != null;
   }
 
-  private void scanAll(Position from, Predicate<Cell> visitor) {
+  /** Visits the cells of all keyspaces from a position on, until the visitor returns false. */
+  void scanAll(Position from, Predicate<Cell> visitor) {
     for (int keyspace : keyspaces()) {
       if (keyspace >= from.keyspace()) {
         Position first = keyspace == from.keyspace() ? from : new Position(keyspace, Bytes.EMPTY);
@@ -216,7 +235,7 @@ public final class ContentPages implements AutoCloseable {
     ValueHeader header = cell.intactHeader();
     return header == null || Cell.isRemoval(header) || !header.isExpiredAt(now)
         ? cell
-        : Cell.removal(cell.keyspace(), cell.key(), header);
+        : cell.expired(header);
   }
 
   /**
@@ -226,23 +245,26 @@ public final class ContentPages implements AutoCloseable {
    * @param salt a new value for each comparison, because shortened fingerprints can collide
    * @param now the hybrid time that decides which entries have expired
    */
-  public Summary summary(Position from, BitSet buckets, long salt, long now) {
+  public Summary summary(Position from, BitSet buckets, long salt, long now, Scope scope) {
     List<Integer> known = new ArrayList<>();
     Position[] end = new Position[1];
     int[] examined = new int[1];
     scanAll(
         from,
         cell -> {
-          if (known.size() == MAX_SUMMARY_KEYS || examined[0]++ == MAX_EXAMINED) {
+          if (known.size() >= MAX_SUMMARY_KEYS || examined[0]++ == MAX_EXAMINED) {
             end[0] = new Position(cell.keyspace(), cell.key());
             return false;
           }
           if (buckets.get(ContentDigest.bucket(hash(cell)))) {
             known.add(ContentDigest.salted(fingerprint(asOf(now, cell)), salt));
+            if (scope != Scope.ALL) {
+              known.add(ContentDigest.salted(hash(cell), salt));
+            }
           }
           return true;
         });
-    return new Summary(from, end[0], known);
+    return new Summary(from, end[0], known, scope);
   }
 
   /**
@@ -269,7 +291,11 @@ public final class ContentPages implements AutoCloseable {
             return false;
           }
           long fingerprint = buckets.get(ContentDigest.bucket(hash(cell))) ? fingerprint(cell) : 0;
-          if (fingerprint != 0 && !known.contains(ContentDigest.salted(fingerprint, salt))) {
+          if (fingerprint != 0
+              && !known.contains(ContentDigest.salted(fingerprint, salt))
+              && summary
+                  .scope()
+                  .includes(cell, () -> known.contains(ContentDigest.salted(hash(cell), salt)))) {
             if (bytes[0] >= maxBytes) {
               next[0] = new Position(cell.keyspace(), cell.key());
               return false;

@@ -6,7 +6,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
-import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Export;
@@ -24,13 +23,12 @@ import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
-import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -40,21 +38,22 @@ import org.jspecify.annotations.Nullable;
  * times; for each key, the greatest version wins. Engines of any kind that receive the same writes
  * have equal entries.
  *
- * <p>Calls of {@link #merge}, {@link #sweep}, {@link #drop}, {@link #rebuildDigest} and {@link
- * #mark} must be serialized. Other methods are thread-safe. The caller closes the engine.
+ * <p>Calls of {@link #merge}, {@link #sweep}, {@link #purge}, {@link #takeOldestDeletion}, {@link
+ * #drop}, {@link #rebuildDigest} and {@link #mark} must be serialized. Other methods are
+ * thread-safe. The caller closes the engine.
  */
 public final class LastWriteWinsStore {
-  private static final Bytes CLOCK = Bytes.utf8("clock");
-
   /** The size at which a batch is written; below the batch limit of every engine. */
   private static final long BATCH_BYTES = 8L << 20;
 
   private static final int RECORDS_PER_STEP = 1_000;
 
+  /** The cells that are searched for each new tombstone, which keeps purges ahead of deletes. */
+  private static final int CELLS_PER_TOMBSTONE = 8;
+
   private final StorageEngine engine;
   private final Durability durability;
   private final Tables tables;
-  private final Duration grace;
   private final ContentDigest digest = new ContentDigest();
   private final ContentPages pages;
   private final AtomicBoolean needsDigest = new AtomicBoolean();
@@ -68,44 +67,57 @@ public final class LastWriteWinsStore {
   /** The number of index records that merges have added since the last sweep. */
   private long addedRecords;
 
+  private final RangeTombstones ranges;
+  private final TombstoneSearch tombstones;
+
+  /** The number of tombstones that were added since the last purge. */
+  private long addedTombstones;
+
+  private long oldestDeletion = Long.MAX_VALUE;
+  private volatile long revision;
+
   private long tickedMillis;
   private long batchNumber = 1;
 
   private volatile long latest;
   private long position;
+  private final AtomicLong purgedUntil = new AtomicLong();
+  private final AtomicLong sharedUntil = new AtomicLong();
+  private final AtomicLong purgedTombstones = new AtomicLong();
+  private final boolean isOfEarlierRelease;
 
-  private LastWriteWinsStore(StorageEngine engine, Durability durability, Duration grace) {
+  private LastWriteWinsStore(StorageEngine engine, Durability durability) {
     this.engine = engine;
     this.durability = durability;
-    this.grace = grace;
     this.tables = new Tables(engine);
     StoreLayout.claim(engine, tables.meta(), StoreLayout.MERGED, durability);
-    Bytes clock = engine.get(tables.meta(), CLOCK);
-    if (clock != null) {
-      ByteBuffer fields = MetaRecord.open(CLOCK, clock);
-      this.latest = fields.getLong();
-      this.position = fields.getLong();
-    }
+    engine.keepRoomFor(tables.meta());
+    Bytes clock = engine.get(tables.meta(), ClockRecord.KEY);
+    ClockRecord record = clock == null ? ClockRecord.NONE : ClockRecord.decode(clock);
+    this.latest = record.latest();
+    this.position = record.position();
+    this.purgedUntil.set(record.purgedUntil());
+    this.sharedUntil.set(record.sharedUntil());
+    this.isOfEarlierRelease = record.isOfEarlierRelease();
     this.pages = new ContentPages(engine, digest);
+    this.ranges = new RangeTombstones(pages);
+    this.tombstones = new TombstoneSearch(pages);
   }
 
   /**
    * Opens the store in an engine.
    *
    * @param durability the durability of its engine writes
-   * @param grace the minimum time for which tombstones are kept
    * @throws KvException WRONG_ENGINE if the engine holds another kind of store; DAMAGED or
    *     FORMAT_TOO_NEW
    */
-  public static LastWriteWinsStore open(
-      StorageEngine engine, Durability durability, Duration grace) {
-    return new LastWriteWinsStore(engine, durability, grace);
+  public static LastWriteWinsStore open(StorageEngine engine, Durability durability) {
+    return new LastWriteWinsStore(engine, durability);
   }
 
   /** Durably marks an engine that holds only entries up to {@code latest} as such a store. */
   public static void initialize(StorageEngine engine, long latest) {
-    LastWriteWinsStore store =
-        new LastWriteWinsStore(engine, StoreLayout.unlogged(engine), Duration.ZERO);
+    LastWriteWinsStore store = new LastWriteWinsStore(engine, StoreLayout.unlogged(engine));
     store.latest = latest;
     store.mark(0);
     engine.sync();
@@ -119,6 +131,49 @@ public final class LastWriteWinsStore {
   /** Returns the last position passed to {@link #mark}. */
   public long position() {
     return position;
+  }
+
+  /**
+   * Returns the hybrid time before which some replica may have purged tombstones. An older write of
+   * a key that has no cell may thus have been deleted.
+   */
+  public long purgedUntil() {
+    return purgedUntil.get();
+  }
+
+  /** Raises {@link #purgedUntil}. The next {@link #mark} stores it. */
+  public void recordPurged(long hybridTime) {
+    purgedUntil.accumulateAndGet(hybridTime, Math::max);
+  }
+
+  /** Returns the hybrid time before which another replica has every write, or 0 if unknown. */
+  public long sharedUntil() {
+    return sharedUntil.get();
+  }
+
+  /** Raises {@link #sharedUntil}. The next {@link #mark} stores it. */
+  public void recordShared(long hybridTime) {
+    sharedUntil.accumulateAndGet(hybridTime, Math::max);
+  }
+
+  /** Returns whether the store was last marked by a release that recorded neither of the two. */
+  public boolean isOfEarlierRelease() {
+    return isOfEarlierRelease;
+  }
+
+  /** Returns a number that grows whenever the cells or their digest change. */
+  public long revision() {
+    return revision;
+  }
+
+  /** Returns the number of tombstones that were purged since the store was opened. */
+  public long purgedTombstones() {
+    return purgedTombstones.get();
+  }
+
+  /** Returns the number of {@link RangeTombstone}s in force. */
+  public int rangeTombstones() {
+    return ranges.count();
   }
 
   /** Returns the digest and paged access that anti-entropy repair uses. */
@@ -154,9 +209,14 @@ public final class LastWriteWinsStore {
         if (batch.count() > 0 && batch.bytes() + cost > BATCH_BYTES) {
           write(batch);
         }
-        for (Cell cell : writes.get(i)) {
+        for (Cell given : writes.get(i)) {
           if (cost > maxBatchBytes && batch.bytes() > BATCH_BYTES) {
             write(batch);
+          }
+          RangeTombstone covering = ranges.covering(given);
+          Cell cell = covering == null ? given : covering.removal(given);
+          if (covering != null) {
+            winners[i] = Math.max(winners[i], covering.stamp().index());
           }
           long hash = ContentDigest.hash(cell.keyspace(), cell.key());
           LastWrite known = recent.find(hash, cell.keyspace(), cell.key());
@@ -176,8 +236,7 @@ public final class LastWriteWinsStore {
               table = tables.of(keyspace);
             }
             batch.put(table, cell.key(), cell.stored());
-            index(batch, cell, header, header.timestamp());
-            addedRecords += header.expiresAtMillis() == ValueHeader.NEVER ? 0 : 1;
+            track(batch, cell, header);
             changes.add(hash, weight - (last == null ? 0 : last.weight()));
             recent.put(hash, LastWrite.of(cell, header, weight, batchNumber));
             merged++;
@@ -204,9 +263,15 @@ public final class LastWriteWinsStore {
       digest.add(changes);
       changes.clear();
       batch.clear();
+      changed();
     }
     recent.written();
     batchNumber++;
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Writes are serialized.
+  private void changed() {
+    revision++;
   }
 
   /** Returns the stored write of a cell's key, or null if it is absent or damaged. */
@@ -240,20 +305,31 @@ public final class LastWriteWinsStore {
         : StoredEntry.decode(StoreLayout.table(keyspace), key, stored);
   }
 
-  /** Adds a tombstone or an expiring entry to the expiry index, so that a sweep visits it. */
-  private void index(WriteBatch batch, Cell cell, ValueHeader header, long hybridNow) {
-    if (header.expiresAtMillis() == ValueHeader.NEVER) {
-      return;
+  /** Makes a new cell known to the sweep or the purge that will have to visit it. */
+  private void track(WriteBatch batch, Cell cell, ValueHeader header) {
+    if (cell.isDeletion() || header.expiresAtMillis() != ValueHeader.NEVER) {
+      oldestDeletion = Math.min(oldestDeletion, Cell.endOf(header));
     }
-    long now = HybridLogicalClock.millis(hybridNow);
-    long due = Cell.isRemoval(header) ? now + grace.toMillis() : header.expiresAtMillis();
-    Bytes record = ExpiryIndex.key(cell.keyspace(), cell.key(), Math.max(now, due), now);
+    if (cell.keyspace() == RangeTombstone.KEYSPACE) {
+      ranges.merged(cell);
+    }
+    if (Cell.isRemoval(header)) {
+      tombstones.add(Cell.endOf(header));
+      addedTombstones++;
+    } else if (header.expiresAtMillis() != ValueHeader.NEVER) {
+      index(batch, cell, header);
+      addedRecords++;
+    }
+  }
+
+  private void index(WriteBatch batch, Cell cell, ValueHeader header) {
+    long expiry = header.expiresAtMillis();
+    // After a wrong clock, timestamps are ahead of the clock that judges the expiry.
+    long written = Math.min(expiry, HybridLogicalClock.millis(header.timestamp()));
+    Bytes record = ExpiryIndex.key(cell.keyspace(), cell.key(), expiry, Math.max(0, written));
     Bytes value = ExpiryIndex.value(cell.key());
-    batch.put(
-        tables.of(ExpiryIndex.KEYSPACE),
-        record,
-        new ValueHeader(header.index(), 0, hybridNow, ValueHeader.NEVER).encode(record, value),
-        value);
+    ValueHeader own = new ValueHeader(header.index(), 0, header.timestamp(), ValueHeader.NEVER);
+    batch.put(tables.of(ExpiryIndex.KEYSPACE), record, own.encode(record, value), value);
   }
 
   /** Returns a cell's contribution to the digest, which is 0 for a tombstone or a damaged cell. */
@@ -306,6 +382,12 @@ public final class LastWriteWinsStore {
     return cells;
   }
 
+  /** Returns whether the store has this write or a later one of its key, undamaged. */
+  public boolean has(Cell cell) {
+    LastWrite last = tables.has(cell.keyspace()) ? read(cell) : null;
+    return last != null && last.compareTo(ValueHeader.trusted(cell.stored()), cell.stored()) >= 0;
+  }
+
   /** Returns whether a key has a cell, even a tombstone or a damaged one. */
   public boolean contains(int keyspace, Bytes key) {
     return tables.has(keyspace) && storedOrEmpty(tables.of(keyspace), key) != null;
@@ -324,15 +406,23 @@ public final class LastWriteWinsStore {
   }
 
   /**
-   * Reclaims space. Replaces each expired entry with a tombstone of the same version, and purges
-   * tombstones that are past the grace period and that all replicas have received. Removes stale
-   * index records. Does enough work to outpace the merges since the last call.
+   * Replaces with tombstones the entries that have expired, which keep their versions, and those
+   * that a range tombstone covers. Removes stale index records. Does enough work to outpace the
+   * merges since the last call.
    *
    * @param now the current hybrid time
-   * @param known the hybrid time up to which all replicas have received every deletion
    * @return whether more work may be due now
    */
-  public boolean sweep(long now, long known) {
+  public boolean sweep(long now) {
+    if (ranges.hasUnswept()) {
+      SweepStep step = new SweepStep();
+      merge(ranges.nextRemovals(step));
+      ranges.swept(step);
+    }
+    return sweepExpired(now) || ranges.hasUnswept();
+  }
+
+  private boolean sweepExpired(long now) {
     if (!tables.hasExpiring()) {
       return false;
     }
@@ -343,20 +433,21 @@ public final class LastWriteWinsStore {
       stale.tick();
     }
     stale.added(addedRecords);
-    // An expiring entry is visited twice, the second time as a tombstone.
     long steps = 1 + 3 * addedRecords / RECORDS_PER_STEP;
     addedRecords = 0;
     boolean hasMoreDue = true;
     for (; steps > 0 && (hasMoreDue || stale.hasWork()); steps--) {
-      hasMoreDue = hasMoreDue && sweepDue(records, now, known);
+      hasMoreDue = hasMoreDue && sweepDue(records, now);
       removeStale(records, millis);
     }
     return hasMoreDue || stale.hasWork();
   }
 
-  /** Returns whether so many index records were added that {@link #sweep} should run early. */
+  /** Returns whether {@link #sweep} and {@link #purge} should run early. */
   public boolean needsSweep() {
-    return addedRecords >= 8 * RECORDS_PER_STEP;
+    return addedRecords >= 8 * RECORDS_PER_STEP
+        || addedTombstones >= RECORDS_PER_STEP
+        || ranges.hasUnswept();
   }
 
   private void removeStale(Table records, long millis) {
@@ -369,7 +460,7 @@ public final class LastWriteWinsStore {
     }
   }
 
-  private boolean sweepDue(Table records, long now, long known) {
+  private boolean sweepDue(Table records, long now) {
     List<Entry> all = due(records, HybridLogicalClock.millis(now));
     if (all.isEmpty()) {
       return false;
@@ -382,7 +473,7 @@ public final class LastWriteWinsStore {
         batch.delete(records, due.key());
         ExpiryIndex.Place place = ExpiryIndex.place(due.key(), due.value());
         if (visited.add(place) && tables.has(place.keyspace())) {
-          sweep(place, now, known, batch);
+          expire(place, now, batch);
         }
       }
       write(batch);
@@ -390,23 +481,72 @@ public final class LastWriteWinsStore {
     return all.size() == RECORDS_PER_STEP;
   }
 
-  private void sweep(ExpiryIndex.Place place, long now, long known, WriteBatch batch) {
+  private void expire(ExpiryIndex.Place place, long now, WriteBatch batch) {
     Table table = tables.of(place.keyspace());
     Bytes stored = storedOrEmpty(table, place.key());
     Cell cell = new Cell(place.keyspace(), place.key(), stored == null ? Bytes.EMPTY : stored);
     ValueHeader header = cell.intactHeader();
-    if (header == null || !header.isExpiredAt(now)) {
+    if (header != null && header.isExpiredAt(now) && !Cell.isRemoval(header)) {
+      batch.put(table, cell.key(), cell.expired(header).stored());
+      changes.add(ContentDigest.hash(cell.keyspace(), cell.key()), -weight(cell));
+      tombstones.add(Cell.endOf(header));
+      addedTombstones++;
+    }
+  }
+
+  /**
+   * Returns the hybrid time of the earliest deletion or expiry that was merged since the last call,
+   * or {@link Long#MAX_VALUE}. The other replicas may not have it yet, however old it is.
+   */
+  public long takeOldestDeletion() {
+    long oldest = oldestDeletion;
+    oldestDeletion = Long.MAX_VALUE;
+    return oldest;
+  }
+
+  /**
+   * Purges some of the tombstones from before a hybrid time, enough to outpace the deletes since
+   * the last call. No replica may still have or receive a write that one of them supersedes.
+   *
+   * @param isUrgent whether the node needs the space now
+   * @return whether the caller should call again without a pause
+   */
+  public boolean purge(long before, boolean isUrgent) {
+    long steps = 1 + CELLS_PER_TOMBSTONE * addedTombstones / SweepStep.MAX_CELLS;
+    addedTombstones = 0;
+    int purged = 0;
+    for (; steps > 0 && tombstones.hasWork(before); steps--) {
+      List<Cell> found = tombstones.next(before);
+      remove(found);
+      purged = found.size();
+    }
+    List<Cell> retirements =
+        ranges.hasUnswept() ? List.of() : ranges.retirements(before, RECORDS_PER_STEP);
+    if (!retirements.isEmpty()) {
+      retirements.forEach(cell -> recordPurged(cell.version().index()));
+      mark(position);
+      merge(retirements);
+    }
+    boolean isFruitful = purged >= SweepStep.MAX_CELLS / CELLS_PER_TOMBSTONE;
+    return (isUrgent || isFruitful) && tombstones.hasWork(before);
+  }
+
+  private void remove(List<Cell> purged) {
+    if (purged.isEmpty()) {
       return;
     }
-    if (!Cell.isRemoval(header)) {
-      Cell removal = Cell.removal(cell.keyspace(), cell.key(), header);
-      batch.put(table, cell.key(), removal.stored());
-      index(batch, removal, removal.header(), now);
-      changes.add(ContentDigest.hash(cell.keyspace(), cell.key()), -weight(cell));
-    } else if (header.index() < Math.min(known, now - HybridLogicalClock.at(grace.toMillis()))) {
-      batch.delete(table, cell.key());
-    } else {
-      index(batch, cell, header, now);
+    recent.clear();
+    try (WriteBatch batch = engine.newBatch()) {
+      for (Cell cell : purged) {
+        recordPurged(cell.version().index() + 1);
+        batch.delete(tables.of(cell.keyspace()), cell.key());
+      }
+      batch.put(tables.meta(), ClockRecord.KEY, clockRecord(position));
+      write(batch);
+      purgedTombstones.addAndGet(purged.size());
+    } catch (KvException e) {
+      purged.forEach(cell -> tombstones.add(Cell.endOf(cell.header())));
+      throw e;
     }
   }
 
@@ -433,6 +573,7 @@ public final class LastWriteWinsStore {
   /** Starts rebuilding the digest, after damage has made it differ from the stored entries. */
   public void rebuildDigest() {
     pages.restart();
+    changed();
   }
 
   /** Returns whether a {@link #drop} has had to wait for the digest since the last call. */
@@ -453,6 +594,7 @@ public final class LastWriteWinsStore {
         recent.clear();
         engine.dropTable(tables.of(keyspace));
         tables.forget(keyspace);
+        changed();
       }
     }
   }
@@ -462,8 +604,11 @@ public final class LastWriteWinsStore {
    * the merged writes durable.
    */
   public void mark(long reached) {
-    ByteBuffer clock = ByteBuffer.allocate(2 * Long.BYTES).putLong(latest).putLong(reached);
-    engine.put(tables.meta(), CLOCK, MetaRecord.seal(CLOCK, clock), durability);
+    engine.put(tables.meta(), ClockRecord.KEY, clockRecord(reached), durability);
     position = reached;
+  }
+
+  private Bytes clockRecord(long reached) {
+    return new ClockRecord(latest, reached, purgedUntil(), sharedUntil(), false).encode();
   }
 }

@@ -4,20 +4,23 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.core.Stores;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.state.ContentPages.Page;
 import dev.quoin.kv.core.state.ContentPages.Position;
+import dev.quoin.kv.core.state.ContentPages.Scope;
 import dev.quoin.kv.core.state.ContentPages.Summary;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.tck.Seeds;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -54,8 +57,7 @@ class LastWriteWinsStoreTest {
   private LastWriteWinsStore open(String name) {
     StorageEngine engine = Stores.engine(directory.resolve(name));
     engines.add(engine);
-    LastWriteWinsStore store =
-        LastWriteWinsStore.open(engine, Durability.BUFFERED, Duration.ofHours(1));
+    LastWriteWinsStore store = LastWriteWinsStore.open(engine, Durability.BUFFERED);
     store.pages().computeDigest();
     return store;
   }
@@ -86,6 +88,11 @@ class LastWriteWinsStoreTest {
 
   /** Copies the writes that {@code into} lacks, and returns their number. */
   private static int pull(LastWriteWinsStore into, LastWriteWinsStore from, int maxBytes) {
+    return pull(into, from, maxBytes, Scope.ALL);
+  }
+
+  private static int pull(
+      LastWriteWinsStore into, LastWriteWinsStore from, int maxBytes, Scope scope) {
     long[] localSums = into.pages().sums();
     long[] remoteSums = from.pages().sums();
     BitSet different = new BitSet();
@@ -94,7 +101,7 @@ class LastWriteWinsStoreTest {
     }
     int taken = 0;
     for (Position next = ContentPages.BEGIN; next != null; ) {
-      Summary summary = into.pages().summary(next, different, 17, HOUR);
+      Summary summary = into.pages().summary(next, different, 17, HOUR, scope);
       Page page = from.pages().missing(summary, different, 17, HOUR, maxBytes);
       into.merge(page.cells());
       taken += page.cells().size();
@@ -118,10 +125,10 @@ class LastWriteWinsStoreTest {
             Cell.put(9, utf8("due"), at(SECOND, 1_500), utf8("v"))));
     one.drop(keyspace -> keyspace == 9);
 
-    assertThat(one.sweep(2 * SECOND, 0)).isFalse();
+    assertThat(one.sweep(2 * SECOND)).isFalse();
     assertThat(KeyspaceStateMachineTest.content(engines.get(0)))
         .filteredOn(row -> row.startsWith("d0 "))
-        .hasSize(2);
+        .hasSize(1);
     assertThat(engines.get(0).tableNames()).doesNotContain("d9");
   }
 
@@ -169,7 +176,7 @@ class LastWriteWinsStoreTest {
     engines.remove(0).close();
     StorageEngine engine = Stores.engine(directory.resolve("one"));
     engines.add(engine);
-    one = LastWriteWinsStore.open(engine, Durability.BUFFERED, Duration.ofHours(1));
+    one = LastWriteWinsStore.open(engine, Durability.BUFFERED);
     assertThat(one.pages().sums()).isNull();
     one.merge(List.of(put("b", 5, "y")));
     one.pages().computeDigest();
@@ -184,15 +191,90 @@ class LastWriteWinsStoreTest {
     one.merge(List.of(Cell.put(KEYSPACE, key, at(SECOND, expiry), utf8("x"))));
     assertThat(get(one, "a", 9 * SECOND)).isEqualTo("x");
     assertThat(get(one, "a", 10 * SECOND)).isEmpty();
-    one.sweep(11 * SECOND, Long.MAX_VALUE);
+    one.sweep(11 * SECOND);
     assertThat(one.find(KEYSPACE, key)).isNotNull();
     one.merge(List.of(put("a", 500, "older")));
     assertThat(get(one, "a", 12 * SECOND)).isEmpty();
-    one.sweep(3 * HOUR, 0);
-    assertThat(one.find(KEYSPACE, key)).isNotNull();
-    one.sweep(6 * HOUR, 6 * HOUR);
+    one.purge(10 * SECOND, true);
+    assertThat(one.find(KEYSPACE, key)).as("a deletion counts from the expiry").isNotNull();
+    assertThat(one.purge(11 * SECOND, true)).isFalse();
     assertThat(one.find(KEYSPACE, key)).isNull();
-    assertThat(one.sweep(9 * HOUR, 9 * HOUR)).isFalse();
+  }
+
+  private void reopenOne() {
+    one.pages().close();
+    engines.remove(0).close();
+    StorageEngine engine = Stores.engine(directory.resolve("one"));
+    engines.add(0, engine);
+    one = LastWriteWinsStore.open(engine, Durability.BUFFERED);
+  }
+
+  @Test
+  void purgedAndSharedTimesSurviveARestartAndSoDoTombstonesToPurge() {
+    one.merge(List.of(removal("a", SECOND), removal("b", HOUR)));
+    one.recordShared(2 * SECOND);
+    one.purge(HOUR, true);
+
+    reopenOne();
+
+    assertThat(one.isOfEarlierRelease()).isFalse();
+    assertThat(one.purgedUntil()).isEqualTo(SECOND + 1);
+    assertThat(one.sharedUntil()).isEqualTo(2 * SECOND);
+    assertThat(one.contains(KEYSPACE, utf8("b"))).isTrue();
+    one.purge(2 * HOUR, true);
+    assertThat(one.contains(KEYSPACE, utf8("b"))).isFalse();
+  }
+
+  @Test
+  void recordOfAnEarlierReleaseKeepsItsPositionAndClaimsNoTimes() {
+    ByteBuffer fields = ByteBuffer.allocate(2 * Long.BYTES).putLong(HOUR).putLong(7);
+    StorageEngine engine = engines.get(0);
+    engine.put(
+        engine.table(MetaRecord.TABLE),
+        ClockRecord.KEY,
+        MetaRecord.seal(ClockRecord.KEY, fields),
+        Durability.SYNC);
+
+    reopenOne();
+
+    assertThat(one.isOfEarlierRelease()).isTrue();
+    assertThat(List.of(one.latest(), one.position(), one.sharedUntil()))
+        .containsExactly(HOUR, 7L, 0L);
+  }
+
+  @Test
+  void replicaWithoutRoomIsSentOnlyWritesOfTheKeysThatItHolds() {
+    List<Cell> held = List.of(put("deleted", 1, "x"), put("overwritten", 1, "x"));
+    other.merge(held);
+    one.merge(List.of(removal("deleted", 2), put("overwritten", 2, "y"), removal("never held", 2)));
+    one.merge(IntStream.range(0, 9_000).mapToObj(i -> put("new" + i, 2, "x")).toList());
+
+    assertThat(pull(other, one, 5_000, Scope.DELETIONS)).isEqualTo(1);
+    assertThat(get(other, "deleted", HOUR)).isEmpty();
+    assertThat(pull(other, one, 5_000, Scope.HELD_KEYS)).isEqualTo(1);
+    assertThat(get(other, "overwritten", HOUR)).isEqualTo("y");
+  }
+
+  @Test
+  void rangeTombstoneDeletesOlderStoredAndArrivingWritesUntilItIsPurged() {
+    one.merge(IntStream.range(0, 2_500).mapToObj(i -> put("a" + i, 1, "x")).toList());
+    one.merge(List.of(put("a-later", HOUR, "x"), put("b", 1, "x")));
+    KeyRange range = KeyRange.prefix(utf8("a"));
+    one.merge(List.of(new RangeTombstone(KEYSPACE, range, at(SECOND, ValueHeader.NEVER)).cell()));
+    reopenOne();
+
+    long[] winners = new long[1];
+    one.mergeAll(List.of(List.of(put("a-arriving", 2, "x"))), winners);
+    while (one.sweep(HOUR)) {
+      assertThat(one.rangeTombstones()).isEqualTo(1);
+    }
+
+    assertThat(winners).containsExactly(SECOND);
+    assertThat(entries(one)).hasSize(2);
+    assertThat(get(one, "a-later", HOUR) + get(one, "b", HOUR)).isEqualTo("xx");
+    one.purge(HOUR, true);
+    assertThat(one.rangeTombstones()).isZero();
+    assertThat(one.purgedUntil()).isGreaterThan(SECOND);
   }
 
   @Test

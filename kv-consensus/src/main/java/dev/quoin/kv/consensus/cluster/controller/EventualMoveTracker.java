@@ -98,7 +98,10 @@ final class EventualMoveTracker {
   }
 
   private boolean hasSyncedWithMajority(long group, List<String> ids, long since) {
-    return ids.stream().filter(id -> hasSynced(group, id, since)).count() > ids.size() / 2;
+    return ids.stream()
+            .filter(id -> hasSynced(group, id, since) && repair.wasWhole(group, id))
+            .count()
+        > ids.size() / 2;
   }
 
   private boolean isFirstLive(List<String> ids) {

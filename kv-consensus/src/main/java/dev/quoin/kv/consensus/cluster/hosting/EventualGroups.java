@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.cluster.hosting;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -10,26 +11,30 @@ import dev.quoin.kv.consensus.eventual.Coordinator;
 import dev.quoin.kv.consensus.eventual.EventualCalls;
 import dev.quoin.kv.consensus.eventual.EventualReplica;
 import dev.quoin.kv.consensus.eventual.Members;
+import dev.quoin.kv.consensus.eventual.Rebuild;
 import dev.quoin.kv.consensus.eventual.Repair;
 import dev.quoin.kv.consensus.eventual.RepairListener;
 import dev.quoin.kv.consensus.eventual.ReplicaHandoff;
 import dev.quoin.kv.consensus.eventual.Stamps;
+import dev.quoin.kv.consensus.eventual.Timing;
 import dev.quoin.kv.consensus.eventual.WriteFeed;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupSpec;
 import dev.quoin.kv.consensus.group.ReadThreads;
 import dev.quoin.kv.consensus.peer.EventualWrite;
 import dev.quoin.kv.consensus.peer.LocalShard;
-import dev.quoin.kv.consensus.peer.PeerCalls;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,14 +47,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The replicas of eventual shards on this node, and the services they share. Thread-safe. */
 public final class EventualGroups {
-  /** The minimum time to keep tombstones, which exceeds the delay of any message. */
-  private static final Duration TOMBSTONE_GRACE = Duration.ofHours(1);
-
   private final GroupParts parts;
   private final EventualRing ring;
   private final Stamps stamps;
@@ -60,12 +64,26 @@ public final class EventualGroups {
   private final WriteFeed feed;
   private final EventualCalls calls;
   private final Map<Long, EventualReplica> replicas = new ConcurrentSkipListMap<>();
+
+  /** The damaged replicas, from the discovery until a successor serves. They may not be open. */
+  private final Map<Long, Rebuild> rebuilds = new ConcurrentSkipListMap<>();
+
+  private final Rebuild.Context rebuilding;
   private final Map<Long, Executor> shares = new ConcurrentHashMap<>();
   private final Map<Long, ReplicaHandoff> handoffs = new ConcurrentHashMap<>();
 
-  EventualGroups(
-      String node, GroupParts parts, PeerCalls peers, EventualRing ring, RepairListener listener) {
+  @GuardedBy("this")
+  private CatalogState catalog = CatalogState.EMPTY;
 
+  /** {@code salvager} opens a damaged engine for reading. */
+  EventualGroups(
+      String node,
+      GroupParts parts,
+      Replication.Context context,
+      Function<Path, StorageEngine> salvager,
+      Duration grace,
+      RepairListener listener) {
+    EventualRing ring = context.ring();
     this.parts = parts;
     this.ring = ring;
     Platform platform = parts.platform();
@@ -73,11 +91,12 @@ public final class EventualGroups {
     ReadThreads readThreads = new ReadThreads(threads);
     LongFunction<Executor> reading =
         group -> shares.computeIfAbsent(group, first -> readThreads.newShare());
-    this.stamps = new Stamps(platform.clock(), node);
+    this.stamps = new Stamps(platform.clock(), node, new Timing(grace));
 
-    this.calls = new EventualCalls(peers, replicas::get, reading);
+    this.calls = new EventualCalls(context.peers(), replicas::get, reading);
     this.feed = new WriteFeed(calls, ring, platform.clock(), parts.heap());
-    this.coordinator = new Coordinator(calls, ring, feed, stamps, platform.clock(), reading);
+    this.coordinator =
+        new Coordinator(calls, context.shards(), ring, feed, stamps, platform.clock(), reading);
     this.repair =
         new Repair(
             calls,
@@ -88,38 +107,87 @@ public final class EventualGroups {
             new BoundedExecutor(threads, 1),
             listener);
 
-    ring.setBehindCheck(group -> repair.isBehind(group) || lacksRoom(group));
+    this.rebuilding =
+        new Rebuild.Context(
+            parts, calls, ring, stamps, repair, salvager, new Host(), new AtomicBoolean());
+    ring.setLocalHealth(this::health);
   }
 
-  private boolean lacksRoom(long group) {
+  /** Returns the state of the local replica of a group, apart from that of the shared log. */
+  private ReplicaHealth health(long group) {
     EventualReplica replica = replicas.get(group);
-    return replica != null && replica.lacksRoom();
+    if (replica == null) {
+      return rebuilds.containsKey(group) ? ReplicaHealth.DAMAGED : ReplicaHealth.CATCHING_UP;
+    } else if (replica.damage() != null || replica.isRefilling()) {
+      return ReplicaHealth.DAMAGED;
+    } else if (replica.isFull()) {
+      return ReplicaHealth.FULL;
+    }
+    return replica.isObsolete() || repair.isBehind(group)
+        ? ReplicaHealth.CATCHING_UP
+        : ReplicaHealth.HEALTHY;
   }
 
-  /** Opens or creates a replica. Blocks. */
+  /** Returns the state of each local replica, by group. */
+  Map<Long, ReplicaHealth> health() {
+    Map<Long, ReplicaHealth> all = new TreeMap<>();
+    specs().keySet().forEach(group -> all.put(group, health(group)));
+    return all;
+  }
+
+  private Map<Long, GroupSpec> specs() {
+    Map<Long, GroupSpec> all = new TreeMap<>();
+    rebuilds.forEach((group, rebuild) -> all.put(group, rebuild.spec()));
+    replicas.forEach((group, replica) -> all.put(group, replica.spec()));
+    return all;
+  }
+
+  /** Opens or creates a replica, or parks it if its engine is damaged. Blocks. */
   void open(GroupSpec spec, CatalogState state) {
-    EventualReplica replica = EventualReplica.open(spec, parts, TOMBSTONE_GRACE);
-    stamps.observe(replica.store().latest());
-    replica.follow(state);
-    replicas.put(spec.number(), replica);
+    follow(state);
+    Rebuild rebuild = new Rebuild(rebuilding, spec);
+    if (!rebuild.open()) {
+      rebuilds.put(spec.number(), rebuild);
+    }
+  }
+
+  /** Lets a {@link Rebuild} exchange the replica of its group. */
+  private final class Host implements Rebuild.Host {
+    @Override
+    public @Nullable EventualReplica get(long group) {
+      return replicas.get(group);
+    }
+
+    @Override
+    public void add(EventualReplica replica) {
+      repair.forget(replica.group());
+      synchronized (EventualGroups.this) {
+        replica.follow(catalog);
+        replicas.put(replica.group(), replica);
+      }
+    }
+
+    @Override
+    public void withdraw(long group) {
+      replicas.remove(group);
+      handoffs.remove(group);
+    }
   }
 
   /** Advances the handoff of an obsolete replica; returns true once a member has its writes. */
   boolean isHandedOff(long group, CatalogState state) {
     EventualReplica replica = replicas.get(group);
-    return replica == null
-        || handoffs
-            .computeIfAbsent(
-                group,
-                number ->
-                    new ReplicaHandoff(
-                        calls,
-                        ring,
-                        replica,
-                        repair.sharedUntil(group),
-                        parts.platform().clock(),
-                        parts.platform().scheduler()::execute))
-            .isDone(state);
+    if (replica == null || replica.damage() != null || rebuilds.containsKey(group)) {
+      // A rebuild first hands over what is readable.
+      return !has(group);
+    }
+    return handoffs
+        .computeIfAbsent(
+            group,
+            number ->
+                new ReplicaHandoff(
+                    calls, ring, stamps, replica, repair.sharedUntil(group), parts.platform()))
+        .isDone(state);
   }
 
   /** Closes a replica and deletes its data. Returns false if the replica was not open. */
@@ -135,12 +203,21 @@ public final class EventualGroups {
   }
 
   boolean has(long group) {
-    return replicas.containsKey(group);
+    return replicas.containsKey(group) || rebuilds.containsKey(group);
   }
 
-  /** Returns the local replica of a group, or null if there is none or it is catching up. */
+  /**
+   * Returns the local replica of a group, or null if there is none, or it is catching up or is
+   * being refilled. One that is full or damaged counts only if no replica is in a better state.
+   */
   public @Nullable EventualReplica upToDate(long group) {
-    return has(group) && !repair.isBehind(group) ? replicas.get(group) : null;
+    EventualReplica replica = replicas.get(group);
+    return replica != null
+            && !repair.isBehind(group)
+            && !replica.isRefilling()
+            && (health(group) == ReplicaHealth.HEALTHY || ring.node().equals(ring.primary(group)))
+        ? replica
+        : null;
   }
 
   Collection<EventualReplica> all() {
@@ -173,12 +250,19 @@ public final class EventualGroups {
     return ring.isEventual(group);
   }
 
-  void follow(CatalogState state) {
-    replicas.values().forEach(replica -> replica.follow(state));
+  synchronized void follow(CatalogState state) {
+    if (state.epoch() >= catalog.epoch()) {
+      catalog = state;
+      replicas.values().forEach(replica -> replica.follow(state));
+    }
+  }
+
+  private synchronized CatalogState catalog() {
+    return catalog;
   }
 
   boolean isEmpty() {
-    return replicas.isEmpty();
+    return replicas.isEmpty() && rebuilds.isEmpty();
   }
 
   void tick() {
@@ -186,17 +270,24 @@ public final class EventualGroups {
     feed.tick();
     replicas.values().forEach(EventualReplica::tick);
     repair.tick(replicas.values());
+    for (EventualReplica replica : replicas.values()) {
+      if (replica.damage() != null || replica.isRefilling()) {
+        rebuilds.computeIfAbsent(replica.group(), group -> new Rebuild(rebuilding, replica.spec()));
+      }
+    }
+    rebuilds.values().removeIf(rebuild -> rebuild.advance(catalog()));
   }
 
   /** Returns the status of each replica. Terms and indexes are 0: there is no replicated log. */
   List<ReplicaStatus> status() {
     List<ReplicaStatus> all = new ArrayList<>();
-    for (EventualReplica replica : replicas.values()) {
-      String primary = ring.primary(replica.group());
+    for (GroupSpec spec : specs().values()) {
+      EventualReplica replica = replicas.get(spec.number());
+      String primary = ring.primary(spec.number());
       all.add(
           new ReplicaStatus(
-              replica.group(),
-              replica.pool(),
+              spec.number(),
+              spec.pool(),
               ring.node().equals(primary) ? ReplicaStatus.Role.LEADER : ReplicaStatus.Role.FOLLOWER,
               primary,
               0,
@@ -204,8 +295,8 @@ public final class EventualGroups {
               0,
               0,
               0,
-              replica.diskBytes(),
-              repair.isBehind(replica.group())));
+              replica == null ? 0 : replica.diskBytes(),
+              replica == null || repair.isBehind(spec.number())));
     }
     return all;
   }
@@ -226,11 +317,14 @@ public final class EventualGroups {
       CatalogState.Pool pool, CatalogState state, Map<String, NodeHeartbeat> live) {
     int coordinated = 0;
     int behind = 0;
+    long purged = 0;
     Set<String> suspects = new TreeSet<>();
     Repair.Totals totals = Repair.Totals.NONE;
     for (long group : pool.groups()) {
       coordinated += ring.node().equals(ring.primary(group)) ? 1 : 0;
-      if (replicas.containsKey(group)) {
+      EventualReplica replica = replicas.get(group);
+      if (replica != null) {
+        purged += replica.store().purgedTombstones();
         behind += repair.isBehind(group) ? 1 : 0;
         totals = totals.plus(repair.totals(group));
       }
@@ -251,12 +345,15 @@ public final class EventualGroups {
             ? Duration.ofNanos(parts.platform().clock().nanos() - totals.comparedNanos())
             : null,
         totals.entries(),
-        totals.bytes());
+        totals.bytes(),
+        purged);
   }
 
   /** Closes all replicas. Idempotent. */
   void close() {
     feed.tick();
+    rebuilding.isClosed().set(true);
+    rebuilds.values().forEach(Rebuild::awaitIdle);
     List<EventualReplica> last = List.copyOf(replicas.values());
     replicas.clear();
     last.forEach(EventualReplica::close);

@@ -7,11 +7,12 @@ import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.eventual.Members;
 import dev.quoin.kv.consensus.eventual.PeerDirectory;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongPredicate;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +28,12 @@ public final class EventualRing implements PeerDirectory {
   private final PeerNodes peerNodes;
   private final NodeDirectory directory;
   private volatile MemberCache cache = new MemberCache(-1, new ConcurrentHashMap<>());
-  private volatile LongPredicate behind = group -> false;
+  private volatile LongFunction<ReplicaHealth> localHealth = group -> ReplicaHealth.HEALTHY;
 
   /** The latest heartbeats of the reachable nodes, by node id. */
   private volatile Map<String, NodeHeartbeat> live = Map.of();
+
+  private volatile boolean isAnyNodeAbsent = true;
 
   public EventualRing(CatalogView view, PeerNodes peerNodes, NodeDirectory directory) {
     this.view = view;
@@ -38,9 +41,9 @@ public final class EventualRing implements PeerDirectory {
     this.directory = directory;
   }
 
-  /** Sets the test for whether the local replica of a group may be missing writes. */
-  void setBehindCheck(LongPredicate check) {
-    behind = check;
+  /** Sets the source of the states of the local replicas. */
+  void setLocalHealth(LongFunction<ReplicaHealth> source) {
+    localHealth = source;
   }
 
   /** Refreshes the set of reachable nodes. Should be called on each tick of the node. */
@@ -50,6 +53,9 @@ public final class EventualRing implements PeerDirectory {
         .reachable()
         .forEach((name, heartbeat) -> now.put(heartbeat.identity().id().text(), heartbeat));
     live = now;
+    isAnyNodeAbsent =
+        view.state().nodes().values().stream()
+            .anyMatch(node -> node.isMember() && !isLive(node.id()));
   }
 
   /** Returns whether a group belongs to an eventual pool. */
@@ -60,15 +66,19 @@ public final class EventualRing implements PeerDirectory {
   /** Returns the name of a group's coordinator, or null if no replica is reachable. */
   public @Nullable String primary(long group) {
     String first = null;
+    String damaged = null;
     for (String id : members(group)) {
       if (isLive(id)) {
         if (!isBehind(id, group) && !(id.equals(self()) && view.state().isInMaintenance(node()))) {
           return Members.name(id);
+        } else if (health(id, group) == ReplicaHealth.DAMAGED) {
+          damaged = damaged == null ? Members.name(id) : damaged;
+        } else {
+          first = first == null ? Members.name(id) : first;
         }
-        first = first == null ? Members.name(id) : first;
       }
     }
-    return first;
+    return first == null ? damaged : first;
   }
 
   private Collection<String> members(long group) {
@@ -83,7 +93,7 @@ public final class EventualRing implements PeerDirectory {
 
   /** Returns whether the local replica of a group may be missing writes. */
   public boolean isLocalBehind(long group) {
-    return behind.test(group);
+    return localHealth.apply(group) != ReplicaHealth.HEALTHY;
   }
 
   /** Returns the name of this node. */
@@ -113,9 +123,38 @@ public final class EventualRing implements PeerDirectory {
   @Override
   public boolean isBehind(String id, long group) {
     if (id.equals(self())) {
-      return behind.test(group);
+      return isLocalBehind(group);
     }
     NodeHeartbeat heartbeat = live.get(id);
-    return heartbeat == null || heartbeat.leaving() || heartbeat.catchingUp().containsKey(group);
+    return heartbeat == null
+        || heartbeat.leaving()
+        || health(heartbeat, group) != ReplicaHealth.HEALTHY;
+  }
+
+  @Override
+  public @Nullable ReplicaHealth health(String id, long group) {
+    if (id.equals(self())) {
+      return localHealth.apply(group);
+    }
+    NodeHeartbeat heartbeat = live.get(id);
+    return heartbeat == null ? null : health(heartbeat, group);
+  }
+
+  private static ReplicaHealth health(NodeHeartbeat heartbeat, long group) {
+    // Earlier releases report a replica only as catching up.
+    boolean isCatchingUp = heartbeat.catchingUp().containsKey(group);
+    return heartbeat
+        .health()
+        .getOrDefault(group, isCatchingUp ? ReplicaHealth.CATCHING_UP : ReplicaHealth.HEALTHY);
+  }
+
+  @Override
+  public boolean mayAwaitHandoff(long group) {
+    return isAnyNodeAbsent
+        || live.entrySet().stream()
+            .anyMatch(
+                node ->
+                    health(node.getValue(), group) != ReplicaHealth.HEALTHY
+                        && !members(group).contains(node.getKey()));
   }
 }

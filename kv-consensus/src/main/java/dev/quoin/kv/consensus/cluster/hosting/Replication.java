@@ -7,7 +7,6 @@ import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.cluster.membership.CatalogView;
 import dev.quoin.kv.consensus.cluster.membership.FoundingRecord;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
-import dev.quoin.kv.consensus.eventual.EventualReplica;
 import dev.quoin.kv.consensus.group.Disposal;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.group.GroupParts;
@@ -150,7 +149,16 @@ public final class Replication implements AutoCloseable {
               () -> context.view().state().featureLevel());
       this.eventual =
           new EventualGroups(
-              options.node(), parts, context.peers(), context.ring(), listener::repaired);
+              options.node(),
+              parts,
+              context,
+              // The rebuild has reported the damage, and sends whatever is readable.
+              at ->
+                  given
+                      .engine()
+                      .openDamaged(at, given.platform(), given.engineSettings(), finding -> {}),
+              given.tombstoneGrace(),
+              listener::repaired);
       this.groups = HostedGroups.open(self, parts, eventual, this::leadership, context.failed());
       opened.add(this::closeReplicas);
       this.meter = new FullnessMeter(options.node(), parts, groups, indexes);
@@ -333,10 +341,9 @@ public final class Replication implements AutoCloseable {
     groups.all().forEach(replica -> health.put(replica.member().id(), replica.health()));
     // The other kinds of replica can only share the fate of the log.
     boolean isStalled = isLogStalled();
-    for (EventualReplica replica : eventual.all()) {
-      long group = replica.group();
-      health.put(group, healthOf(isStalled, !eventual.repair().isBehind(group)));
-    }
+    eventual
+        .health()
+        .forEach((group, own) -> health.put(group, isStalled ? ReplicaHealth.STALLED : own));
     CatalogReplica own = catalog;
     // A node without replicas also reports a stalled catalog, so that it is given none.
     if (own != null || isStalled) {
@@ -471,11 +478,15 @@ public final class Replication implements AutoCloseable {
         }
       }
     }
-    for (EventualReplica replica : eventual.all()) {
-      if (eventual.repair().isBehind(replica.group())) {
-        catchingUp.put(replica.group(), 0L);
-      }
-    }
+    eventual
+        .health()
+        .forEach(
+            (group, health) -> {
+              // Earlier releases choose the coordinator by this alone.
+              if (health == ReplicaHealth.CATCHING_UP || health == ReplicaHealth.DAMAGED) {
+                catchingUp.put(group, 0L);
+              }
+            });
     return catchingUp;
   }
 

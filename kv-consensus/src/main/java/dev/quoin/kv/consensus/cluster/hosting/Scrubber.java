@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * that this node leads. Only {@link #findings} is thread-safe.
  *
  * <p>Damage in an eventual replica makes it recompute its digest, so that anti-entropy fetches the
- * entries again.
+ * entries again. If the next pass still finds damage, the replica is rebuilt.
  */
 final class Scrubber {
   private static final Duration FIRST_DELAY = Duration.ofSeconds(10);
@@ -134,17 +134,21 @@ final class Scrubber {
       boolean isComplete = replica.store().scrub(scrub);
       if (isComplete) {
         findings.remove(current);
+        replica.forgetDamage();
       }
       return isComplete;
     } catch (KvException e) {
       // Any other failure means that the replica is being closed.
       if (TableReader.isUnreadable(e)) {
         String finding =
-            "the replica of eventual group %s on node %s has damaged entries, and fetches them from the other replicas; if the next scrub logs this again, see entry 2 of docs/guides/operations.md"
+            "the replica of eventual group %s on node %s has damaged entries, and fetches them from the other replicas"
                 .formatted(current, replica.member().name());
         LOG.log(System.Logger.Level.WARNING, finding, e);
-        findings.put(current, finding);
-        replica.rebuildDigest();
+        if (findings.put(current, finding) == null) {
+          replica.rebuildDigest();
+        } else {
+          replica.record(e);
+        }
       }
       return true;
     }

@@ -39,7 +39,6 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -274,7 +273,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
         Copy readable = salvage.recover(List.of(disk.directory().replica(group)), any -> {});
         StorageEngine copy = readable.engine();
         LastWriteWinsStore own =
-            LastWriteWinsStore.open(copy, StoreLayout.unlogged(copy), Duration.ZERO);
+            LastWriteWinsStore.open(copy, StoreLayout.unlogged(copy));
         LastWriteWinsStore merged = store;
         if (merged == null) {
           store = own;
@@ -295,7 +294,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
     if (store == null) {
       StorageEngine empty = salvage.newEngine();
       engines.put(group, empty);
-      store = LastWriteWinsStore.open(empty, StoreLayout.unlogged(empty), Duration.ZERO);
+      store = LastWriteWinsStore.open(empty, StoreLayout.unlogged(empty));
     }
     for (Disk disk : holders) {
       GroupLog log = disk.log().group(group);

@@ -17,6 +17,7 @@ import dev.quoin.kv.consensus.peer.ShardCalls;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteOperation;
@@ -141,12 +142,19 @@ public final class EventualShard implements Shard {
   private CompletableFuture<Applied> write(Command command, boolean strong, long deadlineNanos) {
     boolean isRepeatable = !strong && !(command instanceof DeleteRangeOperation);
     Duration timeout = Duration.ofNanos(deadlineNanos - context.clock.nanos());
+    Duration maxAge = context.stamps.timing().maxAge();
     if (clientStamp != RequestContext.NO_STAMP) {
-      checkClientStamp(isRepeatable ? Stamps.MAX_AGE : timeout.plus(MAX_SKEW));
+      checkClientStamp(isRepeatable ? maxAge : timeout.plus(MAX_SKEW));
     }
     boolean isStamped = isRepeatable && clientStamp != RequestContext.NO_STAMP;
     EventualWrite.Mode mode = strong ? EventualWrite.Mode.STRONG : EventualWrite.Mode.FAST;
     long now = context.stamps.now();
+    long after = now;
+    if (!isRepeatable && clientStamp != RequestContext.NO_STAMP) {
+      // The write must be later than the client's earlier ones, which this node may not have seen.
+      after = strong ? Math.max(now, clientStamp) : clientStamp;
+      now = Math.max(now, clientStamp);
+    }
     LocalShard local = context.here.apply(group);
     String primary = leader();
     // A client that stamps its writes chooses the replica itself.
@@ -154,7 +162,7 @@ public final class EventualShard implements Shard {
       return local.write(
           isStamped
               ? EventualWrite.stamped(command, clientStamp)
-              : new EventualWrite(command, mode, now, Long.MAX_VALUE),
+              : new EventualWrite(command, mode, after, Long.MAX_VALUE),
           deadlineNanos);
     } else if (localOnly || primary == null) {
       return unavailable();
@@ -168,9 +176,9 @@ public final class EventualShard implements Shard {
     Duration validity =
         isRepeatable
             ? ATTEMPT_TIMEOUT
-            : min(timeout, Stamps.MAX_AGE).plus(MAX_SKEW).plusMillis(context.clock.leadMillis());
+            : min(timeout, maxAge).plus(MAX_SKEW).plusMillis(context.clock.leadMillis());
     return forwarding.send(
-        new EventualWrite(command, mode, now, now + HybridLogicalClock.at(validity.toMillis())));
+        new EventualWrite(command, mode, after, now + HybridLogicalClock.at(validity.toMillis())));
   }
 
   private static Duration min(Duration one, Duration other) {
@@ -301,6 +309,25 @@ public final class EventualShard implements Shard {
   @Override
   public CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
+    CompletableFuture<ReadResult> first = readPreferred(query, consistency, seen, deadlineNanos);
+    return first.exceptionallyCompose(
+        failure -> {
+          // A replica may be damaged, or closed for its rebuild, before its heartbeat says so.
+          KvException why = Failure.of(failure);
+          boolean isOfReplica = TableReader.isUnreadable(why) || why.code() == ErrorCode.CLOSED;
+          CompletableFuture<ReadResult> result = first;
+          for (String node : isOfReplica ? replicas.get() : List.<String>of()) {
+            result =
+                result.exceptionallyCompose(
+                    again ->
+                        context.others.read(node, group, query, consistency, seen, deadlineNanos));
+          }
+          return result.exceptionallyCompose(last -> first);
+        });
+  }
+
+  private CompletableFuture<ReadResult> readPreferred(
+      Query query, Consistency consistency, long seen, long deadlineNanos) {
     LocalShard local = context.here.apply(group);
     String primary = leader();
     if (local != null
@@ -318,7 +345,13 @@ public final class EventualShard implements Shard {
     List<String> present = replicas.get();
     return present.isEmpty()
         ? unavailable()
-        : context.others.read(present.get(0), group, query, consistency, seen, deadlineNanos);
+        : context.others.read(
+            primary != null && present.contains(primary) ? primary : present.get(0),
+            group,
+            query,
+            consistency,
+            seen,
+            deadlineNanos);
   }
 
   @Override

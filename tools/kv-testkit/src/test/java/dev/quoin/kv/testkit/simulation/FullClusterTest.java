@@ -181,7 +181,7 @@ class FullClusterTest {
   }
 
   @Test
-  void eventualReplicaWithFullMemoryRejectsNewKeysAndLaterDeletesUntilAKeyspaceIsDropped() {
+  void eventualReplicaWithFullMemoryRejectsNewKeysButNoDeleteUntilItsTombstonesArePurged() {
     try (VirtualCluster cluster = start(1, 1)) {
       call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 1, ""));
       call(cluster, new Request.CreateKeyspace("carts", "fast", RouteRule.single()));
@@ -196,12 +196,14 @@ class FullClusterTest {
       carts.delete(utf8("key-2"));
       assertThat(carts.count(KeyRange.all())).isEqualTo(2_998);
 
-      Runnable deleteAll =
-          () -> IntStream.range(3, 3_000).forEach(i -> carts.delete(utf8("key-" + i)));
-      assertFails(ErrorCode.NO_SPACE, deleteAll::run, "drop a keyspace");
+      // Half of these keys do not exist.
+      IntStream.range(3, 6_000).forEach(i -> carts.delete(utf8("key-" + i)));
+      assertThat(carts.count(KeyRange.all())).isEqualTo(1);
       assertThat(fullness(cluster, "n1").memory().isExhausted()).isFalse();
-      call(cluster, new Request.DropKeyspace("carts"));
-      cluster.until("the drop to make room", () -> !fullness(cluster, "n1").memory().isFull());
+
+      cluster.node("n1").setClock(Duration.ofMinutes(6));
+      cluster.until("the purge to make room", () -> !fullness(cluster, "n1").memory().isLow());
+      carts.put(utf8("new"), VALUE);
     }
   }
 

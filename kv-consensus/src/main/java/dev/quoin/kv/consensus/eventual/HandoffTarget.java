@@ -1,0 +1,62 @@
+package dev.quoin.kv.consensus.eventual;
+
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.state.Cell;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.spi.runtime.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The member that receives the writes of a replica that has left its group or is damaged.
+ *
+ * @param id the id of its node
+ */
+record HandoffTarget(String id, long group, long epoch) {
+  /** The size of the writes in one request. */
+  static final int PAGE_BYTES = 256 << 10;
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** Returns a live member other than this node, a healthy one if possible, or null. */
+  static @Nullable HandoffTarget choose(CatalogState state, long group, PeerDirectory others) {
+    // Skip this node: it may be rejoining the group, but with a new replica.
+    return Members.of(state, group).after().stream()
+        .filter(id -> !id.equals(others.self()) && others.isLive(id))
+        .min(Comparator.comparing(id -> others.health(id, group) != ReplicaHealth.HEALTHY))
+        .map(id -> new HandoffTarget(id, group, state.epoch()))
+        .orElse(null);
+  }
+
+  /**
+   * Stores writes durably on the member.
+   *
+   * @param sharedUntil the hybrid time before which some peer had all writes, or 0 if unknown
+   */
+  CompletableFuture<Void> send(
+      List<Cell> cells, long sharedUntil, EventualCalls calls, Stamps stamps, Clock clock) {
+    List<Cell> shared = new ArrayList<>();
+    List<Cell> unshared = new ArrayList<>();
+    for (Cell cell : cells) {
+      ValueHeader header = ValueHeader.trusted(cell.stored());
+      boolean isUnshared =
+          sharedUntil != 0 && header.index() >= sharedUntil && stamps.mayBeOwnFast(header);
+      (isUnshared ? unshared : shared).add(cell);
+    }
+    long deadline = clock.nanos() + TIMEOUT.toNanos();
+    return send(unshared, Intake.Source.UNSHARED, calls, deadline)
+        .thenCompose(done -> send(shared, Intake.Source.HANDOFF, calls, deadline));
+  }
+
+  private CompletableFuture<Void> send(
+      List<Cell> cells, Intake.Source source, EventualCalls calls, long deadlineNanos) {
+    return cells.isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : calls.store(Members.name(id), group, epoch, cells, source, deadlineNanos);
+  }
+}

@@ -1,0 +1,72 @@
+package dev.quoin.kv.consensus.eventual;
+
+import java.util.function.BooleanSupplier;
+
+/**
+ * Decides which tombstones a replica may purge. {@link #advance} must not be called concurrently.
+ *
+ * <p>No member may still hold or accept a write that the tombstone supersedes. So it must be older
+ * than any stamp that a replica accepts, and every peer must since have synced twice: after the
+ * first round, a replica may have got the entry back from one that had not seen the deletion.
+ *
+ * <p>While the node has room, tombstones stay for longer: for the grace period, and until every
+ * replica that has left the group has handed over its writes. Only the tombstones can tell which of
+ * those were deleted meanwhile.
+ */
+final class PurgeHorizon {
+  /** Turns the present into a limit for purges, once the peers have synced past it twice. */
+  private final class Rounds {
+    private long mark;
+    private long unconfirmed;
+    private long confirmedOnce;
+    private long settled;
+
+    long advance(long syncedUntil, long oldestDeletion) {
+      if (syncedUntil > mark) {
+        Timing timing = stamps.timing();
+        settled = confirmedOnce;
+        confirmedOnce = unconfirmed;
+        unconfirmed = stamps.ago(timing.maxAge().plus(timing.maxSkew()));
+        mark = stamps.now();
+      }
+      // A deletion that arrives late, as in a handoff, needs its own two rounds.
+      unconfirmed = Math.min(unconfirmed, oldestDeletion);
+      confirmedOnce = Math.min(confirmedOnce, oldestDeletion);
+      settled = Math.min(settled, oldestDeletion);
+      return settled;
+    }
+  }
+
+  private final Stamps stamps;
+  private final Rounds ofMembers = new Rounds();
+  private final Rounds ofAllNodes = new Rounds();
+  private volatile long syncedUntil;
+  private volatile BooleanSupplier mayAwaitHandoff = () -> true;
+
+  PurgeHorizon(Stamps stamps) {
+    this.stamps = stamps;
+  }
+
+  /** Records the hybrid time up to which all peers have this replica's deletions. */
+  void confirm(long hybridTime, BooleanSupplier mayAwaitHandoff) {
+    this.syncedUntil = hybridTime;
+    this.mayAwaitHandoff = mayAwaitHandoff;
+  }
+
+  /**
+   * Returns the hybrid time before which tombstones may be purged.
+   *
+   * @param oldestDeletion the time of the oldest deletion that has arrived since the last call
+   * @param isLow whether the node is short of space, which ends the grace period
+   * @param isFull whether it rejects writes, which also ends the wait for former replicas
+   */
+  long advance(long oldestDeletion, boolean isLow, boolean isFull) {
+    long synced = syncedUntil;
+    long members = ofMembers.advance(synced, oldestDeletion);
+    long all = ofAllNodes.advance(mayAwaitHandoff.getAsBoolean() ? 0 : synced, oldestDeletion);
+    if (isFull) {
+      return members;
+    }
+    return Math.min(Math.min(members, all), isLow ? all : stamps.ago(stamps.timing().grace()));
+  }
+}
