@@ -10,6 +10,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.consensus.placement.PlacedGroup;
 import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.core.operation.CommandCodec;
@@ -137,12 +138,31 @@ final class EventualPool {
   }
 
   /**
-   * Fails if the history is inconsistent or an acknowledged write is lost.
+   * Fails if the history is inconsistent, an acknowledged write is lost or a deleted key is back,
+   * once the replicas have converged and again after they have purged tombstones.
    *
    * @param lostDisk whether a node has lost its disk, in which case FAST writes may be lost
    */
   void check(boolean lostDisk) {
     history.check();
+    cluster.run(SoleWriter.MAX_LIFETIME);
+    checkConverged(lostDisk);
+    long before = EventualDrill.total(cluster, EventualPoolStatus::purgedTombstones);
+    cluster.await(cluster.asyncKeyspace(FAST).delete(Bytes.utf8("last")));
+    EventualDrill.poll(
+        cluster,
+        "tombstones to be purged",
+        () -> EventualDrill.total(cluster, EventualPoolStatus::purgedTombstones) > before);
+    checkConverged(lostDisk);
+  }
+
+  private void checkConverged(boolean lostDisk) {
+    for (String name : List.of(FAST, STRONG)) {
+      EventualDrill.poll(
+          cluster,
+          "replicas of " + name + " to be equal",
+          () -> Simulation.areReplicasEqual(cluster, name));
+    }
     if (!lostDisk) {
       sole.check();
     }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.testkit.simulation;
 
+import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.core.session.SessionOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -11,9 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotEvery the number of commits between the snapshots of a group
  * @param clockSkew the maximum clock skew, within which the clocks then stay. If null, the nodes
  *     have the default, which their clocks often exceed
+ * @param tombstoneGrace how long eventual replicas keep tombstones
  */
 record NodeLimits(
-    long bytes, int snapshotEvery, SessionOptions sessions, @Nullable Duration clockSkew) {
+    long bytes,
+    int snapshotEvery,
+    SessionOptions sessions,
+    @Nullable Duration clockSkew,
+    Duration tombstoneGrace) {
   /** Limits so low that size triggers compaction and a briefly absent follower needs a snapshot. */
   static final NodeLimits TIGHT = new NodeLimits(64 << 10, 100);
 
@@ -21,7 +27,16 @@ record NodeLimits(
     this(bytes, snapshotEvery, SessionOptions.defaults(), null);
   }
 
+  NodeLimits(long bytes, int snapshotEvery, SessionOptions sessions, @Nullable Duration clockSkew) {
+    this(bytes, snapshotEvery, sessions, clockSkew, ClusterParts.DEFAULT_TOMBSTONE_GRACE);
+  }
+
+  /** Returns a copy with which eventual replicas purge their tombstones within half a minute. */
+  NodeLimits withShortGrace() {
+    return new NodeLimits(bytes, snapshotEvery, sessions, clockSkew, Duration.ofSeconds(12));
+  }
+
   NodeLimits withClockSkew(Duration skew) {
-    return new NodeLimits(bytes, snapshotEvery, sessions, skew);
+    return new NodeLimits(bytes, snapshotEvery, sessions, skew, tombstoneGrace);
   }
 }

@@ -66,7 +66,7 @@ record Scenario(
     }
     return new Scenario(
         shards,
-        limits,
+        workloads.contains(Workload.EVENTUAL_POOL) ? limits.withShortGrace() : limits,
         MembershipChange.of(seed),
         workloads,
         oneOf(random, List.of(0, 1, 2, 5)),

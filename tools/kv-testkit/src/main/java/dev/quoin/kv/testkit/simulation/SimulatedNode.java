@@ -196,7 +196,11 @@ final class SimulatedNode {
             false,
             limits.snapshotEvery(),
             upkeep.parentRetention(),
-            cluster -> cluster.memoryBytes(memoryBytes).executions(world::newExecutionListener),
+            cluster ->
+                cluster
+                    .memoryBytes(memoryBytes)
+                    .tombstoneGrace(limits.tombstoneGrace())
+                    .executions(world::newExecutionListener),
             SimulatedLogins::hash);
     Node node = NodeAssembly.start(builder, tuning);
     running =

@@ -143,6 +143,10 @@ public final class Simulation {
       VirtualCluster repaired = RepairDrill.start(seed);
       outcome = plus(outcome, repaired, () -> RepairDrill.of(repaired).run());
     }
+    if (knowsEngine && EventualDrill.runsIn(seed)) {
+      VirtualCluster eventual = EventualDrill.start(seed);
+      outcome = plus(outcome, eventual, () -> new EventualDrill(eventual).run());
+    }
     if (clients > 0 && ShardOutage.runsIn(seed)) {
       SimulationOptions own = SimulatedLogins.choose(options, seed);
       VirtualCluster wide = ShardOutage.start(own, seed);
@@ -309,11 +313,6 @@ public final class Simulation {
       backups.check(contents);
     }
     if (eventual != null) {
-
-      for (String keyspace : List.of(EventualPool.FAST, EventualPool.STRONG)) {
-        cluster.until(
-            "replicas of " + keyspace + " to be equal", () -> areReplicasEqual(cluster, keyspace));
-      }
       eventual.check(faults.hasLostDisk());
     }
     loops.forEach(ClientLoop::check);

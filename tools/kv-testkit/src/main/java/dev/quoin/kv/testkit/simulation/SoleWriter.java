@@ -4,6 +4,8 @@ import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -14,11 +16,16 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A client that puts, overwrites and deletes keys of an eventual pool that no other client writes.
- * Each key must end with the result of its last acknowledged write, even if copies of earlier
- * writes arrive late.
+ * A client that puts keys of an eventual pool that no other client writes, and then overwrites,
+ * expires or deletes them, singly or as a range. Each key must end with the result of its last
+ * acknowledged write, even if copies of earlier writes arrive late.
  */
 final class SoleWriter {
+  private static final Duration EXPIRY = Duration.ofMillis(300);
+
+  /** The time after which an expiring entry is gone on the slowest clock. */
+  static final Duration MAX_LIFETIME = EXPIRY.plusSeconds(10);
+
   private static final int MAX_PAUSE_MILLIS = 40;
 
   /** The value that represents a deleted key. */
@@ -49,7 +56,7 @@ final class SoleWriter {
     Bytes key = Bytes.utf8("own-" + calls / 2);
     String value = ++calls % 2 == 0 && random.nextBoolean() ? ABSENT : "v" + calls;
     CompletableFuture<?> call =
-        value.equals(ABSENT) ? keyspace.delete(key) : keyspace.put(key, Bytes.utf8(value));
+        value.equals(ABSENT) ? remove(key) : keyspace.put(key, Bytes.utf8(value));
     var unused =
         call.whenComplete(
             (done, failure) -> {
@@ -65,6 +72,14 @@ final class SoleWriter {
                       .time()
                       .schedule(this::next, Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)));
             });
+  }
+
+  private CompletableFuture<?> remove(Bytes key) {
+    return switch (random.nextInt(4)) {
+      case 0 -> keyspace.deleteRange(KeyRange.single(key));
+      case 1 -> keyspace.put(key, key, PutOptions.ALWAYS.expiresAfter(EXPIRY));
+      default -> keyspace.delete(key);
+    };
   }
 
   void end() {

@@ -1,0 +1,144 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.POOL;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.awaitHealth;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.holders;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.poll;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.through;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Acknowledgement;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
+import dev.quoin.kv.tck.Seeds;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Eventual pools with a node that is away for longer than tombstones last. */
+class EventualAbsenceTest {
+  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final Bytes OLD = utf8("old");
+  private static final Bytes RECENT = utf8("recent");
+  private static final Bytes SOLE = utf8("sole");
+  private static final PutOptions STRONG = PutOptions.ALWAYS.acknowledged(Acknowledgement.STRONG);
+
+  private static VirtualCluster start(int nodes) {
+    return EventualDrill.start(
+        SimulationOptions.defaults().nodes(nodes), 1, Seeds.next("a simulated cluster"));
+  }
+
+  private static long purged(VirtualCluster cluster) {
+    return EventualDrill.total(cluster, EventualPoolStatus::purgedTombstones);
+  }
+
+  /** Stops a node after it has accepted a write alone, and deletes the other keys without it. */
+  private static String loseNode(VirtualCluster cluster) {
+    String lost = holders(cluster).get(0);
+    Keyspace keyspace = cluster.client().keyspace(POOL);
+    keyspace.put(OLD, OLD);
+    cluster.run(Duration.ofSeconds(10));
+    keyspace.put(RECENT, RECENT, STRONG);
+    cluster.cut(lost);
+    through(cluster, lost).put(SOLE, SOLE);
+    cluster.losePower(lost);
+    poll(cluster, "a spare node to take over", () -> !holders(cluster).contains(lost));
+    List.of(OLD, RECENT).forEach(keyspace::delete);
+    return lost;
+  }
+
+  private static void bringBack(VirtualCluster cluster, String lost) {
+    cluster.heal();
+    cluster.restart(lost);
+    awaitHealth(cluster);
+    cluster.run(Duration.ofSeconds(5));
+  }
+
+  @Test
+  void tombstonesWaitForAReplacedNodeAndDecideWhichOfItsWritesAreStillWanted() {
+    try (VirtualCluster cluster = start(4)) {
+      String lost = loseNode(cluster);
+      cluster.run(LONG);
+      assertThat(purged(cluster)).isZero();
+
+      bringBack(cluster, lost);
+
+      assertThat(cluster.contents(POOL)).containsOnlyKeys(SOLE);
+      poll(cluster, "the tombstones to be purged", () -> purged(cluster) > 0);
+    }
+  }
+
+  @Test
+  void replacedNodeHandsOverOnlyUnsharedWritesAfterFullNodesHavePurgedAndRestarted() {
+    try (VirtualCluster cluster = start(4)) {
+      String lost = loseNode(cluster);
+      List<String> others = holders(cluster);
+      others.forEach(name -> cluster.node(name).resizeDisk(55L << 20));
+      poll(cluster, "all tombstones to be purged", () -> purged(cluster) == 6);
+      for (String name : others) {
+        cluster.node(name).resizeDisk(1L << 30);
+        cluster.kill(name);
+        cluster.restart(name);
+      }
+
+      bringBack(cluster, lost);
+
+      assertThat(cluster.contents(POOL)).containsOnlyKeys(SOLE);
+    }
+  }
+
+  @Test
+  void rangeDeleteRemovesWritesThatOnlyAnUnreachableNodeHasButNoLaterOnes() {
+    try (VirtualCluster cluster = start(3)) {
+      Keyspace keyspace = cluster.client().keyspace(POOL);
+      keyspace.put(OLD, OLD, STRONG);
+      cluster.cut("n1");
+      through(cluster, "n1").put(SOLE, SOLE);
+      cluster.losePower("n1");
+      cluster.run(Duration.ofSeconds(2));
+
+      assertThat(keyspace.deleteRange(KeyRange.all())).isEqualTo(1);
+      keyspace.put(RECENT, RECENT);
+      cluster.run(LONG);
+      bringBack(cluster, "n1");
+
+      assertThat(Simulation.areReplicasEqual(cluster, POOL)).isTrue();
+      assertThat(cluster.contents(POOL)).containsOnlyKeys(RECENT);
+    }
+  }
+
+  @Test
+  void rangeDeleteCountsAndRemovesKeysThatItsCoordinatorHasNotReceivedYet() {
+    try (VirtualCluster cluster = start(3)) {
+      for (String node : cluster.nodes()) {
+        Keyspace keyspace = through(cluster, node);
+        for (int i = 0; i < 10; i++) {
+          keyspace.put(utf8("key-" + i), OLD);
+        }
+        assertThat(keyspace.deleteRange(KeyRange.all())).isEqualTo(10);
+        assertThat(cluster.nodes())
+            .allMatch(name -> through(cluster, name).count(KeyRange.all()) == 0);
+      }
+    }
+  }
+
+  @Test
+  void nodeThatRestartsAloneBecomesReadyForItsEventualPoolButNotAtOnce() {
+    try (VirtualCluster cluster = start(3)) {
+      cluster.nodes().forEach(cluster::kill);
+
+      cluster.restart("n1");
+      cluster.run(Duration.ofSeconds(10));
+      assertThat(cluster.node("n1").isReady()).isFalse();
+      cluster.run(Duration.ofSeconds(10));
+
+      assertThat(cluster.node("n1").isReady()).isTrue();
+      through(cluster, "n1").put(SOLE, SOLE);
+      assertThat(through(cluster, "n1").get(SOLE)).isPresent();
+    }
+  }
+}

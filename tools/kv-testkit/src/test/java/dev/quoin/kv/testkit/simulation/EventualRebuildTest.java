@@ -1,0 +1,212 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.testkit.simulation.ClusterOperations.failure;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.POOL;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.awaitHealth;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.group;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.node;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.poll;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.through;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Acknowledgement;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Consistency;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
+import dev.quoin.kv.spi.storage.ScanRange;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.fault.CrashableFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Eventual replicas whose engines have damage that no single write repairs. */
+class EventualRebuildTest {
+  private static final String PRECIOUS = "precious";
+  private static final Bytes SHARED = utf8("shared");
+  private static final Bytes SOLE = utf8("sole");
+  private static final PutOptions STRONG = PutOptions.ALWAYS.acknowledged(Acknowledgement.STRONG);
+  private static final ReadOptions QUORUM = ReadOptions.of(Consistency.QUORUM);
+
+  private final List<BadBlock> engines = new ArrayList<>();
+
+  /** An engine whose scans of one table fail once it is broken, as on an unreadable block. */
+  private static final class BadBlock extends ForwardingStorageEngine {
+    private @Nullable String broken;
+
+    BadBlock(StorageEngine engine) {
+      super(engine);
+    }
+
+    @Override
+    public Cursor scan(Table table, ScanRange range) {
+      if (table.name().equals(broken)) {
+        throw KvException.notApplied(ErrorCode.DAMAGED, "block checksum mismatch");
+      }
+      return super.scan(table, range);
+    }
+  }
+
+  private VirtualCluster start(int nodes) {
+    SimulationOptions options = SimulationOptions.defaults().nodes(nodes);
+    options =
+        options.engine(
+            options
+                .engine()
+                .decorate(
+                    engine -> {
+                      engines.add(new BadBlock(engine));
+                      return engines.get(engines.size() - 1);
+                    }));
+    VirtualCluster cluster = EventualDrill.start(options, 1, Seeds.next("a simulated cluster"));
+    cluster.client().keyspace(POOL).put(SHARED, utf8(PRECIOUS), STRONG);
+    cluster.run(Duration.ofSeconds(2));
+    return cluster;
+  }
+
+  private static Path directory(VirtualCluster cluster, String node) {
+    return Path.of("/" + node, "groups", Long.toString(group(cluster)));
+  }
+
+  private static List<String> files(VirtualCluster cluster, String node) throws IOException {
+    return cluster.node(node).copyDisk().list(directory(cluster, node)).stream()
+        .map(path -> String.valueOf(path.getFileName()))
+        .toList();
+  }
+
+  private static ReplicaHealth health(VirtualCluster cluster, String node) {
+    return node(cluster, node).replicaHealth().getOrDefault(group(cluster), ReplicaHealth.HEALTHY);
+  }
+
+  private static void writeAloneAndKill(VirtualCluster cluster, String node) {
+    cluster.cut(node);
+    cluster.run(Duration.ofSeconds(2));
+    through(cluster, node).put(SOLE, SOLE);
+    cluster.run(Duration.ofSeconds(3));
+    cluster.kill(node);
+  }
+
+  @Test
+  void engineThatDoesNotOpenKeepsItsFilesUntilItHasHandedOverItsOwnWrites() throws IOException {
+    try (VirtualCluster cluster = start(3)) {
+      writeAloneAndKill(cluster, "n1");
+      assertThat(cluster.node("n1").changeStored(PRECIOUS)).isPositive();
+
+      cluster.restart("n1");
+      cluster.run(Duration.ofSeconds(10));
+      assertThat(health(cluster, "n1")).isEqualTo(ReplicaHealth.DAMAGED);
+      assertThat(files(cluster, "n1")).containsExactly("engine-1");
+      cluster.heal();
+      awaitHealth(cluster);
+
+      assertThat(files(cluster, "n1")).containsExactly("engine-1");
+      List.of("n2", "n3").forEach(cluster::kill);
+      assertThat(through(cluster, "n1").count(KeyRange.all())).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void refilledReplicaCountsInNoQuorumUntilItHasEveryStrongWrite() throws IOException {
+    try (VirtualCluster cluster = start(3)) {
+      cluster.kill("n3");
+      cluster.run(Duration.ofSeconds(2));
+      Keyspace keyspace = cluster.client().keyspace(POOL);
+      keyspace.put(SHARED, utf8("only on two"), STRONG);
+      cluster.run(Duration.ofSeconds(3));
+      List.of("n1", "n2").forEach(cluster::kill);
+      assertThat(cluster.node("n1").changeStored("only on two")).isPositive();
+
+      List.of("n1", "n3").forEach(cluster::restart);
+      poll(cluster, "n3 to be ready", cluster.node("n3")::isReady);
+      cluster.run(Duration.ofSeconds(5));
+      assertThat(files(cluster, "n1")).containsExactlyInAnyOrder("engine-1", "damaged-1");
+      cluster.losePower("n1");
+      cluster.restart("n1");
+      poll(cluster, "n1 to be ready, because it cannot do more", cluster.node("n1")::isReady);
+      assertThat(failure(() -> keyspace.get(SHARED, QUORUM))).hasMessageContaining("rebuilt");
+
+      cluster.restart("n2");
+      awaitHealth(cluster);
+      cluster.kill("n2");
+      assertThat(keyspace.get(SHARED, QUORUM).orElseThrow().value()).isEqualTo(utf8("only on two"));
+    }
+  }
+
+  @Test
+  void soleReplicaThatDoesNotOpenKeepsItsFilesAndItsNode() throws IOException {
+    try (VirtualCluster cluster = start(1)) {
+      cluster.kill("n1");
+      assertThat(cluster.node("n1").changeStored(PRECIOUS)).isPositive();
+
+      cluster.restart("n1");
+      poll(cluster, "the node to be ready", cluster.node("n1")::isReady);
+      cluster.run(Duration.ofSeconds(10));
+
+      cluster.client().keyspace(Kv.DEFAULT_KEYSPACE).put(SOLE, SOLE);
+      assertThat(health(cluster, "n1")).isEqualTo(ReplicaHealth.DAMAGED);
+      assertThat(files(cluster, "n1")).containsExactly("engine-1");
+      assertThat(cluster.node("n1").changeStored("?recious")).isPositive();
+    }
+  }
+
+  @Test
+  void entriesThatNoKeyspaceClaimsKeepTheirFilesIfNoPeerMayHaveThem() throws IOException {
+    try (VirtualCluster cluster = start(3)) {
+      writeAloneAndKill(cluster, "n1");
+      CrashableFiles disk = cluster.node("n1").copyDisk();
+      disk.replace(directory(cluster, "n1").resolve("engine-1/MANIFEST"), new byte[100]);
+      cluster.node("n1").useDisk(disk);
+
+      cluster.restart("n1");
+      cluster.heal();
+      awaitHealth(cluster);
+
+      assertThat(files(cluster, "n1")).containsExactly("engine-1");
+      assertThat(cluster.node("n1").copyDisk().list(Path.of("/n1/kept"))).hasSize(1);
+    }
+  }
+
+  @Test
+  void unreadableBlockFailsNoCallAndKeepsNoNodeFromBecomingReady() {
+    try (VirtualCluster cluster = start(3)) {
+      String table = "d" + cluster.shardMap().keyspace(POOL).number();
+      cluster.nodes().forEach(cluster::kill);
+      engines.clear();
+      cluster.restart("n3");
+      cluster.run(Duration.ofSeconds(1));
+      engines.forEach(engine -> engine.broken = table);
+      Keyspace keyspace = through(cluster, "n3");
+      keyspace.put(SOLE, SOLE);
+      poll(cluster, "the damage to be found", () -> health(cluster, "n3") == ReplicaHealth.DAMAGED);
+
+      cluster.restart("n1");
+      poll(cluster, "n1 to be ready", cluster.node("n1")::isReady);
+      assertThat(keyspace.count(KeyRange.single(SHARED))).isEqualTo(1);
+      assertThat(keyspace.get(SOLE, QUORUM)).as("n3 is still needed for a majority").isPresent();
+
+      cluster.restart("n2");
+      while (health(cluster, "n3") != ReplicaHealth.HEALTHY) {
+        assertThat(keyspace.count(KeyRange.single(SHARED))).isEqualTo(1);
+        assertThat(cluster.world().time().nanos()).isLessThan(Duration.ofMinutes(5).toNanos());
+      }
+      awaitHealth(cluster);
+      assertThat(cluster.contents(POOL)).containsOnlyKeys(SHARED, SOLE);
+    }
+  }
+}

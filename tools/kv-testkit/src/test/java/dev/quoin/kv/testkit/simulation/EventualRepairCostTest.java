@@ -1,0 +1,68 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.awaitHealth;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.group;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.node;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.poll;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.through;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Batch;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.tck.Seeds;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class EventualRepairCostTest {
+  private static final Bytes LARGE = Bytes.copyOf(new byte[10_000]);
+
+  private static long repairBytes(VirtualCluster cluster) {
+    return EventualDrill.total(cluster, EventualPoolStatus::repairBytes);
+  }
+
+  @Test
+  void fullReplicaIsReadyFetchesOnlyDeletesAndCatchesUpOnceItHasRoom() {
+    try (VirtualCluster cluster =
+        EventualDrill.start(SimulationOptions.defaults(), 1, Seeds.next("a simulated cluster"))) {
+      Keyspace keyspace = through(cluster, "n1");
+      keyspace.batch(
+          Batch.builder().put(utf8("{a}kept"), LARGE).put(utf8("{a}gone"), LARGE).build());
+      cluster.run(Duration.ofSeconds(2));
+      cluster.node("n3").resizeDisk(55L << 20);
+      cluster.kill("n3");
+      keyspace.delete(utf8("{a}gone"));
+      for (int i = 0; i < 100; i++) {
+        keyspace.put(utf8("missed-" + i), LARGE);
+      }
+
+      cluster.restart("n3");
+      poll(cluster, "the full node to be ready", cluster.node("n3")::isReady);
+      cluster.run(Duration.ofSeconds(5));
+      long settled = repairBytes(cluster);
+      cluster.run(Duration.ofSeconds(10));
+
+      assertThat(node(cluster, "n3").replicaHealth())
+          .containsEntry(group(cluster), ReplicaHealth.FULL);
+      assertThat(settled).as("less than the missed writes").isLessThan(100L * LARGE.length() / 2);
+      assertThat(repairBytes(cluster)).as("nothing while nothing changes").isEqualTo(settled);
+      assertThat(countAlone(cluster)).isEqualTo(1);
+
+      cluster.node("n3").resizeDisk(1L << 30);
+      awaitHealth(cluster);
+      assertThat(countAlone(cluster)).isEqualTo(101);
+    }
+  }
+
+  private static long countAlone(VirtualCluster cluster) {
+    cluster.cut("n3");
+    cluster.run(Duration.ofSeconds(2));
+    long count = through(cluster, "n3").count(KeyRange.all());
+    cluster.heal();
+    return count;
+  }
+}
