@@ -272,8 +272,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
       try {
         Copy readable = salvage.recover(List.of(disk.directory().replica(group)), any -> {});
         StorageEngine copy = readable.engine();
-        LastWriteWinsStore own =
-            LastWriteWinsStore.open(copy, StoreLayout.unlogged(copy));
+        LastWriteWinsStore own = LastWriteWinsStore.open(copy, StoreLayout.unlogged(copy));
         LastWriteWinsStore merged = store;
         if (merged == null) {
           store = own;
