@@ -277,9 +277,10 @@ final class AntiEntropySession {
 
   private void recordComplete() {
     Stamps stamps = context.stamps();
-    // Earlier releases do not say what they have purged.
     long purged =
-        comparison.revision() == 0 ? stamps.ago(stamps.timing().grace()) : comparison.purgedUntil();
+        comparison.revision() == 0
+            ? stamps.purgedByEarlierRelease(comparison.time())
+            : comparison.purgedUntil();
     stamps.observe(purged);
     replica.store().recordPurged(purged);
     peer.deletedUntil = comparison.time();

@@ -161,7 +161,7 @@ public final class EventualReplica implements AutoCloseable {
     markedPurged = store.purgedUntil();
     markedShared = store.sharedUntil();
     if (store.isOfEarlierRelease()) {
-      store.recordPurged(stamps.ago(stamps.timing().grace()));
+      store.recordPurged(stamps.purgedByEarlierRelease(store.latest() + 1));
     }
     try {
       replay();

@@ -194,6 +194,7 @@ public final class Rebuild {
               try {
                 step.run();
               } catch (KvException e) {
+                backOff();
                 LOG.log(
                     System.Logger.Level.WARNING,
                     "the rebuild of eventual group " + group + " failed and will be retried",
@@ -224,6 +225,8 @@ public final class Rebuild {
       }
       damage = null;
       hasMadeRoom = false;
+      // The successor may turn out to be damaged too.
+      backOff();
     } finally {
       if (!context.isClosed().get()) {
         reopen(damage);
@@ -231,10 +234,13 @@ public final class Rebuild {
     }
   }
 
-  /** Opens the successor or, after a failed handoff, the damaged engine again. */
-  private void reopen(@Nullable KvException damage) {
+  private void backOff() {
     retryNanos = platform.clock().nanos() + retryDelayNanos;
     retryDelayNanos = Math.min(2 * retryDelayNanos, MAX_RETRY_DELAY.toNanos());
+  }
+
+  /** Opens the successor or, after a failed handoff, the damaged engine again. */
+  private void reopen(@Nullable KvException damage) {
     EventualReplica opened = open() ? context.host().get(group) : null;
     if (opened != null && damage != null) {
       opened.record(damage);

@@ -72,6 +72,15 @@ public final class Stamps {
     return wall() - HybridLogicalClock.at(time.toMillis());
   }
 
+  /**
+   * Returns the time before which a replica may have purged tombstones without recording that.
+   *
+   * @param limit a hybrid time after all its writes, in case this node's clock is ahead
+   */
+  long purgedByEarlierRelease(long limit) {
+    return Math.min(limit, ago(timing.grace()));
+  }
+
   public Timing timing() {
     return timing;
   }

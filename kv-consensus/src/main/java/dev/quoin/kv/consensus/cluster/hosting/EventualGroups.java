@@ -193,6 +193,7 @@ public final class EventualGroups {
   /** Closes a replica and deletes its data. Returns false if the replica was not open. */
   boolean remove(long group) {
     EventualReplica replica = replicas.remove(group);
+    rebuilds.remove(group);
     handoffs.remove(group);
     shares.remove(group);
     repair.forget(group);

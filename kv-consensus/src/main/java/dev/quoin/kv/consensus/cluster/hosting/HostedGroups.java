@@ -155,7 +155,7 @@ public final class HostedGroups implements AutoCloseable {
     }
     return eventual.all().stream()
         .filter(other -> other.group() == group)
-        .mapToLong(other -> other.store().position())
+        .mapToLong(other -> other.store().revision())
         .sum();
   }
 
