@@ -8,6 +8,7 @@ import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
 import dev.quoin.kv.spi.storage.ScanRange;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +68,14 @@ final class EngineFaults implements StorageEngineFactory {
     StorageEngine engine = factory.open(directory, platform, listener, settings);
     open.put(directory, engine);
     return new Faulty(engine, directory);
+  }
+
+  /** An eventual replica salvages its engine, and then opens an empty one in the same place. */
+  @Override
+  public StorageEngine openDamaged(
+      Path directory, Platform platform, Map<String, String> settings, Consumer<Damage> findings) {
+    blocks.remove(directory);
+    return factory.openDamaged(directory, platform, settings, findings);
   }
 
   void processEnded() {

@@ -45,6 +45,7 @@ final class EventualDrill {
     LONG_ABSENCE,
     EMPTY_DISK,
     DAMAGE,
+    UNREADABLE_BLOCK,
     FULL_DISK,
     FULL_MEMORY,
 
@@ -181,6 +182,7 @@ final class EventualDrill {
         case LONG_ABSENCE -> stayAway(victim);
         case EMPTY_DISK -> replaceDisk(victim);
         case DAMAGE -> damage(victim);
+        case UNREADABLE_BLOCK -> breakBlock(victim);
         case FULL_DISK -> fillDisk(victim);
         case FULL_MEMORY -> fillMemory();
         case WRONG_CLOCK -> setClockAhead(victim);
@@ -286,6 +288,24 @@ final class EventualDrill {
     cluster.heal();
     if (random.nextBoolean()) {
       cluster.run(Duration.ofMillis(random.nextInt(2_000)));
+      restart(victim);
+    }
+    write(clients);
+  }
+
+  private void breakBlock(String victim) {
+    converge();
+    KeyRange keys = KeyRange.of(utf8("05"), utf8("09"));
+    ErrorCode code = random.nextBoolean() ? ErrorCode.DAMAGED : ErrorCode.IO_ERROR;
+    cluster
+        .node(victim)
+        .engines()
+        .breakBlock(cluster.shardMap().keyspace(POOL).number(), keys, code);
+    write(clients);
+    // A restart makes every replica read all its entries.
+    if (random.nextBoolean()) {
+      cluster.nodes().forEach(this::restart);
+    } else {
       restart(victim);
     }
     write(clients);

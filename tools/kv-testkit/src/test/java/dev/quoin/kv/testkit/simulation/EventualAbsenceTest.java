@@ -14,9 +14,20 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
+import dev.quoin.kv.core.entry.MetaRecord;
+import dev.quoin.kv.core.state.ClockRecord;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.fault.CrashableFiles;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Eventual pools with a node that is away for longer than tombstones last. */
@@ -89,6 +100,52 @@ class EventualAbsenceTest {
 
       assertThat(cluster.contents(POOL)).containsOnlyKeys(SOLE);
     }
+  }
+
+  @Test
+  void directoriesOfAnEarlierReleaseReviveNoKeyAndDropWritesOlderThanTheGracePeriod() {
+    try (VirtualCluster cluster = start(4)) {
+      String lost = loseNode(cluster);
+      List<String> others = holders(cluster);
+      others.forEach(name -> cluster.node(name).resizeDisk(55L << 20));
+      poll(cluster, "all tombstones to be purged", () -> purged(cluster) == 6);
+      cluster.run(Duration.ofSeconds(5));
+      for (String name : others) {
+        cluster.node(name).resizeDisk(1L << 30);
+        cluster.kill(name);
+        forgetTimes(cluster, name);
+        cluster.restart(name);
+      }
+      forgetTimes(cluster, lost);
+
+      bringBack(cluster, lost);
+
+      assertThat(cluster.contents(POOL)).isEmpty();
+    }
+  }
+
+  /** Gives the replica of a stopped node the record that earlier releases wrote. */
+  private static void forgetTimes(VirtualCluster cluster, String node) {
+    CrashableFiles disk = cluster.node(node).copyDisk();
+    SimulationOptions options = SimulationOptions.defaults();
+    Path directory =
+        Path.of("/" + node, "groups", Long.toString(EventualDrill.group(cluster)), "engine-1");
+    Platform platform =
+        new Platform(
+            cluster.world().time(),
+            cluster.world().time(),
+            cluster.world().random()::nextLong,
+            disk);
+    try (StorageEngine engine =
+        options.engine().open(directory, platform, StorageListener.NONE, options.settings())) {
+      Table meta = engine.table(MetaRecord.TABLE);
+      ClockRecord record =
+          ClockRecord.decode(Objects.requireNonNull(engine.get(meta, ClockRecord.KEY)));
+      ByteBuffer fields =
+          ByteBuffer.allocate(2 * Long.BYTES).putLong(record.latest()).putLong(record.position());
+      engine.put(meta, ClockRecord.KEY, MetaRecord.seal(ClockRecord.KEY, fields), Durability.SYNC);
+    }
+    cluster.node(node).useDisk(disk);
   }
 
   @Test

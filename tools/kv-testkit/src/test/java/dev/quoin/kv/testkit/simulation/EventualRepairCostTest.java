@@ -1,6 +1,7 @@
 package dev.quoin.kv.testkit.simulation;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.POOL;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.awaitHealth;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.group;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.node;
@@ -14,8 +15,14 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EventualRepairCostTest {
@@ -56,6 +63,59 @@ class EventualRepairCostTest {
       awaitHealth(cluster);
       assertThat(countAlone(cluster)).isEqualTo(101);
     }
+  }
+
+  @Test
+  @Tag("integration")
+  void bothSidesOfAPartitionWriteAndRepairingAHundredOfManyKeysTransfersLittle() {
+    SimulationOptions options =
+        SimulationOptions.defaults().settings(Map.of("segment-bytes", "4194304"));
+    try (VirtualCluster cluster =
+        VirtualCluster.start(
+            options, new NodeLimits(64 << 20, 100_000), 3, Seeds.next("a simulated cluster"))) {
+      cluster.setUp(new Request.CreatePool(POOL, PoolMode.EVENTUAL, 1, ""));
+      cluster.setUp(new Request.CreateKeyspace(POOL, POOL, RouteRule.single()));
+      awaitHealth(cluster);
+      Keyspace majority = through(cluster, "n1");
+      for (int first = 0; first < 100_000; first += 1_000) {
+        Batch.Builder batch = Batch.builder();
+        IntStream.range(first, first + 1_000)
+            .forEach(i -> batch.put(utf8("key-" + i), utf8("old")));
+        majority.batch(batch.build());
+      }
+      cluster.run(Duration.ofSeconds(25));
+
+      long before = repairBytes(cluster);
+      partitioned(
+          cluster,
+          () ->
+              IntStream.range(0, 100)
+                  .forEach(i -> majority.put(utf8("key-" + 997 * i), utf8("new"))));
+      long bytes = repairBytes(cluster) - before;
+      System.out.println("repair of 100 keys among 100,000: " + bytes + " bytes");
+      assertThat(bytes).isBetween(1L, 70_000L);
+
+      Keyspace minority = through(cluster, "n3");
+      partitioned(
+          cluster,
+          () -> {
+            for (int i = 0; i < 100; i++) {
+              majority.put(utf8("majority-" + i), utf8("new"));
+              minority.put(utf8("minority-" + i), utf8("new"));
+            }
+          });
+      assertThat(cluster.nodes())
+          .allMatch(name -> through(cluster, name).count(KeyRange.all()) == 100_200);
+    }
+  }
+
+  private static void partitioned(VirtualCluster cluster, Runnable writes) {
+    cluster.cut("n3");
+    cluster.run(Duration.ofSeconds(3));
+    writes.run();
+    cluster.run(Duration.ofSeconds(3));
+    cluster.heal();
+    cluster.run(Duration.ofSeconds(25));
   }
 
   private static long countAlone(VirtualCluster cluster) {
