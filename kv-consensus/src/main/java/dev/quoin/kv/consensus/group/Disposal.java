@@ -1,8 +1,6 @@
 package dev.quoin.kv.consensus.group;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.space.DiskSpace;
-import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import java.util.function.LongPredicate;
@@ -16,8 +14,7 @@ import java.util.function.Supplier;
  * <p>A verified copy that replaces an engine is its own successor, and needs no permission.
  * Whatever the reason for its removal, {@link ReplicaDirectory} keeps an engine that is disputed.
  */
-public record Disposal(
-    NodeId self, Supplier<CatalogState> catalog, PeerHealth peers, DiskSpace diskSpace) {
+public record Disposal(NodeId self, Supplier<CatalogState> catalog, PeerHealth peers) {
   /** Returns whether a member may give up its data and wait for a copy. */
   boolean mayDiscard(long group) {
     CatalogState.Group known = catalog.get().groups().get(group);
@@ -25,18 +22,15 @@ public record Disposal(
   }
 
   /**
-   * Returns whether this node may delete a replica whose membership has ended. One healthy replica
-   * of each successor is enough if the data may be in the way of the others: on a disk that has no
-   * room for a new replica beside it, or in the directory that a new one needs.
+   * Returns whether this node may delete a replica whose membership has ended. If the node is to
+   * join the same group again, which needs the directory, one healthy replica is enough.
    *
-   * @param bytes the size of its files
    * @param isHealthyHere accepts the groups whose replica on this node is healthy
    */
-  public boolean mayDelete(long group, long bytes, LongPredicate isHealthyHere) {
+  public boolean mayDelete(long group, LongPredicate isHealthyHere) {
     CatalogState state = catalog.get();
-    boolean isInTheWay =
-        state.member(group, self.text()) != null
-            || diskSpace.use().spareBytes(Priority.BACKGROUND) < 2 * bytes;
+    boolean isInTheWay = state.member(group, self.text()) != null;
+
     for (CatalogState.Group successor : state.serving()) {
       if (state.lineage().descendsFrom(successor.number(), group)) {
         // A recovered group begins with one replica, whose damage may not be known yet.

@@ -117,20 +117,22 @@ public final class HealthMonitor {
 
   /**
    * Returns the other nodes that must have room for a write. A move gives way if its learner runs
-   * short, and a stalled voter would not apply the deletes that make room. Cheap.
+   * short, a stalled voter would not apply the deletes that make room, and a node that has been
+   * away may be about to replace its old copy. Cheap.
    */
   List<String> followers() {
     List<String> voters = member.currentVoters().otherNodes();
     for (int i = 0; i < voters.size(); i++) {
-      if (isStalled(voters.get(i))) {
-        return voters.stream().filter(node -> !isStalled(node)).toList();
+      if (!limitsWrites(voters.get(i))) {
+        return voters.stream().filter(this::limitsWrites).toList();
       }
     }
     return voters;
   }
 
-  private boolean isStalled(String node) {
-    return parts.peerHealth().of(node, group) == ReplicaHealth.STALLED;
+  private boolean limitsWrites(String node) {
+    return parts.peerHealth().of(node, group) != ReplicaHealth.STALLED
+        && parts.peerHealth().hasReturned(node);
   }
 
   void tick() {
@@ -145,7 +147,6 @@ public final class HealthMonitor {
     damagedSinceNanos = wasDamaged ? damagedSinceNanos : parts.platform().clock().nanos();
     wasDamaged = isDamaged;
     transfer.rebuildFrom(isDamaged ? sources(healthy) : List.of());
-    transfer.tick();
 
     log(health);
   }

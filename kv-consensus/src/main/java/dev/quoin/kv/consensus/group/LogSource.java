@@ -17,15 +17,12 @@ import java.util.function.Predicate;
 
 /**
  * Keeps the entries that follow a snapshot for the replicas that are copying it, and serves them.
- * The consensus keeps only a fixed number of entries, which a long transfer would outlast. These
- * stay on disk, in the shared log. Thread-safe.
+ * The consensus releases entries after a fixed number, so these stay only in the shared log, until
+ * the {@link LogTransfer} of the other replica has fetched them. Thread-safe.
  */
 final class LogSource {
   /** How long entries are kept after a request. */
-  static final Duration RETENTION = Duration.ofSeconds(30);
-
-  /** Counted for every entry, which limits the number of small ones in a page. */
-  private static final int ENTRY_BYTES = 256;
+  private static final Duration RETENTION = Duration.ofSeconds(30);
 
   private record Hold(long from, long untilNanos) {}
 
@@ -66,7 +63,7 @@ final class LogSource {
         index++) {
       Bytes command = Objects.requireNonNullElse(new GroupLogView(log).read(index), Bytes.EMPTY);
       commands.add(command);
-      bytes += ENTRY_BYTES + command.length();
+      bytes += LogPage.ENTRY_BYTES + command.length();
     }
     return new LogPage(first, commands);
   }

@@ -1,98 +1,197 @@
 package dev.quoin.kv.consensus.group;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.peer.LogPage;
 import dev.quoin.kv.consensus.replica.Replica;
+import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches log entries from the {@link LogSource} of another replica, and has that replica keep the
- * entries that will follow a copy of its state. Thread-safe and non-blocking.
+ * Fetches log entries from the {@link LogSource} of another replica. While this replica copies that
+ * one's state, it collects the later entries in an {@link EntrySpool}, so only its disk limits how
+ * long the copy may take. Thread-safe. The steps run on the scheduler.
  */
 final class LogTransfer {
   private static final int PAGE_BYTES = 1 << 20;
-  private static final long RENEWAL_NANOS = LogSource.RETENTION.toNanos() / 6;
 
-  private record Hold(String peer, long from, long renewedAtNanos) {}
+  /** The pause after the spool has reached the end of the peer's log. */
+  private static final Duration POLL = Duration.ofMillis(500);
+
+  private static final System.Logger LOG = System.getLogger(LogTransfer.class.getName());
 
   private final GroupSpec spec;
   private final GroupParts parts;
+  private final Scheduler scheduler;
   private final Replica replica;
-  private volatile @Nullable Hold hold;
+  private final Path spoolFile;
 
-  LogTransfer(GroupSpec spec, GroupParts parts, Replica replica) {
+  /** Returns the index that the replica must reach, which rises while the group commits. */
+  private final LongSupplier target;
+
+  @GuardedBy("this")
+  private @Nullable EntrySpool spool;
+
+  @GuardedBy("this")
+  private boolean stopped;
+
+  LogTransfer(
+      GroupSpec spec, GroupParts parts, Replica replica, Path spoolFile, LongSupplier target) {
     this.spec = spec;
     this.parts = parts;
+    this.scheduler = parts.platform().scheduler();
     this.replica = replica;
+    this.spoolFile = spoolFile;
+    this.target = target;
   }
 
   /**
-   * Applies the peer's entries until the replica has reached a target, which may move meanwhile.
+   * Applies the collected entries, and then the peer's, until the replica has reached its target.
+   * Calls must not overlap.
    *
-   * @return false if the replica needs a copy instead. The peer then keeps the entries after its
-   *     current state for as long as {@link #renew} is called, unless its release is too old
+   * @return false if the replica needs a copy instead. The entries after the peer's current state
+   *     are then collected until the next call or {@link #discard}, unless its release is too old
    */
-  CompletableFuture<Boolean> catchUp(String peer, LongSupplier target) {
+  CompletableFuture<Boolean> catchUp(String peer) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    hold = null;
-    next(peer, target, done);
+    step(done, Duration.ZERO, () -> applyCollected(peer, done));
     return done;
   }
 
-  private void next(String peer, LongSupplier target, CompletableFuture<Boolean> done) {
-    long from = replica.damage().cause() == null ? replica.appliedIndex() + 1 : 0;
+  private void step(
+      CompletableFuture<Boolean> done, Duration delay, Supplier<CompletableFuture<?>> step) {
+    scheduler.schedule(
+        () -> {
+          var unused =
+              CompletableFuture.completedFuture(step)
+                  .thenCompose(Supplier::get)
+                  .whenComplete(
+                      (result, failure) -> {
+                        if (failure != null && isFromEarlierRelease(failure)) {
+                          done.complete(false);
+                        } else if (failure != null) {
+                          done.completeExceptionally(failure);
+                        }
+                      });
+        },
+        delay);
+  }
+
+  private static boolean isFromEarlierRelease(Throwable failure) {
+    return Futures.unwrap(failure) instanceof KvException known
+        && known.code() == ErrorCode.UNSUPPORTED;
+  }
+
+  private CompletableFuture<?> applyCollected(String peer, CompletableFuture<Boolean> done) {
+    EntrySpool collected = spool();
+    LogPage page = collected == null ? null : collected.poll();
+    if (page == null) {
+      discard();
+      return fetch(peer, done);
+    }
+    return apply(page).thenRun(() -> step(done, Duration.ZERO, () -> applyCollected(peer, done)));
+  }
+
+  private CompletableFuture<?> fetch(String peer, CompletableFuture<Boolean> done) {
+    boolean isIntact = replica.damage().cause() == null;
+    boolean isBehind = replica.appliedIndex() < target.getAsLong();
+    if (!isBehind) {
+      // A damaged replica has the entries after its copy in its own log.
+      done.complete(isIntact);
+      return done;
+    }
+    return request(peer, isIntact ? replica.appliedIndex() + 1 : 0, PAGE_BYTES)
+        .thenCompose(
+            page -> {
+              if (page.commands().isEmpty()) {
+                beginCollecting(peer, page.first());
+                done.complete(false);
+                return CompletableFuture.completedFuture(null);
+              }
+              return apply(page).thenRun(() -> step(done, throttle(page), () -> fetch(peer, done)));
+            });
+  }
+
+  private Duration throttle(LogPage page) {
+    return Duration.ofNanos(parts.throttle().take(page.bytes()));
+  }
+
+  private CompletableFuture<Void> apply(LogPage page) {
+    return replica
+        .applyFetched(page.first(), page.commands())
+        .thenRun(
+            () -> {
+              if (replica.appliedIndex() + 1 < page.next()) {
+                throw KvException.notApplied(
+                    ErrorCode.UNAVAILABLE,
+                    "the replica cannot apply the entries from %s on after entry %s"
+                        .formatted(page.first(), replica.appliedIndex()));
+              }
+            });
+  }
+
+  private synchronized void beginCollecting(String peer, long from) {
+    if (!stopped) {
+      EntrySpool fresh = new EntrySpool(parts.platform().files(), spoolFile);
+      spool = fresh;
+      scheduler.schedule(() -> collect(peer, from, fresh), POLL);
+    }
+  }
+
+  /** Every request also has the peer keep the entries, which must do if this disk is short. */
+  private void collect(String peer, long from, EntrySpool into) {
+    if (into.isClosed()) {
+      return;
+    }
+    boolean hasRoom =
+        !parts.diskSpace().isScarce() && parts.diskSpace().use().allows(Priority.BACKGROUND);
     var unused =
-        request(peer, from, PAGE_BYTES)
-            .thenCompose(
+        request(peer, from, hasRoom ? PAGE_BYTES : 0)
+            .thenAcceptAsync(
                 page -> {
-                  hold = new Hold(peer, page.first(), parts.platform().clock().nanos());
-                  if (page.commands().isEmpty()) {
-                    done.complete(false);
-                    return CompletableFuture.completedFuture(null);
+                  if (page.first() != from) {
+                    return; // the peer has had to release them, so another copy will follow
+                  } else if (!page.commands().isEmpty()) {
+                    into.add(page);
                   }
-                  return replica
-                      .applyFetched(page.first(), page.commands())
-                      .thenRun(() -> applied(page, peer, target, done));
-                })
+                  Duration pause = page.isFull(PAGE_BYTES) ? throttle(page) : POLL;
+                  scheduler.schedule(() -> collect(peer, page.next(), into), pause);
+                },
+                scheduler::execute)
             .whenComplete(
-                (ignored, failure) -> {
-                  if (failure != null
-                      && Futures.unwrap(failure) instanceof KvException known
-                      && known.code() == ErrorCode.UNSUPPORTED) {
-                    done.complete(false);
-                  } else if (failure != null) {
-                    done.completeExceptionally(failure);
+                (added, failure) -> {
+                  if (failure != null) {
+                    LOG.log(
+                        System.Logger.Level.DEBUG, "collecting entries will be retried", failure);
+                    scheduler.schedule(() -> collect(peer, from, into), POLL);
                   }
                 });
   }
 
-  private void applied(
-      LogPage page, String peer, LongSupplier target, CompletableFuture<Boolean> done) {
-    if (replica.appliedIndex() < page.first() + page.commands().size() - 1) {
-      throw KvException.notApplied(
-          ErrorCode.UNAVAILABLE, "the replica is damaged or full, and cannot apply entries");
-    } else if (replica.appliedIndex() >= target.getAsLong()) {
-      done.complete(true);
-    } else {
-      Duration delay = Duration.ofNanos(parts.throttle().take(page.bytes()));
-      parts.platform().scheduler().schedule(() -> next(peer, target, done), delay);
+  private synchronized @Nullable EntrySpool spool() {
+    return spool;
+  }
+
+  /** Stops collecting entries, and deletes those collected. Blocks. */
+  synchronized void discard() {
+    if (spool != null) {
+      spool.close();
+      spool = null;
     }
   }
 
-  /** Renews the request to keep entries if that is due. Calls must not overlap. */
-  void renew() {
-    Hold last = hold;
-    long now = parts.platform().clock().nanos();
-    if (last != null && now - last.renewedAtNanos >= RENEWAL_NANOS) {
-      hold = new Hold(last.peer, last.from, now);
-      // If this keeps failing, the next attempt finds the entries gone and fetches another copy.
-      var unused = request(last.peer, last.from, 0);
-    }
+  /** Like {@link #discard}, for good. */
+  synchronized void stop() {
+    stopped = true;
+    discard();
   }
 
   private CompletableFuture<LogPage> request(String peer, long from, int maxBytes) {

@@ -3,6 +3,9 @@ package dev.quoin.kv.consensus.group;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The health of the replicas on the other live nodes, from their heartbeats. Thread-safe. */
@@ -18,13 +21,36 @@ public final class PeerHealth {
     ReplicaHealth of(long group) {
       return health.getOrDefault(group, ReplicaHealth.HEALTHY);
     }
+
+    /** A replica that has discarded its old copy reports itself as damaged. */
+    boolean isCatchingUp() {
+      return !health.containsValue(ReplicaHealth.FULL)
+          && (health.containsValue(ReplicaHealth.CATCHING_UP)
+              || health.containsValue(ReplicaHealth.DAMAGED));
+    }
   }
 
   private volatile Map<String, Report> nodes = Map.of();
 
-  /** Sets the reports of the live nodes, by name. */
+  private volatile Set<String> returned = Set.of();
+
+  /** Sets the reports of the live nodes, by name. Calls must not overlap. */
   public void update(Map<String, Report> live) {
     nodes = Map.copyOf(live);
+    if (!returned.equals(live.keySet())) {
+      returned =
+          live.keySet().stream()
+              .filter(
+                  node ->
+                      returned.contains(node)
+                          || !Objects.requireNonNull(live.get(node)).isCatchingUp())
+              .collect(Collectors.toUnmodifiableSet());
+    }
+  }
+
+  /** Returns whether a node is live, and has caught up or run full since it was last absent. */
+  boolean hasReturned(String node) {
+    return returned.contains(node);
   }
 
   /** Returns the health of a node's replica, or null if the node is not live. */

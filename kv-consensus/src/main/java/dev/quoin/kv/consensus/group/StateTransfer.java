@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Brings a replica up to date when the consensus no longer has the entries that it needs. An
  * attempt applies the entries that another replica still has on disk, or else fetches a snapshot
- * there. That replica keeps the entries after its snapshot for the next attempt, so a transfer of
+ * there. The entries after that snapshot are collected meanwhile and applied next, so a transfer of
  * any length catches up. The first attempt asks the leader, and each failure moves on to the next
  * member.
  *
@@ -96,7 +96,7 @@ final class StateTransfer {
     this.scheduler = parts.platform().scheduler();
     this.member = member;
     this.replica = replica;
-    this.entries = new LogTransfer(spec, parts, replica);
+    this.entries = new LogTransfer(spec, parts, replica, engine.spoolFile(), () -> offeredIndex);
   }
 
   /**
@@ -164,20 +164,14 @@ final class StateTransfer {
     }
   }
 
-  /** Has the source keep its log while an attempt runs. Call it on each tick. Does not block. */
-  void tick() {
-    if (inFlight.get()) {
-      entries.renew();
-    }
-  }
-
   /**
    * Releases the entries that a parked follower has not applied and the consensus no longer needs.
    * Its next copy must then include them, so this waits for a time when no attempt is running.
    */
   void releaseUnappliedEntries() {
-    boolean follows = member.leader() != null && !member.leads();
-    if (replica.damage().isParked() && follows && inFlight.compareAndSet(false, true)) {
+    if (replica.damage().isParked()
+        && parts.disposal().mayDiscard(spec.number())
+        && inFlight.compareAndSet(false, true)) {
       try {
         GroupLog log = parts.log().group(spec.number());
         synchronized (this) {
@@ -201,6 +195,7 @@ final class StateTransfer {
     if (last != null) {
       last.close();
     }
+    entries.stop();
   }
 
   /** Records an attempt so that {@link #stop} can cancel it. Returns false if already stopped. */
@@ -219,7 +214,7 @@ final class StateTransfer {
     source = from.get((position + 1) % from.size());
     var unused =
         entries
-            .catchUp(peer, () -> offeredIndex)
+            .catchUp(peer)
             .thenCompose(
                 hasCaughtUp -> {
                   if (hasCaughtUp) {
@@ -246,6 +241,7 @@ final class StateTransfer {
   private void copy(long index, String peer, String origin) {
     long indexBytes = engine.engine().indexMemory().peakBytes();
     if (!parts.admission().tryReserveCopy(indexBytes)) {
+      entries.discard();
       source = peer;
       pause(PAUSE);
       return;
@@ -328,7 +324,10 @@ final class StateTransfer {
           Long.toString(spec.number()),
           peer,
           String.valueOf(applied));
-      var unused = replica.replace(applied, engine::adopt).thenRun(() -> inFlight.set(false));
+      var unused =
+          replica
+              .replace(applied, engine::adopt)
+              .thenRunAsync(() -> installed(peer), scheduler::execute);
     } else {
       failed(peer, failure);
 
@@ -345,6 +344,16 @@ final class StateTransfer {
     }
   }
 
+  /** Continues with the entries that the group has committed during the copy. */
+  private void installed(String peer) {
+    if (isInFlight() && replica.damage().cause() == null) {
+      attempt(offeredIndex, List.of(peer));
+    } else {
+      entries.discard();
+      inFlight.set(false);
+    }
+  }
+
   private void succeeded(String peer) {
     source = peer;
     failures.set(0);
@@ -352,6 +361,7 @@ final class StateTransfer {
   }
 
   private void failed(String peer, @Nullable Throwable failure) {
+    scheduler.execute(entries::discard);
     failedAtNanos = parts.platform().clock().nanos();
     if (failures.incrementAndGet() >= MAX_FAILURES) {
       keepsFailing = true;

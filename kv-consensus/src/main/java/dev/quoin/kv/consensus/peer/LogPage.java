@@ -13,6 +13,9 @@ import java.util.List;
  * @param commands the payloads of consecutive entries; empty for an entry without a command
  */
 public record LogPage(long first, List<Bytes> commands) {
+  /** Counted for every entry, which limits the number of small ones in a page. */
+  public static final int ENTRY_BYTES = 256;
+
   /**
    * A request for entries, which also asks the sender to keep them.
    *
@@ -44,12 +47,22 @@ public record LogPage(long first, List<Bytes> commands) {
     return commands.stream().mapToInt(Bytes::length).sum();
   }
 
-  Bytes encode() {
+  /** Returns the index that follows the last entry. */
+  public long next() {
+    return first + commands.size();
+  }
+
+  /** Returns whether the page has reached the requested size, so that more entries may follow. */
+  public boolean isFull(int maxBytes) {
+    return bytes() + (long) ENTRY_BYTES * commands.size() >= maxBytes;
+  }
+
+  public Bytes encode() {
     BinaryWriter out = new BinaryWriter().number(first);
     return out.list(commands, out::bytes).finish();
   }
 
-  static LogPage decode(Bytes input) {
+  public static LogPage decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "log entries");
     return new LogPage(
         in.number(), in.list("entries", each -> each.bytes("entry", PeerCalls.MAX_BYTES)));

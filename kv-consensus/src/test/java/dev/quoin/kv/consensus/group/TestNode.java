@@ -113,7 +113,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
             diskSpace,
             new Admission(id.name(), keyspace -> false),
             health,
-            new Disposal(id, () -> CatalogState.EMPTY, health, diskSpace),
+            new Disposal(id, () -> CatalogState.EMPTY, health),
             HeapShare.WHOLE,
             HistoryBudget.defaults(platform.clock()),
             new ReplicaMemory(HeapShare.WHOLE, () -> Long.MAX_VALUE),

@@ -105,10 +105,11 @@ record MetaPage(int pageBytes, Tree freeList, Tree main, long lastPage, long tra
       throw damaged(file, position, "the meta page flag or magic number is missing");
     }
     if (page.getInt(20) != VERSION) {
-      throw KvException.notApplied(
-          ErrorCode.FORMAT_TOO_NEW,
-          "%s has unsupported LMDB format version %s (expected: %s)"
-              .formatted(file.path(), page.getInt(20), VERSION));
+      // A release with another version would also change the directory's marker.
+      throw damaged(
+          file,
+          position,
+          "LMDB format version: %s (expected: %s)".formatted(page.getInt(20), VERSION));
     }
     if (pageBytes < MIN_PAGE_BYTES
         || pageBytes > MAX_PAGE_BYTES

@@ -87,7 +87,7 @@ public final class ClusterController {
     Remote remote = new Remote(parts.platform(), view, catalog, shards);
     this.lost =
         new LostNodes(clock, options.upkeep().repairDelay(), options.node(), peerNodes, catalog);
-    this.planner = new SplitPlanner(remote, usage);
+    this.planner = new SplitPlanner(remote, usage, replication.comparisons());
     this.splits =
         new SplitExecutor(remote, options.upkeep().parentRetention(), replication.admission());
     this.quotas = new QuotaKeeper(remote, usage);

@@ -7,6 +7,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.Lineage;
 import dev.quoin.kv.consensus.catalog.Split;
 import dev.quoin.kv.consensus.cluster.Failure;
+import dev.quoin.kv.consensus.cluster.hosting.Comparisons;
 import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -18,7 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** Places the children of a split, and checks that the nodes have room for them. Thread-safe. */
-record SplitPlanner(Remote remote, UsageReports usage) {
+record SplitPlanner(Remote remote, UsageReports usage, Comparisons comparisons) {
   /**
    * The disk space that a copy needs per byte of entries, for the engine's overhead and new writes.
    */
@@ -77,6 +78,7 @@ record SplitPlanner(Remote remote, UsageReports usage) {
                   }));
     }
     return CompletableFuture.allOf(reports.values().toArray(CompletableFuture[]::new))
+        .thenCompose(done -> checkUndisputed(pool))
         .thenComposeAsync(
             done -> {
               Map<String, Usage> nodes = new TreeMap<>();
@@ -84,6 +86,26 @@ record SplitPlanner(Remote remote, UsageReports usage) {
               return remote.catalog().change(plan(state, pool, nodes), deadlineNanos);
             },
             remote.executor());
+  }
+
+  /** The children would all get the entries of one replica, which may be the wrong one. */
+  private CompletableFuture<Void> checkUndisputed(CatalogState.Pool pool) {
+    return CompletableFuture.allOf(
+        pool.groups().stream()
+            .map(
+                group ->
+                    comparisons
+                        .isDisputed(group)
+                        .thenAccept(
+                            isDisputed -> {
+                              if (isDisputed) {
+                                throw KvException.notApplied(
+                                    ErrorCode.CONDITION_FAILED,
+                                    "cannot split pool %s while the replicas of group %s differ; see entry 16 of docs/guides/operations.md"
+                                        .formatted(pool.name(), group));
+                              }
+                            }))
+            .toArray(CompletableFuture[]::new));
   }
 
   private static StartSplit plan(

@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.cluster.Verdict;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.peer.ComparedReplica;
 import dev.quoin.kv.consensus.peer.ShardCalls;
+import dev.quoin.kv.consensus.replica.snapshot.Provenance;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
@@ -56,6 +57,18 @@ public final class Comparisons {
 
   /** Compares the replicas of one shard. See {@link Comparison}. */
   CompletableFuture<Verdict> compare(long group, Duration pause, LongConsumer compared) {
+    return new Comparison(group, replicas(group), scheduler, pause, compared)
+        .begin()
+        .whenComplete((verdict, failure) -> report(group, verdict));
+  }
+
+  /** Returns whether a responding replica of a shard is in dispute. The future never fails. */
+  public CompletableFuture<Boolean> isDisputed(long group) {
+    return RangeDigests.askAll(replicas(group), ComparedReplica::provenance)
+        .thenApply(known -> known.values().stream().anyMatch(Provenance::isDisputed));
+  }
+
+  private Map<String, ComparedReplica> replicas(long group) {
     CatalogState.Group known = catalog.get().groups().get(group);
     Map<String, ComparedReplica> replicas = new TreeMap<>();
     for (String id : known == null ? List.<String>of() : known.replicas()) {
@@ -63,9 +76,7 @@ public final class Comparisons {
       GroupReplica local = node.equals(self) ? groups.get(group) : null;
       replicas.put(node, local != null ? local.compared() : peers.compared(node, group));
     }
-    return new Comparison(group, replicas, scheduler, pause, compared)
-        .begin()
-        .whenComplete((verdict, failure) -> report(group, verdict));
+    return replicas;
   }
 
   private void report(long group, Verdict verdict) {

@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.cluster.hosting;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupReplica;
@@ -10,6 +11,7 @@ import dev.quoin.kv.consensus.group.GroupSpec;
 import dev.quoin.kv.consensus.group.LeadershipListener;
 import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
+import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.IgnoredFiles;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
@@ -60,8 +62,8 @@ public final class HostedGroups implements AutoCloseable {
   private final Map<Long, CompletableFuture<Void>> inFlight = new ConcurrentHashMap<>();
   private final Map<Long, Setback> setbacks = new ConcurrentHashMap<>();
 
-  /** The size of each former Raft replica that is closed and not yet deleted, by group. */
-  private final Map<Long, Long> retired = new ConcurrentHashMap<>();
+  /** The groups whose former Raft replica is closed and not yet deleted. */
+  private final Set<Long> retired = ConcurrentHashMap.newKeySet();
 
   private CatalogState state = CatalogState.EMPTY;
 
@@ -137,7 +139,7 @@ public final class HostedGroups implements AutoCloseable {
 
   /** Returns the groups of which this node still has the files, although it is no member. */
   Set<Long> retired() {
-    return Set.copyOf(retired.keySet());
+    return Set.copyOf(retired);
   }
 
   /** Returns the recovered groups that cannot start on this node, with the reason. */
@@ -212,14 +214,14 @@ public final class HostedGroups implements AutoCloseable {
 
   /** Takes the next step in the removal of a replica whose membership has ended. */
   private void end(long group) {
-    Long bytes = retired.get(group);
+
     if (state.isEventual(group)) {
       if (eventual.isHandedOff(group, state)) {
         run(group, () -> remove(group));
       }
-    } else if (bytes == null) {
+    } else if (!retired.contains(group)) {
       run(group, () -> retire(group));
-    } else if (parts.disposal().mayDelete(group, bytes, this::isHealthy)) {
+    } else if (parts.disposal().mayDelete(group, this::isHealthy)) {
       run(group, () -> remove(group));
     }
   }
@@ -253,7 +255,11 @@ public final class HostedGroups implements AutoCloseable {
           try {
             first.write(spec);
           } catch (KvException e) {
-            if (lost == null || (e.code() != ErrorCode.DAMAGED && e.code() != ErrorCode.NO_SPACE)) {
+            // An I/O error in doubt is a failed write or sync.
+            boolean isFatal = e.code() == ErrorCode.IO_ERROR && e.outcome() != Outcome.NOT_APPLIED;
+            if (lost == null
+                || isFatal
+                || !(TableReader.isUnreadable(e) || e.code() == ErrorCode.NO_SPACE)) {
               throw e;
             }
             postpone(spec.number(), e);
@@ -267,7 +273,7 @@ public final class HostedGroups implements AutoCloseable {
   private void postpone(long group, KvException why) {
     Setback setback =
         new Setback(
-            why.code() == ErrorCode.DAMAGED ? ReplicaHealth.DAMAGED : ReplicaHealth.FULL,
+            why.code() == ErrorCode.NO_SPACE ? ReplicaHealth.FULL : ReplicaHealth.DAMAGED,
             parts.platform().clock().nanos() + RECOVERY_PAUSE.toNanos());
     if (setbacks.put(group, setback) == null) {
       LOG.log(
@@ -336,7 +342,7 @@ public final class HostedGroups implements AutoCloseable {
     if (replica != null) {
       replica.retire();
     }
-    retired.put(group, directory(group).engineBytes());
+    retired.add(group);
   }
 
   private void remove(long group) {

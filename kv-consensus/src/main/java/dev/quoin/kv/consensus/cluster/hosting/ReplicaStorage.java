@@ -6,6 +6,7 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.wiring.OpenedEngines;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Capability;
+import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
 import dev.quoin.kv.spi.storage.IndexMemory;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -28,7 +29,7 @@ final class ReplicaStorage extends ForwardingStorageEngine {
     this.underneath = underneath;
   }
 
-  /** Opens an engine and marks it as a replica. */
+  /** Opens an engine and marks it as a replica. Throws DAMAGED if it is unsafe to use. */
   static StorageEngine open(
       StorageEngineFactory factory,
       Path directory,
@@ -36,7 +37,20 @@ final class ReplicaStorage extends ForwardingStorageEngine {
       StorageListener listener,
       Map<String, String> settings) {
     Observer observer = new Observer(listener, new CopyOnWriteArrayList<>());
-    StorageEngine engine = factory.open(directory, platform, observer, settings);
+    StorageEngine engine;
+    try {
+      engine = factory.open(directory, platform, observer, settings);
+    } catch (KvException e) {
+      // To an engine, its files without their marker look like a directory of someone else.
+      boolean lacksMarker =
+          e.code() == ErrorCode.INVALID_ARGUMENT
+              && factory.recognizes(platform.files(), directory)
+              && !platform.files().exists(directory.resolve(EngineDirectory.MARK));
+      throw lacksMarker
+          ? KvException.notApplied(
+              ErrorCode.DAMAGED, directory.resolve(EngineDirectory.MARK) + " is missing", e)
+          : e;
+    }
     if (engine.capabilities().contains(Capability.NO_SYNC)) {
       engine.close();
       throw KvException.notApplied(
@@ -45,11 +59,24 @@ final class ReplicaStorage extends ForwardingStorageEngine {
                   .formatted(factory.name())
               + "; change quoin.store.settings");
     }
+    checkStructure(engine);
     List<StorageEngine> underneath =
         observer.engines.stream().filter(it -> !it.equals(engine)).toList();
     engine.markAsReplica();
     underneath.forEach(StorageEngine::markAsReplica);
     return underneath.isEmpty() ? engine : new ReplicaStorage(engine, underneath);
+  }
+
+  /** Without checksums, a damaged page may end the process, and do so again after every start. */
+  private static void checkStructure(StorageEngine engine) {
+    try {
+      if (!engine.capabilities().contains(Capability.CHECKSUMS)) {
+        engine.verify();
+      }
+    } catch (KvException e) {
+      engine.close();
+      throw e;
+    }
   }
 
   @Override

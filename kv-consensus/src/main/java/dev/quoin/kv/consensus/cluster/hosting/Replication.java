@@ -122,7 +122,7 @@ public final class Replication implements AutoCloseable {
               diskSpace,
               new Admission(options.node(), this::isEssential),
               peers,
-              new Disposal(self, context.view()::state, peers, diskSpace),
+              new Disposal(self, context.view()::state, peers),
               options.heap(),
               HistoryBudget.of(options.heap(), indexes::spareBytes, given.platform().clock()),
               memory,

@@ -40,6 +40,7 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +81,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
   private final Map<Long, StorageEngine> engines = new TreeMap<>();
   private final Map<Long, KeyspaceStateMachine> machines = new TreeMap<>();
   private final List<Finding> findings = new ArrayList<>();
-  private final List<String> losses = new ArrayList<>();
+  private final Map<Long, List<String>> losses = new TreeMap<>();
   private final Path scratch;
   private final NodeStorage storage;
   private final Layout layout;
@@ -325,7 +326,9 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
                         + (loss.key() == null ? "" : ", key " + loss.key()))
             .findFirst()
             .orElse("");
-    losses.add("group " + group + place + ": " + loss.description());
+    losses
+        .computeIfAbsent(group, first -> new ArrayList<>())
+        .add("group " + group + place + ": " + loss.description());
   }
 
   private void resolveTransactions(KeyspaceStateMachine machine) {
@@ -363,9 +366,9 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
     }
   }
 
-  /** Returns the data that is damaged on every disk, as one sentence for each key or range. */
-  public List<String> losses() {
-    return List.copyOf(losses);
+  /** Returns what no disk is certain to have intact, as sentences by group. */
+  public Map<Long, List<String>> losses() {
+    return Collections.unmodifiableMap(losses);
   }
 
   /** Returns the recovery result of each shard. */

@@ -181,6 +181,11 @@ final class ShardSalvage {
     List<Loss> losses = new ArrayList<>();
     if (replica.isMarkedAsDiffering()) {
       losses.add(Loss.unknown("the only usable replica is known to differ from the others"));
+    } else if (replica.provenance().isDisputed()) {
+      losses.add(
+          Loss.unknown(
+              "the replicas differed, and %s is used; recover from each disk alone to compare them"
+                  .formatted(replica.engine())));
     }
     return losses;
   }

@@ -11,12 +11,12 @@ import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A replica's data directory, which holds its engine and any snapshots in transfer.
@@ -24,6 +24,7 @@ import java.util.stream.LongStream;
  * <pre>
  *   current       names the active engine-N; replaced atomically
  *   current-N-…   the {@link EngineMarks} of engine-N
+ *   current-entries  the log entries that follow a snapshot that is being received
  *   engine-N      the active engine
  *   engine-N+1    a snapshot that is being received
  *   engine-blank  an empty stand-in for an active engine that does not open
@@ -76,17 +77,21 @@ public final class ReplicaDirectory {
 
   private static long activeNumber(FileStore files, Path root) throws IOException {
     Path current = root.resolve(CURRENT.toUtf8());
+    LongSummaryStatistics engines = engineNumbers(files, root).summaryStatistics();
     try {
-      return !files.exists(current)
-          ? 1
-          : MetaRecord.open(CURRENT, UnsafeBytes.wrap(files.readAll(current))).getLong();
+      if (files.exists(current)) {
+        return MetaRecord.open(CURRENT, UnsafeBytes.wrap(files.readAll(current))).getLong();
+      } else if (engines.getCount() == 0 || engines.getMin() == 1) {
+        return 1; // the file is first written when a snapshot replaces that engine
+      }
     } catch (KvException e) {
       if (e.code() != ErrorCode.DAMAGED) {
         throw e;
       }
-      LOG.log(System.Logger.Level.WARNING, current + " is damaged, and is written again", e);
     }
-    LongSummaryStatistics engines = engineNumbers(files, root).summaryStatistics();
+    LOG.log(
+        System.Logger.Level.WARNING, "{0} is damaged or missing, and is written again", current);
+
     long number = engines.getCount() == 0 ? 1 : engines.getMin();
     if (engines.getCount() > 1) {
       // One of them is partly received or partly deleted, so the replica needs a new copy.
@@ -171,25 +176,27 @@ public final class ReplicaDirectory {
 
   /** Returns whether the active engine may be the only right one, so that it is never deleted. */
   boolean mustKeepEngine() throws IOException {
-    return mustKeep(number);
+    return keptPath(number) != null;
   }
 
-  private boolean mustKeep(long engine) throws IOException {
+  /** Returns where an engine goes instead of being deleted, or null. */
+  private @Nullable Path keptPath(long engine) throws IOException {
     Provenance provenance = marks(engine).provenance();
-    return provenance.isDisputed() && provenance.copyOf() == null && !marks(engine).differs();
-  }
-
-  /** Returns the size of the active engine's files, or throws IO_ERROR. */
-  public long engineBytes() {
-    try {
-      long bytes = 0;
-      for (Path file : files.exists(engine()) ? files.list(engine()) : List.<Path>of()) {
-        bytes += files.size(file);
-      }
-      return bytes;
-    } catch (IOException e) {
-      throw failed(root, e);
+    if (!provenance.isDisputed() || marks(engine).differs()) {
+      return null;
     }
+    Path folder = root.toAbsolutePath().resolve("../..").normalize().resolve(KEPT);
+    String name = "group-" + root.getFileName() + "-";
+    if (provenance.copyOf() != null) {
+      // Its origin may be gone. One copy of each is enough, however often the replica is replaced.
+      Path copy = folder.resolve(name + "copy-of-" + provenance.copyOf());
+      return files.exists(copy) ? null : copy;
+    }
+    int suffix = 1;
+    while (files.exists(folder.resolve(name + suffix))) {
+      suffix++;
+    }
+    return folder.resolve(name + suffix);
   }
 
   /**
@@ -214,6 +221,10 @@ public final class ReplicaDirectory {
   /** Returns the history file. The "current" prefix makes older releases delete it too. */
   public Path history() {
     return root.resolve(CURRENT.toUtf8() + "-history");
+  }
+
+  Path spool() {
+    return root.resolve(CURRENT.toUtf8() + "-entries");
   }
 
   /** Returns the directory for an outgoing checkpoint. */
@@ -256,13 +267,10 @@ public final class ReplicaDirectory {
   /** Deletes or keeps an engine that is no longer needed, and deletes its marks. */
   private void retire(long engine) throws IOException {
     Path directory = root.resolve(ENGINE + engine);
-    if (files.exists(directory) && mustKeep(engine)) {
-      Path folder = root.toAbsolutePath().resolve("../..").normalize().resolve(KEPT);
-      files.createDirectories(folder);
-      Path target = folder.resolve("group-" + root.getFileName() + "-" + files.list(folder).size());
-      while (files.exists(target)) {
-        target = folder.resolve(target.getFileName() + "-0");
-      }
+    Path target = files.exists(directory) ? keptPath(engine) : null;
+    if (target != null) {
+      files.createDirectories(Objects.requireNonNull(target.getParent()));
+
       move(directory, target);
       LOG.log(
           System.Logger.Level.WARNING,
@@ -296,7 +304,7 @@ public final class ReplicaDirectory {
    */
   public synchronized void destroy() {
     try {
-      if (mustKeep(number)) {
+      if (mustKeepEngine()) {
         retire(number);
       }
       Path deleted = root.resolveSibling(root.getFileName() + DELETED_SUFFIX);
@@ -346,6 +354,7 @@ public final class ReplicaDirectory {
   }
 
   private void removeOthers() throws IOException {
+    files.delete(spool());
     for (long engine : engineNumbers(files, root).filter(other -> other != number).toArray()) {
       retire(engine);
     }

@@ -142,6 +142,11 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
     return machine;
   }
 
+  /** Returns the file for the log entries that follow a snapshot in transfer. */
+  public Path spoolFile() {
+    return home.spool();
+  }
+
   /** Implements {@link ReplicaDirectory#markIncomingAsCopy}. */
   public void markIncomingAsCopy(String origin) {
     home.markIncomingAsCopy(origin);

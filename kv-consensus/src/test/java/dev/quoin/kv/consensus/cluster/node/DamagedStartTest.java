@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
@@ -82,6 +83,19 @@ class DamagedStartTest {
       assertThat(cluster.getAll("n1")).containsOnly("first");
       assertThat(engine(cluster, "n1").resolveSibling("engine-blank")).doesNotExist();
     }
+  }
+
+  @Test
+  void replicaKeepsItsEngineIfTheFileThatNamesItIsLostOrDamaged() throws Exception {
+    FileStore files = Platform.system().files();
+    ReplicaDirectory home = ReplicaDirectory.open(files, directory);
+    home.adopt();
+    Path engine = Files.createDirectory(home.engine());
+
+    Files.delete(directory.resolve("current"));
+    assertThat(ReplicaDirectory.open(files, directory).engine()).isEqualTo(engine).exists();
+    Files.writeString(directory.resolve("current"), "not what was written");
+    assertThat(ReplicaDirectory.open(files, directory).engine()).isEqualTo(engine).exists();
   }
 
   @Test

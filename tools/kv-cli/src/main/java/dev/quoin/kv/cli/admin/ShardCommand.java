@@ -159,7 +159,7 @@ public final class ShardCommand {
       out.println(
           "Transactions of that time may be partly applied, a lock may be granted twice, and the shard's watches must start again.");
       out.println(
-          "The other replicas are discarded when their nodes return. If a node can still be started, do that instead.");
+          "The other replicas are discarded once the recovered shard has a healthy majority. If a node can still be started, do that instead.");
     }
   }
 }

@@ -112,10 +112,16 @@ public final class RecoverCommand extends TerminalCommand implements Callable<In
           each.group(),
           each.pool(),
           each.left() + " of " + each.replicas(),
-          each.isComplete() ? "nothing" : new RowPrinter.Alarm(missing(each)));
+          !each.isComplete()
+              ? new RowPrinter.Alarm(missing(each))
+              : recovery.losses().containsKey(each.group())
+                  ? new RowPrinter.Alarm("see below")
+                  : "nothing");
     }
     rows.end();
-    recovery.losses().forEach(loss -> out.println("damaged on every disk: " + loss));
+    recovery.losses().values().stream()
+        .flatMap(List::stream)
+        .forEach(loss -> out.println("may be lost: " + loss));
     out.println("keyspaces: " + String.join(", ", recovery.layout().routes().keySet()));
     out.println("undecided transaction parts that will be discarded: " + recovery.undecided());
     if (!recovery.findings().stream().allMatch(QuorumLossRecovery.Finding::isComplete)) {

@@ -131,11 +131,11 @@ final class DamagedDisksTest {
     damage("n1", 50);
     damage("n2", 200);
 
-    assertThat(recover("both", "n1", "n2")).doesNotContain("damaged");
+    assertThat(recover("both", "n1", "n2")).doesNotContain("may be lost");
     assertThat(missing("both", engine)).isEmpty();
 
     assertThat(recover("alone", "n1"))
-        .contains("damaged on every disk: group 2, keyspace carts")
+        .contains("may be lost: group 2, keyspace carts")
         .contains(engine.equals("rocks") ? "keys from key-0" : "key key-050");
     assertThat(missing("alone", engine))
         .contains(50)
@@ -148,7 +148,7 @@ final class DamagedDisksTest {
     damage("n1", 50);
     damage("n2", 200);
 
-    assertThat(recover("both", "n1", "n2")).doesNotContain("damaged");
+    assertThat(recover("both", "n1", "n2")).doesNotContain("may be lost");
 
     assertThat(missing("both", "mmap")).isEmpty();
   }
@@ -161,6 +161,9 @@ final class DamagedDisksTest {
     try (StorageEngine engine = MmapEngine.open(MmapOptions.at(wrong.engine()))) {
       engine.delete(engine.table(StoreLayout.table(2)), utf8("key-050"), Durability.SYNC);
     }
+    wrong.record(1, false);
+    assertThat(recover("disputed", "n1"))
+        .contains("the replicas differed, and " + wrong.engine() + " is used");
     wrong.markAsDiffering();
 
     recover("both", "n1", "n2");

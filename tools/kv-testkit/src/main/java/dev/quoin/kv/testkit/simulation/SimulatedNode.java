@@ -157,6 +157,10 @@ final class SimulatedNode {
     disk = prepared;
   }
 
+  boolean hasFile(Path path) {
+    return disk.exists(path);
+  }
+
   /** Returns a snapshot of the disk. */
   CrashableFiles copyDisk() {
     return disk.snapshot();
@@ -414,7 +418,7 @@ final class SimulatedNode {
   /** Flips a random bit on the node's disk. */
   void rot() {
     Path file = disk.rot(random.nextLong());
-    corrupted = true;
+    corrupted |= file != null && !file.startsWith(groups());
     world.trace().say("a bit of " + name + " flips in " + file);
   }
 

@@ -71,7 +71,7 @@ class RebuildTest {
   }
 
   private boolean hasFolder(String node, String folder) {
-    return cluster.node(node).copyDisk().exists(Path.of("/" + node, folder));
+    return cluster.node(node).hasFile(Path.of("/" + node, folder));
   }
 
   @Test
@@ -128,7 +128,7 @@ class RebuildTest {
     operator.makeLeader("n1");
     cluster.kill("n3");
     // At the rate of transfers, this takes as long as some hundred writes.
-    for (int i = 0; i < 256; i++) {
+    for (int i = 0; i < 512; i++) {
       keyspace.put(utf8("large-" + i), Bytes.copyOf(new byte[128 << 10]));
     }
     writes = true;
@@ -136,12 +136,15 @@ class RebuildTest {
     cluster.restart("n3");
     long began = cluster.world().time().nanos();
 
+    Path spool = Path.of("/n3/groups/1/current-entries");
+    cluster.until("n3 to collect entries", () -> cluster.node("n3").hasFile(spool));
     cluster.until("n3 to catch up", cluster.node("n3")::isReady);
 
     assertThat(Duration.ofNanos(cluster.world().time().nanos() - began))
         .isLessThan(Duration.ofSeconds(10));
     writes = false;
     operator.awaitEqualReplicas();
+    assertThat(cluster.node("n3").hasFile(spool)).isFalse();
     for (int i = 0; i < 128; i++) {
       keyspace.put(utf8("large-" + i), Bytes.copyOf(new byte[128 << 10]));
     }
@@ -186,6 +189,32 @@ class RebuildTest {
   }
 
   @Test
+  void poolWithADisputedShardIsNotSplit() {
+    copyAWrongReplica();
+    assertThat(operator.compare()).isEqualTo(Verdict.Kind.UNDECIDED);
+
+    assertThat(ClusterOperations.failure(() -> ClusterOperations.split(cluster)))
+        .hasMessageContaining("while the replicas of group 1 differ");
+  }
+
+  @Test
+  void returningNodeWhoseOldCopyFillsItsDiskRejectsNoWriteUntilItHasCaughtUp() {
+    start(3);
+    operator.makeLeader("n1");
+    cluster.kill("n3");
+    cluster.run(Duration.ofSeconds(5));
+    fill(keyspace, 700);
+    cluster.node("n3").resizeDisk(60L << 20);
+
+    cluster.restart("n3");
+    cluster.until("n1 to learn that n3 is full", () -> node("n1").fullness().containsKey("n3"));
+
+    assertThat(node("n1").fullness().get("n3").disk().isFull()).isTrue();
+    assertThat(health("n3")).isEqualTo(ReplicaHealth.CATCHING_UP);
+    assertThat(keyspace.put(utf8("new"), utf8("value"))).isNotNull();
+  }
+
+  @Test
   void disputedReplicaIsKeptWhenASnapshotReplacesIt() {
     copyAWrongReplica();
     assertThat(operator.compare()).isEqualTo(Verdict.Kind.UNDECIDED);
@@ -198,7 +227,7 @@ class RebuildTest {
     cluster.restart("n2");
     operator.awaitEqualReplicas();
 
-    assertThat(hasFolder("n2", "kept/group-1-0")).isTrue();
+    assertThat(hasFolder("n2", "kept/group-1-1")).isTrue();
   }
 
   @Test
@@ -210,6 +239,7 @@ class RebuildTest {
     List<String> lost = operator.holders().stream().filter(node -> !node.equals(survivor)).toList();
     lost.forEach(cluster::kill);
     cluster.node(survivor).engines().setCheckpointsFit(false);
+    lost.forEach(node -> cluster.node(node).resizeDisk(70L << 20));
     // Nothing has read this entry yet, so the survivor counts as healthy and cannot be copied.
     assertThat(cluster.node(survivor).changeStored("value-7")).isPositive();
 
@@ -219,6 +249,7 @@ class RebuildTest {
     cluster.run(Duration.ofSeconds(20));
     assertThat(lost).allMatch(node -> hasFolder(node, "groups/1"));
 
+    lost.forEach(node -> cluster.node(node).resizeDisk(1L << 40));
     keyspace.put(utf8("key-7"), utf8("value-7"));
     operator.awaitHealth();
     cluster.until(
