@@ -1,9 +1,12 @@
 package dev.quoin.kv.testkit.simulation;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Injects random, overlapping faults into nodes, links and requests, and reverts them. */
 final class RandomFaults {
@@ -38,8 +41,9 @@ final class RandomFaults {
   private final World world;
   private final SplittableRandom random;
   private int faults;
-  private boolean hasCorruptedDisk;
-  private boolean hasLostDisk;
+  private boolean mayDamage = true;
+  private @Nullable SimulatedNode damaged;
+
   private boolean isClockWrong;
   private boolean over;
 
@@ -52,13 +56,13 @@ final class RandomFaults {
 
   /** Disables the faults that only a group of three can mask: lost disks and wrong clocks. */
   void assumeNoRedundancy() {
-    hasCorruptedDisk = true;
+    mayDamage = false;
     isClockWrong = true;
   }
 
-  /** Returns whether a disk was corrupted, which forces its node to restart with an empty one. */
+  /** Returns whether a disk was corrupted, which may lose the writes that only its node has. */
   boolean hasLostDisk() {
-    return hasLostDisk;
+    return damaged != null;
   }
 
   int faults() {
@@ -155,14 +159,8 @@ final class RandomFaults {
           after(SPLIT_MILLIS, cluster::heal);
         }
       }
-      case BIT_FLIP -> {
-        // Corrupt at most one disk per run, because a write may be on only two of three.
-        if (!hasCorruptedDisk) {
-          hasCorruptedDisk = true;
-          hasLostDisk = true;
-          node.rot();
-        }
-      }
+      case BIT_FLIP -> damage(node);
+
       case CUT_LINK -> {
         cluster.cutLink(node.name, pick(cluster.nodes()));
         after(durationMillis, cluster::heal);
@@ -177,6 +175,25 @@ final class RandomFaults {
         world.trace().say("the skew of %s moves to %s ms".formatted(node.name, skew));
         driftClock(node, skew, random.nextInt(1, 20));
       }
+    }
+  }
+
+  /** Damages only one disk per run, because a write may be on only two of three. */
+  private void damage(SimulatedNode chosen) {
+    if (!mayDamage) {
+      return;
+    }
+    SimulatedNode node = damaged == null ? chosen : damaged;
+    damaged = node;
+    switch (random.nextInt(4)) {
+      case 0 -> node.rot();
+      case 1 -> {
+        ErrorCode code = random.nextBoolean() ? ErrorCode.DAMAGED : ErrorCode.IO_ERROR;
+        int keyspace = random.nextInt(1, 5);
+        world.trace().say("%s cannot read keyspace %s: %s".formatted(node.name, keyspace, code));
+        node.engines().breakBlock(keyspace, KeyRange.all(), code);
+      }
+      default -> node.rotReplicas();
     }
   }
 
@@ -272,7 +289,7 @@ final class RandomFaults {
     }
   }
 
-  /** Restarts a node on a working disk, which keeps its data unless it was corrupted. */
+  /** Restarts a node on a working disk, which keeps its data unless its log may be corrupt. */
   private void replace(SimulatedNode node) {
     if (node.isRunning()) {
       if (random.nextBoolean()) {
