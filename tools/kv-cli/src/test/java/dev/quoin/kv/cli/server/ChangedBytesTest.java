@@ -36,6 +36,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ChangedBytesTest {
   private static final int PLACES = 20;
   private static final int KEYS = 2_000;
+
+  /** The files whose contents no engine reads. */
+  private static final String NEVER_READ = "RESERVE|LOG.*|OPTIONS.*|quoin.lock|lock.mdb";
+
   private static final String PADDING = "x".repeat(200);
 
   @TempDir Path directory;
@@ -108,7 +112,11 @@ final class ChangedBytesTest {
   private void changeAByte() throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.walk(directory.resolve("n3/groups/1"))) {
-      files = all.filter(Files::isRegularFile).sorted().toList();
+      files =
+          all.filter(Files::isRegularFile)
+              .filter(file -> !file.getFileName().toString().matches(NEVER_READ))
+              .sorted()
+              .toList();
     }
     while (true) {
       Path file = files.get(random.nextInt(files.size()));
