@@ -70,8 +70,17 @@ final class Deliveries {
     count(OVERHEAD_BYTES + eventBytes);
   }
 
-  synchronized boolean isWatchWaitingForCaller() {
-    return isWatchWaiting && Thread.currentThread().equals(drainer) && isFull(1);
+  synchronized boolean isWatchWaiting() {
+    return isWatchWaiting && isFull(1);
+  }
+
+  synchronized boolean isCallerDelivering() {
+    return Thread.currentThread().equals(drainer);
+  }
+
+  /** Waits until no event is queued or has reserved room, unless the caller is delivering one. */
+  synchronized void awaitIdle(Duration timeout) {
+    var unused = awaitRoom(() -> bytes > 0 && !isCallerDelivering(), timeout.toNanos());
   }
 
   /** Frees the room of an event that will not be added. */

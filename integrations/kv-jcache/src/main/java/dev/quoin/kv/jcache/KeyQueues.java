@@ -2,20 +2,34 @@ package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.runtime.Clock;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The calls of synchronous listeners that are due, in order for each key. The queues have no
- * threads: a thread that waits for a call makes it, after the earlier ones of its key. A listener
- * may therefore write to its cache, and a slow one delays only the writers of one key. Thread-safe.
+ * threads: a thread that waits for a call makes it, after those earlier ones of its key that no
+ * other writer owns. A slow listener therefore delays only the writers of one key. Thread-safe.
  */
 final class KeyQueues {
+  /** Finding the owner of a lock is costly, so only a longer wait does it. */
+  private static final long DEADLOCK_CHECK_NANOS = Duration.ofMillis(10).toNanos();
+
+  enum Result {
+    DONE,
+    /** An earlier call waits for a lock that the caller holds. */
+    DEADLOCKED,
+    TIMED_OUT
+  }
+
   private static final class KeyQueue {
     final Queue<ListenerCall> calls = new ArrayDeque<>();
 
@@ -45,27 +59,40 @@ final class KeyQueues {
     }
   }
 
+  /** Returns whether calls that have been added can be made at once, and before any other. */
+  synchronized boolean areNext(Bytes id, List<ListenerCall> calls) {
+    KeyQueue queue = queues.get(id);
+    return queue != null && queue.runner == null && calls.get(0).equals(queue.calls.peek());
+  }
+
   /**
-   * Makes the calls of a key, up to and including the last of some that have been added.
+   * Makes the calls of a key, up to and including the last of some that have been added. A listener
+   * may call this only if they {@link #areNext}.
    *
-   * @param timeoutNanos how long to wait for a call that another thread is making
-   * @return false if that wait timed out
+   * @param timeoutNanos how long the calls before them may take
    */
-  boolean run(Bytes id, List<ListenerCall> calls, long timeoutNanos) {
+  Result run(Bytes id, List<ListenerCall> calls, long timeoutNanos) {
     ListenerCall last = calls.get(calls.size() - 1);
+    long start = clock.nanos();
     while (true) {
       KeyQueue queue;
-      Thread outer;
       ListenerCall next;
       synchronized (this) {
-        if (!Monitors.await(this, () -> last.isDone() || !isBusy(id), timeoutNanos, clock)) {
-          return false;
+        BooleanSupplier isFree = () -> last.isDone() || blocker(id) == null;
+        while (!Monitors.await(this, isFree, DEADLOCK_CHECK_NANOS, clock)) {
+          if (waitsForCaller(blocker(id))) {
+            return Result.DEADLOCKED;
+          } else if (clock.nanos() - start >= timeoutNanos) {
+            return Result.TIMED_OUT;
+          }
         }
         if (last.isDone()) {
-          return true;
+          return Result.DONE;
         }
         queue = Objects.requireNonNull(queues.get(id));
-        outer = queue.runner;
+        if (clock.nanos() - start >= timeoutNanos && !calls.contains(queue.calls.element())) {
+          return Result.TIMED_OUT;
+        }
         queue.runner = Thread.currentThread();
         next = queue.calls.remove();
       }
@@ -73,7 +100,7 @@ final class KeyQueues {
         next.run();
       } finally {
         synchronized (this) {
-          queue.runner = outer;
+          queue.runner = null;
           dropIfIdle(id, queue);
           notifyAll();
         }
@@ -81,9 +108,20 @@ final class KeyQueues {
     }
   }
 
-  private boolean isBusy(Bytes id) {
-    Thread runner = Objects.requireNonNull(queues.get(id)).runner;
-    return runner != null && !runner.equals(Thread.currentThread());
+  /** Returns the other thread that is making a key's call or owns its next one, or null. */
+  private @Nullable Thread blocker(Bytes id) {
+    KeyQueue queue = Objects.requireNonNull(queues.get(id));
+    Thread thread = queue.runner != null ? queue.runner : queue.calls.element().owner;
+    return Thread.currentThread().equals(thread) ? null : thread;
+  }
+
+  private static boolean waitsForCaller(@Nullable Thread thread) {
+    ThreadInfo info =
+        thread == null ? null : ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
+    // The caller also holds the monitor of the queues, but releases it while it waits.
+    return info != null
+        && info.getLockOwnerId() == Thread.currentThread().getId()
+        && !KeyQueues.class.getName().equals(info.getLockInfo().getClassName());
   }
 
   private void dropIfIdle(Bytes id, KeyQueue queue) {

@@ -2,11 +2,14 @@ package dev.quoin.kv.jcache;
 
 import org.jspecify.annotations.Nullable;
 
-/** The call of a synchronous listener for one event. Any thread may make it, once. */
+/** The call of a synchronous listener for one event. It is made once. */
 final class ListenerCall {
   private final Runnable listener;
   private volatile @Nullable Throwable failure;
   private volatile boolean isDone;
+
+  /** The writer that will make this call, or null if any thread may. */
+  volatile @Nullable Thread owner;
 
   ListenerCall(Runnable listener) {
     this.listener = listener;

@@ -7,6 +7,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import javax.cache.Cache;
 import javax.cache.configuration.CacheEntryListenerConfiguration;
@@ -28,7 +29,8 @@ final class Listeners<K, V> implements AutoCloseable {
   private record Registration<K, V>(
       CacheEntryListenerConfiguration<K, V> configuration,
       CacheEntryListener<K, V> listener,
-      @Nullable CacheEntryEventFilter<? super K, ? super V> filter) {}
+      @Nullable CacheEntryEventFilter<? super K, ? super V> filter,
+      AtomicBoolean isClosed) {}
 
   private final Cache<K, V> cache;
   private final StoredEntries<K, V> entries;
@@ -55,7 +57,8 @@ final class Listeners<K, V> implements AutoCloseable {
         new Registration<>(
             configuration,
             (CacheEntryListener<K, V>) configuration.getCacheEntryListenerFactory().create(),
-            Resources.create(configuration.getCacheEntryEventFilterFactory()));
+            Resources.create(configuration.getCacheEntryEventFilterFactory()),
+            new AtomicBoolean());
     watch.start();
     registrations.add(added);
   }
@@ -64,12 +67,16 @@ final class Listeners<K, V> implements AutoCloseable {
     for (Registration<K, V> registration : List.copyOf(registrations)) {
       if (registration.configuration().equals(configuration)) {
         registrations.remove(registration);
+        if (registrations.isEmpty()) {
+          watch.stop();
+        }
+        if (!configuration.isSynchronous()) {
+          events.drain();
+        }
+        registration.isClosed().set(true);
         Resources.closeQuietly(registration.listener());
         Resources.closeQuietly(registration.filter());
       }
-    }
-    if (registrations.isEmpty()) {
-      watch.stop();
     }
   }
 
@@ -79,15 +86,16 @@ final class Listeners<K, V> implements AutoCloseable {
   }
 
   /**
-   * Announces a write that is about to be made, and returns null if there are no listeners.
+   * Announces a write that is about to be made, and returns null if it has no listener.
    *
    * @param before the serialized value that it replaces
    */
   OrderedEvents.@Nullable OwnWrite announce(
       Bytes id, @Nullable Bytes before, StoredEntries.Stored after) {
-    return registrations.isEmpty()
+    Notification event = written(id, before, after);
+    return event.synchronous().isEmpty() && event.asynchronous().isEmpty()
         ? null
-        : events.announce(after.sequence(), written(id, before, after));
+        : events.announce(after.sequence(), event);
   }
 
   private Notification written(Bytes id, @Nullable Bytes before, StoredEntries.Stored after) {
@@ -117,7 +125,13 @@ final class Listeners<K, V> implements AutoCloseable {
             }
           };
       if (registration.configuration().isSynchronous()) {
-        synchronous.add(new ListenerCall(call));
+        synchronous.add(
+            new ListenerCall(
+                () -> {
+                  if (!registration.isClosed().get()) {
+                    call.run();
+                  }
+                }));
       } else {
         asynchronous.add(call);
       }
@@ -148,8 +162,7 @@ final class Listeners<K, V> implements AutoCloseable {
 
   private void observed(Change change) {
     StoredEntries.Stored after = change.value().map(StoredEntries.Stored::decode).orElse(null);
-    if (after != null && entries.isOwn(after)) {
-      events.addOwn(after.sequence());
+    if (after != null && entries.isOwn(after) && events.addOwn(after.sequence())) {
       return;
     }
     StoredEntries.Stored before = change.previous().map(StoredEntries.Stored::decode).orElse(null);

@@ -139,7 +139,7 @@ final class Mutations<K, V> {
     try {
       isWritten = entries.write(before, next, expiry);
     } catch (RuntimeException | Error e) {
-      event.failed(e);
+      event.cancel();
       throw e;
     }
     if (isWritten) {

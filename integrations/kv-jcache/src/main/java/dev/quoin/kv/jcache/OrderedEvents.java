@@ -1,12 +1,13 @@
 package dev.quoin.kv.jcache;
 
-import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.cache.event.CacheEntryListenerException;
 import org.jspecify.annotations.Nullable;
@@ -18,14 +19,23 @@ import org.jspecify.annotations.Nullable;
  * the watch queues it. The writer then waits for the synchronous listeners. Only while there is no
  * watch, and so no other event, are announced events queued without it.
  *
- * <p>The watch's thread never calls a listener, so a listener may write and wait for the watch.
+ * <p>The watch's thread never calls a listener, so a listener may write and wait for the watch. It
+ * never waits for another listener, though: if its event is not the next of its key, its write
+ * returns first. So does a write whose thread holds a lock that an earlier listener waits for.
  */
 final class OrderedEvents {
-  /** Limited, because a writer may hold a lock that a listener waits for. */
-  private static final Duration WRITER_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration ROOM_TIMEOUT = Duration.ofSeconds(10);
 
-  /** How long the watch may still report a write whose outcome is unknown. */
-  private static final Duration IN_DOUBT_PERIOD = Duration.ofMinutes(1);
+  /** Outlasts the polls that a watch may waste on nodes in a minority. */
+  private static final long EVENT_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
+
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
+
+  /**
+   * Set while a thread calls the synchronous listeners of any cache. It collects their writes that
+   * have returned before their own listeners ran.
+   */
+  private static final ThreadLocal<Queue<OwnWrite>> NESTED = new ThreadLocal<>();
 
   private final Platform platform;
   private final CacheWatch watch;
@@ -37,10 +47,13 @@ final class OrderedEvents {
 
   private final Deliveries asynchronous;
 
-  /** By their sequence. Guarded by this, as are the next field and the state of each write. */
+  /** By their sequence. Guarded by this, as are the next fields and the state of each write. */
   private final Map<Long, OwnWrite> announced = new LinkedHashMap<>();
 
   private boolean isWatching;
+
+  /** The last write that was queued without a watch. A new watch may still report it. */
+  private long lastUnwatched;
 
   OrderedEvents(Platform platform, CacheWatch watch, Consumer<Throwable> failures) {
     this.platform = platform;
@@ -80,11 +93,16 @@ final class OrderedEvents {
     }
   }
 
-  /** Queues an announced event. A write without one only changed an expiry, or has no listeners. */
-  synchronized void addOwn(long sequence) {
+  /** Gives the asynchronous listeners a moment to receive the events that are due. */
+  void drain() {
+    asynchronous.awaitIdle(DRAIN_TIMEOUT);
+  }
+
+  /** Queues the event of a write of this process, and returns false if it was not announced. */
+  synchronized boolean addOwn(long sequence) {
     OwnWrite write = announced.get(sequence);
     if (write == null) {
-      return;
+      return sequence <= lastUnwatched;
     }
     write.enqueue();
     if (write.isAttended
@@ -93,6 +111,7 @@ final class OrderedEvents {
       // The writer's next event comes sooner if no poll is waiting.
       watch.pause();
     }
+    return true;
   }
 
   private void enqueue(Notification event) {
@@ -111,7 +130,12 @@ final class OrderedEvents {
     }
     Runnable task =
         () -> {
-          var unused = synchronous.run(event.id(), event.synchronous(), Long.MAX_VALUE);
+          NESTED.set(new ArrayDeque<>());
+          try {
+            var unused = synchronous.run(event.id(), event.synchronous(), Long.MAX_VALUE);
+          } finally {
+            NESTED.remove();
+          }
           for (ListenerCall call : event.synchronous()) {
             Throwable failure = call.failure();
             if (failure != null) {
@@ -125,7 +149,8 @@ final class OrderedEvents {
   /** Announces the event of a write that is about to be made. Waits for room in the queue. */
   OwnWrite announce(long sequence, Notification event) {
     boolean fits =
-        event.asynchronous().isEmpty() || asynchronous.reserve(event.bytes(), WRITER_TIMEOUT);
+        event.asynchronous().isEmpty() || asynchronous.reserve(event.bytes(), ROOM_TIMEOUT);
+    event.synchronous().forEach(call -> call.owner = Thread.currentThread());
     synchronized (this) {
       OwnWrite write = new OwnWrite(sequence, fits ? event : event.withoutAsynchronous(), fits);
       announced.put(sequence, write);
@@ -142,7 +167,6 @@ final class OrderedEvents {
     private boolean isWritten;
     private boolean isQueued;
     private boolean isAttended = true;
-    private boolean hasStoppedWatch;
 
     private OwnWrite(long sequence, Notification event, boolean fits) {
       this.sequence = sequence;
@@ -153,6 +177,7 @@ final class OrderedEvents {
     private void enqueue() {
       announced.remove(sequence);
       isQueued = true;
+      lastUnwatched = isWatched ? lastUnwatched : Math.max(lastUnwatched, sequence);
       OrderedEvents.this.enqueue(event);
       if (!isAttended) {
         runUnattended(event);
@@ -174,29 +199,17 @@ final class OrderedEvents {
       }
     }
 
-    /** Reports that the write was not made. */
+    /** Reports a failure. If the write took effect all the same, it counts as another process's. */
     void cancel() {
       synchronized (OrderedEvents.this) {
-        if (announced.remove(sequence) == null) {
+        if (isQueued) {
+          leave();
           return;
         }
+        announced.remove(sequence);
         if (!event.asynchronous().isEmpty()) {
           asynchronous.release(event.bytes());
         }
-        if (!isAttended && !event.synchronous().isEmpty()) {
-          unattended.release(event.bytes());
-        }
-      }
-    }
-
-    /** Reports a failure. If the write took effect all the same, the listeners learn of it. */
-    void failed(Throwable failure) {
-      leave();
-      if (failure.getCause() instanceof KvException known
-          && known.outcome() == Outcome.NOT_APPLIED) {
-        cancel();
-      } else {
-        platform.scheduler().schedule(this::cancel, IN_DOUBT_PERIOD);
       }
     }
 
@@ -204,6 +217,7 @@ final class OrderedEvents {
     private boolean leave() {
       synchronized (OrderedEvents.this) {
         isAttended = false;
+        event.synchronous().forEach(call -> call.owner = null);
         if (event.synchronous().isEmpty()) {
           return true;
         } else if (!unattended.reserve(event.bytes(), Duration.ZERO)) {
@@ -223,40 +237,71 @@ final class OrderedEvents {
      * @throws CacheEntryListenerException if one fails, or any listener stays too far behind
      */
     void await() {
-      List<ListenerCall> calls = event.synchronous();
-      boolean isDone =
-          calls.isEmpty()
-              || (awaitQueued() && synchronous.run(event.id(), calls, WRITER_TIMEOUT.toNanos()));
-      if (!isDone) {
-        if (!leave()) {
-          throw late("a synchronous listener misses the event, because too many wait for it");
-        } else if (!hasStoppedWatch) {
-          throw late("a synchronous listener has not received the event yet");
+      if (!event.synchronous().isEmpty()) {
+        Queue<OwnWrite> nested = NESTED.get();
+        if (nested == null) {
+          awaitOutermost();
+        } else if (awaitQueued(EVENT_TIMEOUT_NANOS, true) == KeyQueues.Result.DONE
+            && synchronous.areNext(event.id(), event.synchronous())) {
+          finish(synchronous.run(event.id(), event.synchronous(), EVENT_TIMEOUT_NANOS));
+        } else {
+          finish(KeyQueues.Result.DEADLOCKED);
+          nested.add(this);
         }
-      } else {
-        calls.forEach(call -> rethrow(call.failure()));
       }
       if (!fits) {
         throw late("an asynchronous listener misses the event, because too many wait for it");
       }
     }
 
-    private boolean awaitQueued() {
-      synchronized (OrderedEvents.this) {
-        return Monitors.await(
-                OrderedEvents.this,
-                () -> isQueued || isWaitingForItself(),
-                WRITER_TIMEOUT.toNanos(),
-                platform.clock())
-            && isQueued;
+    /** Also waits for the events of the listeners' writes, whose failures are only logged. */
+    private void awaitOutermost() {
+      long end = platform.clock().nanos() + EVENT_TIMEOUT_NANOS;
+      Queue<OwnWrite> nested = new ArrayDeque<>();
+      NESTED.set(nested);
+      try {
+        KeyQueues.Result result = runUntil(end);
+        finish(result);
+        while (result == KeyQueues.Result.DONE
+            && !nested.isEmpty()
+            && end - platform.clock().nanos() > 0) {
+          result = nested.remove().runUntil(end);
+        }
+      } finally {
+        NESTED.remove();
       }
     }
 
-    /** A listener that is so far behind that the watch has stopped must return first. */
-    private boolean isWaitingForItself() {
-      hasStoppedWatch =
-          unattended.isWatchWaitingForCaller() || asynchronous.isWatchWaitingForCaller();
-      return hasStoppedWatch;
+    private KeyQueues.Result runUntil(long endNanos) {
+      KeyQueues.Result queued =
+          awaitQueued(endNanos - platform.clock().nanos(), asynchronous.isCallerDelivering());
+      return queued == KeyQueues.Result.DONE
+          ? synchronous.run(event.id(), event.synchronous(), endNanos - platform.clock().nanos())
+          : queued;
+    }
+
+    /** A watch that waits for room may be waiting for the caller, if that is a listener. */
+    private KeyQueues.Result awaitQueued(long timeoutNanos, boolean isListener) {
+      BooleanSupplier isOver =
+          () ->
+              isQueued
+                  || (isListener && (unattended.isWatchWaiting() || asynchronous.isWatchWaiting()));
+      synchronized (OrderedEvents.this) {
+        if (!Monitors.await(OrderedEvents.this, isOver, timeoutNanos, platform.clock())) {
+          return KeyQueues.Result.TIMED_OUT;
+        }
+        return isQueued ? KeyQueues.Result.DONE : KeyQueues.Result.DEADLOCKED;
+      }
+    }
+
+    private void finish(KeyQueues.Result result) {
+      if (result == KeyQueues.Result.DONE) {
+        event.synchronous().forEach(call -> rethrow(call.failure()));
+      } else if (!leave()) {
+        throw late("a synchronous listener misses the event, because too many wait for it");
+      } else if (result == KeyQueues.Result.TIMED_OUT) {
+        throw late("a synchronous listener has not received the event yet");
+      }
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
@@ -153,6 +154,137 @@ final class ListenerOrderTest {
 
     assertThat(later).containsExactly(2);
     release.complete(true);
+  }
+
+  @Test
+  void listenerThatWritesItsKeyFinishesEachEventBeforeTheNext(@TestKv Kv kv) throws Exception {
+    Cache<String, Integer> mine = open(kv);
+    Cache<String, Integer> theirs = open(kv);
+    CompletableFuture<Boolean> release = new CompletableFuture<>();
+    List<Integer> finished = new CopyOnWriteArrayList<>();
+    listen(
+        mine,
+        true,
+        (key, value) -> {
+          if (value < 1_000 && release.join()) {
+            mine.put(key, value + 1_000);
+            finished.add(value);
+          }
+        });
+
+    IntStream.range(0, 100).forEach(i -> theirs.put("k", i));
+    release.complete(true);
+
+    Awaits.until(() -> finished.size() >= 100);
+    assertThat(finished).isEqualTo(IntStream.range(0, 100).boxed().toList());
+  }
+
+  @Test
+  void listenersMayWriteEachOthersKeys(@TestKv Kv kv) throws Exception {
+    Cache<String, Integer> mine = open(kv);
+    CountDownLatch both = new CountDownLatch(2);
+    CompletableFuture<Boolean> met = new CompletableFuture<>();
+    List<String> mirrored = new CopyOnWriteArrayList<>();
+    listen(
+        mine,
+        true,
+        (key, value) -> {
+          if (value == 0) {
+            both.countDown();
+            if (both.getCount() == 0) {
+              met.complete(true);
+            }
+            met.join();
+            mine.put(key.equals("a") ? "b" : "a", 1);
+            mirrored.add(key);
+          }
+        });
+
+    open(kv).put("a", 0);
+    mine.put("b", 0);
+
+    Awaits.until(() -> mirrored.size() == 2);
+    assertThat(mirrored).containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
+  void writerMayHoldALockThatTheListenerOfAnEarlierEventWaitsFor(@TestKv Kv kv) throws Exception {
+    Cache<String, Integer> mine = open(kv);
+    Object lock = new Object();
+    CompletableFuture<Boolean> entered = new CompletableFuture<>();
+    List<Integer> values = new CopyOnWriteArrayList<>();
+    listen(
+        mine,
+        true,
+        (key, value) -> {
+          entered.complete(true);
+          synchronized (lock) {
+            values.add(value);
+          }
+        });
+
+    synchronized (lock) {
+      open(kv).put("k", 1);
+      entered.join();
+      mine.put("k", 2);
+    }
+
+    Awaits.until(() -> values.size() == 2);
+    assertThat(values).containsExactly(1, 2);
+  }
+
+  @Test
+  void eachWriterCallsTheListenerOfItsOwnEvent(@TestKv Kv kv) {
+    Cache<String, Integer> mine = open(kv);
+    List<Boolean> onWriter = new CopyOnWriteArrayList<>();
+    listen(
+        mine,
+        true,
+        (key, value) -> onWriter.add(Thread.currentThread().getName().equals("w" + value)));
+
+    IntStream.range(0, 3)
+        .mapToObj(
+            writer ->
+                CompletableFuture.runAsync(
+                    () -> IntStream.range(0, 50).forEach(i -> mine.put("k", writer)),
+                    task -> new Thread(task, "w" + writer).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    assertThat(onWriter).hasSize(150).containsOnly(true);
+  }
+
+  @Test
+  void synchronousListenerIsNotCalledAfterItsRemoval(@TestKv Kv kv) {
+    Cache<String, Integer> mine = open(kv);
+    Cache<String, Integer> theirs = open(kv);
+    CompletableFuture<Boolean> entered = new CompletableFuture<>();
+    CompletableFuture<Boolean> release = new CompletableFuture<>();
+    List<Integer> values = new CopyOnWriteArrayList<>();
+    Listener slow =
+        new Listener(
+            (key, value) -> {
+              if (key.equals("k")) {
+                values.add(value);
+                entered.complete(true);
+                release.join();
+              }
+            });
+    var registration =
+        new MutableCacheEntryListenerConfiguration<String, Integer>(() -> slow, null, true, true);
+    mine.registerCacheEntryListener(registration);
+    List<Integer> kept = values(mine, true);
+    IntStream.range(0, 10).forEach(i -> theirs.put("k", i));
+    entered.join();
+    // Returns once the watch has queued the events before it.
+    mine.put("other", -2);
+
+    mine.deregisterCacheEntryListener(registration);
+    release.complete(true);
+    mine.put("k", 10);
+
+    assertThat(kept).hasSize(12);
+    assertThat(values).containsExactly(0);
   }
 
   @Test
