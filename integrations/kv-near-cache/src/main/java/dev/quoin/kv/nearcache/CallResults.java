@@ -125,7 +125,8 @@ final class CallResults implements CallObserver {
     if (count == 0) {
       observeAll(slots.keysIn(range), List.of());
     } else if ((from != null && range.equals(KeyRange.single(from)))
-        || slots.keysIn(range).stream().filter(slots::hasEntry).count() > count) {
+        || (count < slots.size()
+            && slots.keysIn(range).stream().filter(slots::hasEntry).count() > count)) {
       slots.invalidate(range);
     }
   }

@@ -63,7 +63,8 @@ final class ShardProbe {
 
   private synchronized void ended(long sentNanos, @Nullable KvException outage) {
     long now = clock.nanos();
-    if (!isFailing) {
+    // A slow client postpones probes, and failures that are far apart are separate outages.
+    if (!isFailing || sentNanos - dueNanos > INTERVAL.toNanos()) {
       failingSinceNanos = sentNanos;
     } else if (outage != null && now - failingSinceNanos >= WatchPoll.MAX_STALL.toNanos()) {
       stall = outage;
