@@ -160,11 +160,14 @@ public final class Coordinator {
       boolean reportsLoss,
       long deadlineNanos) {
     List<Cell> cells = change.cells().apply(stamp);
+    UnsharedWrites.Push push = own.unshared().add(stamp.index());
     CompletableFuture<Long> stored = own.store(cells);
-    if (!stored.isCompletedExceptionally()) {
+    if (stored.isCompletedExceptionally()) {
+      push.settle();
+    } else {
       for (String id : own.configuration().members().all()) {
         if (!id.equals(others.self())) {
-          feed.push(id, own.group(), cells);
+          feed.push(id, own.group(), cells, push);
         }
       }
     }
@@ -195,7 +198,8 @@ public final class Coordinator {
               ValueHeader stamp = stamp(write);
               List<Cell> cells = change.cells().apply(stamp);
               own.checkSize(cells);
-              return storeOrDelete(own, config, cells, Set.of(), deadlineNanos)
+              return storeOrDelete(
+                      own, config, cells, Intake.Source.QUORUM, Set.of(), deadlineNanos)
                   .thenApply(done -> applied(corrected, stamp))
                   .exceptionallyCompose(
                       failure -> CompletableFuture.failedFuture(asInDoubt(failure)));
@@ -261,9 +265,10 @@ public final class Coordinator {
       EventualReplica own,
       Configuration config,
       List<Cell> cells,
+      Intake.Source source,
       Set<String> holders,
       long deadlineNanos) {
-    return store(own, config, cells, holders, deadlineNanos)
+    return store(own, config, cells, source, holders, deadlineNanos)
         .thenRun(() -> {})
         .exceptionallyCompose(failure -> deletions.whereHeld(own, cells, failure, deadlineNanos));
   }
@@ -273,6 +278,7 @@ public final class Coordinator {
       EventualReplica own,
       Configuration config,
       List<Cell> cells,
+      Intake.Source source,
       Set<String> holders,
       long deadlineNanos) {
     CompletableFuture<Boolean> done = CompletableFuture.completedFuture(true);
@@ -281,18 +287,13 @@ public final class Coordinator {
         config,
         holders.contains(others.self())
             ? done
-            : intake(own).store(cells, Intake.Source.QUORUM, false).thenApply(stored -> true),
+            : intake(own).store(cells, source).thenApply(stored -> true),
         node ->
             holders.stream().anyMatch(id -> node.equals(Members.name(id)))
                 ? done
                 : orOverloaded(
                         calls.store(
-                            node,
-                            own.group(),
-                            config.epoch(),
-                            cells,
-                            Intake.Source.QUORUM,
-                            deadlineNanos),
+                            node, own.group(), config.epoch(), cells, source, deadlineNanos),
                         cells)
                     .thenApply(stored -> true));
   }
@@ -382,7 +383,7 @@ public final class Coordinator {
               CompletableFuture<?> stored =
                   cells.isEmpty()
                       ? CompletableFuture.completedFuture(null)
-                      : intake(own).store(cells, Intake.Source.QUORUM, false);
+                      : intake(own).store(cells, Intake.Source.READ_REPAIR);
               // The scrub reports an entry that could not be repaired.
               return stored.handle((done, failure) -> new ReadResult(0, toResponse(query, newest)));
             });
@@ -423,8 +424,18 @@ public final class Coordinator {
     if (config.members().isMajority(holders)) {
       return CompletableFuture.completedFuture(newest);
     }
-    return storeOrDelete(own, config, present(newest), holders, deadlineNanos)
-        .thenApply(done -> newest);
+    return storeOrDelete(
+            own, config, present(newest), Intake.Source.READ_REPAIR, holders, deadlineNanos)
+        .thenApply(done -> newest)
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    Intake.isNoSpace(failure)
+                        ? KvException.notApplied(
+                            ErrorCode.NO_SPACE,
+                            "a quorum read must first copy the newest value to a full replica; make room, or read with LOCAL",
+                            failure)
+                        : failure));
   }
 
   private Response toResponse(Query query, List<@Nullable Cell> newest) {

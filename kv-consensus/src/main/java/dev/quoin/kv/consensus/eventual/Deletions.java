@@ -43,7 +43,7 @@ record Deletions(
       all.add(
           id.equals(others.self())
               ? new Intake(own, stamps, diskExecutors.apply(own.group()))
-                  .store(cells, Intake.Source.DELETION, false)
+                  .store(cells, Intake.Source.DELETION)
               : calls.store(
                   Members.name(id),
                   own.group(),

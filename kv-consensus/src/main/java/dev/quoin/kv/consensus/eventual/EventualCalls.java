@@ -28,14 +28,25 @@ import org.jspecify.annotations.Nullable;
  * The client and server sides of the requests between eventual replicas. Each message is a format
  * byte followed by its fields, written by {@link BinaryWriter}. Thread-safe.
  *
- * <p>Earlier releases ignore fields at the end of a request, and send none. A response has further
- * fields only if its request had.
+ * <p>Earlier releases ignore fields at the end of a request, and send none. They also ignore the
+ * response to a push. Other responses have further fields only if their requests had.
  */
 public final class EventualCalls {
   private static final int FORMAT = 1;
   private static final int MAX_KEY_BYTES = 1 << 20;
   private static final int MAX_SUMS_BYTES = 1 << 20;
   private static final int MAX_KNOWN_BYTES = 1 << 20;
+
+  // A constant's position in these lists is its number in messages.
+  private static final List<Intake.Source> SOURCES =
+      List.of(
+          Intake.Source.QUORUM,
+          Intake.Source.DELETION,
+          Intake.Source.HANDOFF,
+          Intake.Source.UNSHARED,
+          Intake.Source.REBUILD,
+          Intake.Source.READ_REPAIR);
+  private static final List<Scope> SCOPES = List.of(Scope.ALL, Scope.HELD_KEYS, Scope.DELETIONS);
 
   /**
    * What a replica tells a peer when it compares digests.
@@ -105,7 +116,7 @@ public final class EventualCalls {
       long deadlineNanos) {
     BinaryWriter request = request(group, epoch);
     CellCodec.write(cells, request);
-    request.number(source.ordinal());
+    request.number(SOURCES.indexOf(source));
     return calls.call(node, Kind.STORE, request.finish(), deadlineNanos).thenApply(done -> null);
   }
 
@@ -134,12 +145,23 @@ public final class EventualCalls {
             });
   }
 
-  /** Pushes writes, keyed by group, to another node without waiting for them to be stored. */
-  CompletableFuture<Bytes> push(String node, Map<Long, List<Cell>> writes, long deadlineNanos) {
+  /**
+   * Pushes writes, keyed by group, to another node without waiting for them to be stored. Returns
+   * the groups whose writes it has accepted; an earlier release reports none.
+   */
+  CompletableFuture<List<Long>> push(
+      String node, Map<Long, List<Cell>> writes, long deadlineNanos) {
     BinaryWriter request = new BinaryWriter().octet(FORMAT).number(writes.size());
     request.reserve(writes.values().stream().mapToInt(CellCodec::maxBytes).sum());
     writes.forEach((group, cells) -> CellCodec.write(cells, request.number(group)));
-    return calls.call(node, Kind.PUSH_WRITES, request.finish(), deadlineNanos);
+    return calls
+        .call(node, Kind.PUSH_WRITES, request.finish(), deadlineNanos)
+        .thenApply(
+            response ->
+                response.isEmpty()
+                    ? List.of()
+                    : new BinaryReader(response, "push response")
+                        .list("groups", BinaryReader::number));
   }
 
   /** Compares digests with another replica. */
@@ -189,7 +211,7 @@ public final class EventualCalls {
     position(summary.from(), request);
     optionalPosition(summary.to(), request);
     request.bytes(bytes(summary.known())).bytes(UnsafeBytes.wrap(buckets.toByteArray()));
-    request.number(salt).number(pageBytes).number(summary.scope().ordinal());
+    request.number(salt).number(pageBytes).number(SCOPES.indexOf(summary.scope()));
     return calls
         .call(node, Kind.MISSING, request.finish(), deadlineNanos)
         .thenApply(
@@ -246,15 +268,15 @@ public final class EventualCalls {
           stamps.observe(cells);
           Intake.Source source =
               in.remaining() > 0
-                  ? constant(in, "source", Intake.Source.values())
+                  ? constant(in, "source", SOURCES)
                   : replica.configuration().members().all().stream()
                           .map(Members::name)
                           .anyMatch(from::equals)
                       ? Intake.Source.QUORUM
                       : Intake.Source.HANDOFF;
-          boolean isCurrent = !repair.isBehind(replica.group());
+          boolean isHandedOver = source == Intake.Source.HANDOFF || source == Intake.Source.REBUILD;
           return new Intake(replica, stamps, diskExecutors.apply(replica.group()))
-              .store(cells, source, isCurrent)
+              .store(cells, source, isHandedOver ? repair.completeUntil(replica) : 0)
               .thenApply(done -> Bytes.EMPTY);
         });
     serve(
@@ -272,8 +294,8 @@ public final class EventualCalls {
     calls.serve(Kind.PUSH_WRITES, (from, input) -> receivePush(input, stamps));
   }
 
-  private static <E> E constant(BinaryReader in, String name, E[] constants) {
-    return constants[in.number(name, 0, constants.length - 1)];
+  private static <E> E constant(BinaryReader in, String name, List<E> constants) {
+    return constants.get(in.number(name, 0, constants.size() - 1));
   }
 
   private static Bytes compared(
@@ -333,7 +355,7 @@ public final class EventualCalls {
     BitSet buckets = BitSet.valueOf(in.bytes("buckets", MAX_KNOWN_BYTES).toByteArray());
     long salt = in.number();
     int pageBytes = in.number("bytes", 1, PeerCalls.MAX_BYTES);
-    Scope scope = in.remaining() > 0 ? constant(in, "scope", Scope.values()) : Scope.ALL;
+    Scope scope = in.remaining() > 0 ? constant(in, "scope", SCOPES) : Scope.ALL;
     Summary summary = new Summary(from, to, numbers, scope);
     Page page =
         Repair.read(replica, pages -> pages.missing(summary, buckets, salt, now, pageBytes));
@@ -346,15 +368,18 @@ public final class EventualCalls {
   private CompletableFuture<Bytes> receivePush(Bytes input, Stamps stamps) {
     BinaryReader in = new BinaryReader(input, "pushed write batch");
     in.format(FORMAT);
+    List<Long> accepted = new ArrayList<>();
     for (int left = in.number("groups", 0, in.remaining()); left > 0; left--) {
       EventualReplica replica = replicas.apply(in.number());
       List<Cell> cells = CellCodec.read(in);
       stamps.observe(cells);
-      if (replica != null) {
-        new Intake(replica, stamps, diskExecutors.apply(replica.group())).storePushed(cells);
+      if (replica != null
+          && new Intake(replica, stamps, diskExecutors.apply(replica.group())).storePushed(cells)) {
+        accepted.add(replica.group());
       }
     }
-    return CompletableFuture.completedFuture(Bytes.EMPTY);
+    BinaryWriter out = new BinaryWriter();
+    return CompletableFuture.completedFuture(out.list(accepted, out::number).finish());
   }
 
   /**

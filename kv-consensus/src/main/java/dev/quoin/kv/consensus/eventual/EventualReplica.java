@@ -13,8 +13,10 @@ import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.core.ResponseBudget;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.TableReader;
+import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.ReadMeter;
 import dev.quoin.kv.core.operation.WriteCost;
@@ -63,6 +65,7 @@ public final class EventualReplica implements AutoCloseable {
   private final ReplicaFiles files;
   private final Stamps stamps;
   private final PurgeHorizon horizon;
+  private final UnsharedWrites unshared;
   private final StorageEngine engine;
   private final LastWriteWinsStore store;
   private final boolean canReadInline;
@@ -112,6 +115,7 @@ public final class EventualReplica implements AutoCloseable {
     this.stamps = stamps;
     this.files = files;
     this.horizon = new PurgeHorizon(stamps);
+    this.unshared = new UnsharedWrites(stamps);
     this.firstRevision = parts.platform().random().nextLong() >>> 2;
     this.pending = new PendingWrites(parts.heap(), parts.memory().merging());
     this.engine = engine;
@@ -163,22 +167,15 @@ public final class EventualReplica implements AutoCloseable {
     if (store.isOfEarlierRelease()) {
       store.recordPurged(stamps.purgedByEarlierRelease(store.latest() + 1));
     }
-    try {
-      replay();
-    } catch (KvException e) {
-      if (e.code() != ErrorCode.NO_SPACE) {
-        throw e;
-      }
-      lacksRoom = true;
-    }
+    lacksRoom = !tryToMerge();
     stamps.observe(Math.max(store.latest(), store.purgedUntil()));
-    if (store.sharedUntil() == 0) {
-      // Nothing is known about older writes, so they count as shared and cannot undo a delete.
-      store.recordShared(stamps.ago(stamps.timing().maxSkew()));
-    }
+    // Without a record, older writes count as shared, so that they cannot undo a delete.
+    unshared.addLost(markedShared == 0 ? UnsharedWrites.NONE : markedShared);
   }
 
   private void replay() {
+    // Older writes came from a peer, because no replica accepts them from a client.
+    long recent = store.latest() - HybridLogicalClock.at(stamps.timing().maxAge().toMillis());
     for (; merged < lastReplayed; merged++) {
       List<Cell> cells;
       try {
@@ -188,6 +185,10 @@ public final class EventualReplica implements AutoCloseable {
         fail(e);
         throw e;
       }
+      cells.stream()
+          .map(cell -> ValueHeader.trusted(cell.stored()))
+          .filter(header -> stamps.mayBeOwnFast(header) && header.index() >= recent)
+          .forEach(header -> unshared.addLost(header.index()));
       store.merge(cells);
     }
   }
@@ -254,6 +255,10 @@ public final class EventualReplica implements AutoCloseable {
     return 1 + firstRevision + store.revision();
   }
 
+  UnsharedWrites unshared() {
+    return unshared;
+  }
+
   PurgeHorizon horizon() {
     return horizon;
   }
@@ -266,6 +271,11 @@ public final class EventualReplica implements AutoCloseable {
    *     TOO_LARGE, OVERLOADED, NO_SPACE or UNAVAILABLE
    */
   public CompletableFuture<Long> store(List<Cell> cells) {
+    return store(cells, Priority.DATA);
+  }
+
+  /** Like the other method, for writes whose new data may use the headroom. */
+  CompletableFuture<Long> store(List<Cell> cells, Priority priority) {
     try {
       checkSize(cells);
     } catch (KvException e) {
@@ -283,7 +293,7 @@ public final class EventualReplica implements AutoCloseable {
           ErrorCode.NO_SPACE,
           "this node's disk is full; writes resume automatically once a few MiB are free");
     }
-    KvException rejection = parts.admission().admit(group(), store::contains, cells);
+    KvException rejection = parts.admission().admit(group(), store::contains, cells, priority);
     if (rejection != null) {
       return record(rejection)
           ? refused(ErrorCode.UNAVAILABLE, "the replica on this node is damaged")
@@ -450,15 +460,28 @@ public final class EventualReplica implements AutoCloseable {
       return;
     }
     try {
-      replay();
-      mergeDurable();
-      lacksRoom = false;
+      lacksRoom = !tryToMerge();
+      // Dropping a keyspace or deleting expired entries may be what makes room.
       maintain();
     } catch (KvException e) {
       // A failed write, unlike a failed read, means that the device is unusable.
       onFailure(e, e.outcome() == Outcome.NOT_APPLIED);
     } catch (RuntimeException | Error e) {
       fail(e);
+    }
+  }
+
+  /** Returns false if the engine has no room. The next tick then retries. */
+  private boolean tryToMerge() {
+    try {
+      replay();
+      mergeDurable();
+      return true;
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.NO_SPACE) {
+        throw e;
+      }
+      return false;
     }
   }
 
@@ -530,16 +553,19 @@ public final class EventualReplica implements AutoCloseable {
       }
     }
     boolean isDue = now - syncedNanos >= parts.replica().syncInterval().toNanos();
-    if (isDue && !isSyncing && (merged > synced || hasUnmarkedTimes())) {
+    if (isDue && !isSyncing) {
       syncedNanos = now;
       long index = merged;
       long purged = store.purgedUntil();
-      long shared = store.sharedUntil();
-      store.mark(index);
-      markedPurged = purged;
-      markedShared = shared;
-      isSyncing = true;
-      parts.platform().scheduler().execute(() -> sync(index));
+      long shared = unshared.oldest();
+      if (index > synced || purged != markedPurged || shared != markedShared) {
+        store.recordShared(shared);
+        store.mark(index);
+        markedPurged = purged;
+        markedShared = shared;
+        isSyncing = true;
+        parts.platform().scheduler().execute(() -> sync(index));
+      }
     }
   }
 
@@ -552,19 +578,14 @@ public final class EventualReplica implements AutoCloseable {
       boolean isFull = isFull();
       boolean isLow = isFull || (own != null && (own.memory().isLow() || own.disk().isLow()));
       long before = horizon.advance(store.takeOldestDeletion(), isLow, isFull);
-      return store.purge(before, isFull) || hasMore;
+      // A write that waits for room may be older than a tombstone, which must then supersede it.
+      return (!lacksRoom && store.purge(before, isFull)) || hasMore;
     } catch (KvException e) {
       if (e.outcome() != Outcome.NOT_APPLIED || !record(e)) {
         throw e;
       }
       return false;
     }
-  }
-
-  /** An idle replica stops writing once the stored record covers its latest write. */
-  private boolean hasUnmarkedTimes() {
-    return store.purgedUntil() > markedPurged
-        || (store.sharedUntil() > markedShared && markedShared <= store.latest());
   }
 
   private void sync(long index) {

@@ -37,9 +37,15 @@ record HandoffTarget(String id, long group, long epoch) {
    * Stores writes durably on the member.
    *
    * @param sharedUntil the hybrid time before which some peer had all writes, or 0 if unknown
+   * @param source the source of the writes from before that time
    */
   CompletableFuture<Void> send(
-      List<Cell> cells, long sharedUntil, EventualCalls calls, Stamps stamps, Clock clock) {
+      List<Cell> cells,
+      long sharedUntil,
+      Intake.Source source,
+      EventualCalls calls,
+      Stamps stamps,
+      Clock clock) {
     List<Cell> shared = new ArrayList<>();
     List<Cell> unshared = new ArrayList<>();
     for (Cell cell : cells) {
@@ -50,7 +56,7 @@ record HandoffTarget(String id, long group, long epoch) {
     }
     long deadline = clock.nanos() + TIMEOUT.toNanos();
     return send(unshared, Intake.Source.UNSHARED, calls, deadline)
-        .thenCompose(done -> send(shared, Intake.Source.HANDOFF, calls, deadline));
+        .thenCompose(done -> send(shared, source, calls, deadline));
   }
 
   private CompletableFuture<Void> send(

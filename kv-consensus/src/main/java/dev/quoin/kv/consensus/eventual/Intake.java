@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.eventual;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.ContentPages.Scope;
@@ -20,27 +21,41 @@ import java.util.function.Supplier;
  * @param diskExecutor runs the lookups, which may block
  */
 record Intake(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
-  /** Why a replica sends writes. The ordinals are sent between nodes. */
+  /** Why a replica sends writes. */
   enum Source {
-    /** A strong write or a read repair, of which the receiver must store all or nothing. */
+    /** A strong write, of which the receiver must store all or nothing. */
     QUORUM,
 
     /** Deletions that go to every member, so that each needs only those of the keys it holds. */
     DELETION,
 
-    /** The writes of a replica that has left or is damaged, which may have been deleted since. */
+    /** The writes of a replica that has left, which may have been deleted since. */
     HANDOFF,
 
     /** Like {@link #HANDOFF}, for fast writes that no other replica has ever confirmed. */
-    UNSHARED
+    UNSHARED,
+
+    /** The writes of a damaged member. Its salvage may return some that were deleted. */
+    REBUILD,
+
+    /** Like {@link #QUORUM}, for a read, which may use the node's headroom. */
+    READ_REPAIR
+  }
+
+  private static final System.Logger LOG = System.getLogger(Intake.class.getName());
+
+  /** Stores the writes of a quorum or a deletion durably. */
+  CompletableFuture<?> store(List<Cell> cells, Source source) {
+    return store(cells, source, 0);
   }
 
   /**
    * Stores writes durably.
    *
-   * @param isCurrent whether the replica has caught up with its peers
+   * @param completeUntil the hybrid time before which a write that the replica lacks is not one
+   *     that it has missed
    */
-  CompletableFuture<?> store(List<Cell> cells, Source source, boolean isCurrent) {
+  CompletableFuture<?> store(List<Cell> cells, Source source, long completeUntil) {
     if (source == Source.DELETION) {
       return onDisk(() -> storeAll(within(Scope.DELETIONS, cells)));
     }
@@ -48,26 +63,42 @@ record Intake(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
     if (source == Source.QUORUM && cells.stream().allMatch(cell -> time(cell) >= recent)) {
       return replica.store(cells);
     }
-    return onDisk(() -> storeAll(sift(cells, source, isCurrent)));
+    Priority priority = source == Source.READ_REPAIR ? Priority.READ_REPAIR : Priority.DATA;
+    return onDisk(
+        () -> {
+          List<Cell> needed = sift(cells, source, completeUntil);
+          return needed.isEmpty() ? storeAll(needed) : replica.store(needed, priority);
+        });
   }
 
-  private List<Cell> sift(List<Cell> cells, Source source, boolean isCurrent) {
+  private List<Cell> sift(List<Cell> cells, Source source, long completeUntil) {
+    boolean isHandedOver = source == Source.HANDOFF || source == Source.REBUILD;
     List<Cell> needed = new ArrayList<>();
+    int dropped = 0;
     for (Cell cell : cells) {
       // Storing a superseded write would race with the purge of its tombstone.
       if (replica.store().has(cell)) {
         continue;
-      } else if (source == Source.UNSHARED || cell.isDeletion() || !isOutlived(cell)) {
+      }
+      if (source == Source.UNSHARED || cell.isDeletion() || !isOutlived(cell)) {
         needed.add(cell);
-      } else if (source == Source.QUORUM
-          || !isCurrent
-          || replica.isFull()
-          || replica.isRefilling()) {
+      } else if (isHandedOver && time(cell) < completeUntil) {
+        dropped++;
+      } else if (source == Source.REBUILD || (source == Source.READ_REPAIR && replica.isFull())) {
+        // A purge waits for every member, so this replica has more likely missed the write.
+        needed.add(cell);
+      } else {
         throw KvException.notApplied(
             ErrorCode.UNAVAILABLE,
             "group %s: the replica cannot tell yet whether an old write was deleted"
                 .formatted(replica.group()));
       }
+    }
+    if (dropped > 0) {
+      LOG.log(
+          System.Logger.Level.INFO,
+          "group %s drops %s writes of another replica: they are older than its purged tombstones, and no member has them"
+              .formatted(replica.group(), dropped));
     }
     return needed;
   }
@@ -80,10 +111,16 @@ record Intake(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
     return !store.contains(cell.keyspace(), cell.key()) && time(cell) < store.purgedUntil();
   }
 
-  /** Stores what fits of a peer's recent fast writes. Anti-entropy fetches the others. */
-  void storePushed(List<Cell> cells) {
-    long recent = stamps.ago(stamps.timing().maxAge());
-    var unused = storeWhatFits(cells.stream().filter(cell -> time(cell) >= recent).toList());
+  /**
+   * Starts to store what fits of a peer's recent fast writes, and returns whether all are accepted.
+   * Anti-entropy fetches the others.
+   */
+  boolean storePushed(List<Cell> cells) {
+    long oldest = stamps.ago(stamps.timing().maxAge());
+    List<Cell> recent = cells.stream().filter(cell -> time(cell) >= oldest).toList();
+    CompletableFuture<Long> whole = storeAll(recent);
+    var unused = orWhatFits(whole, recent);
+    return recent.size() == cells.size() && !whole.isCompletedExceptionally();
   }
 
   /**
@@ -99,7 +136,11 @@ record Intake(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
   }
 
   private CompletableFuture<Boolean> storeWhatFits(List<Cell> cells) {
-    CompletableFuture<Boolean> stored = storeAll(cells).thenApply(done -> true);
+    return orWhatFits(storeAll(cells), cells);
+  }
+
+  private CompletableFuture<Boolean> orWhatFits(CompletableFuture<Long> whole, List<Cell> cells) {
+    CompletableFuture<Boolean> stored = whole.thenApply(done -> true);
     for (Scope scope : List.of(Scope.HELD_KEYS, Scope.DELETIONS)) {
       stored =
           stored.exceptionallyCompose(
@@ -127,7 +168,7 @@ record Intake(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
   }
 
   private <T> CompletableFuture<T> onDisk(Supplier<CompletableFuture<T>> task) {
-    return CompletableFuture.supplyAsync(task, diskExecutor).thenCompose(result -> result);
+    return CompletableFuture.completedFuture(task).thenComposeAsync(Supplier::get, diskExecutor);
   }
 
   private static long time(Cell cell) {

@@ -22,7 +22,7 @@ public interface PeerDirectory {
 
   /**
    * Returns whether some node may have a replica that has left a group and has not handed over its
-   * writes yet. That is possible for every member of the cluster that is unreachable.
+   * writes yet. That is possible for every unreachable node that was not seen without a replica.
    */
   boolean mayAwaitHandoff(long group);
 }

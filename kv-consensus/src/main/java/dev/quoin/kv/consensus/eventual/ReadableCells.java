@@ -3,7 +3,6 @@ package dev.quoin.kv.consensus.eventual;
 import static dev.quoin.kv.spi.storage.Damage.UNNAMED_TABLE;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.MetaRecord;
@@ -14,16 +13,20 @@ import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.ClockRecord;
 import dev.quoin.kv.core.state.ContentPages;
 import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 
 /** Reads what is intact in the damaged engine of an eventual replica. Not thread-safe. */
 final class ReadableCells {
-  private final StorageEngine engine;
+  private static final int MAX_LOGGED_LOSSES = 10;
+  private static final System.Logger LOG = System.getLogger(ReadableCells.class.getName());
+
   private final ObjLongConsumer<List<Cell>> pages;
   private final List<Cell> page = new ArrayList<>();
   private long pageBytes;
@@ -32,38 +35,73 @@ final class ReadableCells {
   /** The hybrid time of the latest cell in a table whose name is lost. */
   private long latestUnnamed;
 
-  private boolean isCutShort;
+  private long losses;
+  private boolean hasStale;
 
-  private ReadableCells(StorageEngine engine, ObjLongConsumer<List<Cell>> pages) {
-    this.engine = engine;
+  /** {@code pages} receives the cells, and the time before which they were shared or 0. */
+  ReadableCells(ObjLongConsumer<List<Cell>> pages) {
     this.pages = pages;
   }
 
-  /**
-   * Scans each table once. Blocks.
-   *
-   * @param pages receives the cells, and the time before which they were shared or 0
-   * @return false if the engine may hold further writes that no peer has: a scan has ended early,
-   *     or recent entries have no keyspace
-   */
-  static boolean read(StorageEngine engine, ObjLongConsumer<List<Cell>> pages) {
-    return new ReadableCells(engine, pages).read();
+  /** Receives a finding of the salvage, which is how an engine reports what it skips. */
+  void found(Damage damage) {
+    if (damage.effect() == Damage.Effect.LOST || damage.effect() == Damage.Effect.STALE) {
+      hasStale |= damage.effect() == Damage.Effect.STALE;
+      if (losses++ < MAX_LOGGED_LOSSES) {
+        LOG.log(
+            System.Logger.Level.WARNING, "the salvage of an eventual replica reports {0}", damage);
+      }
+    }
   }
 
-  private boolean read() {
+  /**
+   * Reads an engine that was opened for salvage, which allows only one whole scan of each table.
+   */
+  void readSalvaged(StorageEngine engine) {
+    read(engine, (table, visitor) -> scan(engine, table, visitor));
+    try {
+      engine.verify();
+    } catch (KvException e) {
+      lost(e);
+    }
+  }
+
+  /** Reads an engine that cannot salvage but still opens, skipping the unreadable ranges. */
+  void readOpen(StorageEngine engine) {
+    TableReader reader = TableReader.of(engine).reporting(range -> lost(range.cause()));
+    read(
+        engine,
+        (table, visitor) -> {
+          var unused =
+              reader.read(
+                  engine.table(table),
+                  null,
+                  row -> {
+                    visit(visitor, row::key, row::stored);
+                    return true;
+                  });
+        });
+  }
+
+  /** Returns whether writes that no peer has may be among those that were not passed on. */
+  boolean mayHaveLostUnshared() {
+    return (losses > 0 && sharedUntil != UnsharedWrites.NONE)
+        || (latestUnnamed != 0 && latestUnnamed >= sharedUntil);
+  }
+
+  private void read(StorageEngine engine, BiConsumer<String, BiConsumer<Bytes, Bytes>> scan) {
     for (String table : engine.tableNames()) {
       if (table.equals(MetaRecord.TABLE) || table.startsWith(UNNAMED_TABLE)) {
-        scan(table, this::examine);
+        scan.accept(table, this::examine);
       }
     }
     for (String table : engine.tableNames()) {
       if (StoreLayout.isKeyspace(table) && StoreLayout.keyspace(table) != ExpiryIndex.KEYSPACE) {
         int keyspace = StoreLayout.keyspace(table);
-        scan(table, (key, stored) -> add(new Cell(keyspace, key, stored)));
+        scan.accept(table, (key, stored) -> add(new Cell(keyspace, key, stored)));
       }
     }
     flush();
-    return !isCutShort && (latestUnnamed == 0 || latestUnnamed < sharedUntil);
   }
 
   private void examine(Bytes key, Bytes stored) {
@@ -82,33 +120,36 @@ final class ReadableCells {
   }
 
   private void flush() {
-    pages.accept(List.copyOf(page), sharedUntil);
+    // An outdated value must not pass for a write that only this replica has.
+    pages.accept(List.copyOf(page), hasStale ? 0 : sharedUntil);
     page.clear();
     pageBytes = 0;
   }
 
-  /** Visits the records of a table. The visitor throws DAMAGED for a corrupt one. */
-  private void scan(String table, BiConsumer<Bytes, Bytes> visitor) {
+  private void scan(StorageEngine engine, String table, BiConsumer<Bytes, Bytes> visitor) {
     Cursor cursor;
     try {
       cursor = engine.scan(engine.table(table), ScanRange.all());
     } catch (KvException e) {
-      cutShort(e);
+      lost(e);
       return;
     }
     try (cursor) {
       while (advance(cursor)) {
-        try {
-          visitor.accept(cursor.key(), cursor.value());
-        } catch (KvException e) {
-          if (e.code() != ErrorCode.DAMAGED) {
-            throw e;
-          }
-        }
-        if (pageBytes >= HandoffTarget.PAGE_BYTES) {
-          flush();
-        }
+        visit(visitor, cursor::key, cursor::value);
       }
+    }
+  }
+
+  /** Visits one record. The visitor throws DAMAGED for a corrupt one. */
+  private void visit(BiConsumer<Bytes, Bytes> visitor, Supplier<Bytes> key, Supplier<Bytes> value) {
+    try {
+      visitor.accept(key.get(), value.get());
+    } catch (KvException e) {
+      lost(e);
+    }
+    if (pageBytes >= HandoffTarget.PAGE_BYTES) {
+      flush();
     }
   }
 
@@ -116,15 +157,15 @@ final class ReadableCells {
     try {
       return cursor.next();
     } catch (KvException e) {
-      cutShort(e);
+      lost(e);
       return false;
     }
   }
 
-  private void cutShort(KvException failure) {
+  private void lost(KvException failure) {
     if (!TableReader.isUnreadable(failure)) {
       throw failure;
     }
-    isCutShort = true;
+    found(Damage.lost(null, null, String.valueOf(failure.getMessage())));
   }
 }

@@ -11,13 +11,14 @@ import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -48,10 +49,14 @@ public final class Rebuild {
     void withdraw(long group);
   }
 
+  /** Opens a damaged engine for reading, as {@code StorageEngineFactory.openDamaged} does. */
+  public interface Salvager {
+    StorageEngine open(Path directory, Consumer<Damage> findings);
+  }
+
   /**
    * The dependencies that all rebuilds share.
    *
-   * @param salvager opens a damaged engine for reading
    * @param isClosed set when the node stops
    */
   public record Context(
@@ -60,7 +65,7 @@ public final class Rebuild {
       PeerDirectory others,
       Stamps stamps,
       Repair repair,
-      Function<Path, StorageEngine> salvager,
+      Salvager salvager,
       Host host,
       AtomicBoolean isClosed) {}
 
@@ -88,6 +93,9 @@ public final class Rebuild {
   private volatile long retryNanos;
   private long retryDelayNanos = FIRST_RETRY_DELAY.toNanos();
   private boolean hasMadeRoom;
+
+  /** Whether the damaged engine is set aside, and its successor has found no room to open. */
+  private volatile boolean awaitsRoom;
 
   public Rebuild(Context context, GroupSpec spec) {
     this.context = context;
@@ -139,6 +147,10 @@ public final class Rebuild {
       advanceRefill(replica, members);
       return false;
     }
+    if (awaitsRoom) {
+      run(() -> openAfterMakingRoom(members));
+      return false;
+    }
     HandoffTarget target = HandoffTarget.choose(state, group, context.others());
     boolean isOfUse = replica != null && !replica.isParked() && !replica.isObsolete();
     if (target != null
@@ -172,12 +184,21 @@ public final class Rebuild {
     } else if (members.before().equals(List.of(context.others().self()))) {
       // The operator has given the other members up. The files stay, as those of any sole replica.
       replica.endRefilling();
-    } else if (!hasMadeRoom
-        && replica.isFull()
-        && members.isMajority(members.all().stream().filter(this::isHealthy).toList())) {
+    } else if (!hasMadeRoom && replica.isFull() && servesWithoutThisReplica(members)) {
       hasMadeRoom = true;
       run(() -> replica.files().deletePredecessors(false));
     }
+  }
+
+  private boolean servesWithoutThisReplica(Members members) {
+    return members.isMajority(members.all().stream().filter(this::isHealthy).toList());
+  }
+
+  private void openAfterMakingRoom(Members members) {
+    if (servesWithoutThisReplica(members)) {
+      ReplicaFiles.open(context.parts(), group).deletePredecessors(false);
+    }
+    reopen(null);
   }
 
   private void run(Runnable step) {
@@ -225,6 +246,7 @@ public final class Rebuild {
       }
       damage = null;
       hasMadeRoom = false;
+      awaitsRoom = true;
       // The successor may turn out to be damaged too.
       backOff();
     } finally {
@@ -242,6 +264,7 @@ public final class Rebuild {
   /** Opens the successor or, after a failed handoff, the damaged engine again. */
   private void reopen(@Nullable KvException damage) {
     EventualReplica opened = open() ? context.host().get(group) : null;
+    awaitsRoom = false;
     if (opened != null && damage != null) {
       opened.record(damage);
     }
@@ -249,9 +272,19 @@ public final class Rebuild {
 
   /** Returns whether the target now has all that can be saved. */
   private boolean handOver(Path directory, String target) {
+    ReadableCells cells = new ReadableCells((page, sharedUntil) -> send(page, sharedUntil, target));
     StorageEngine engine;
+    boolean isSalvaged = true;
     try {
-      engine = openForReading(directory);
+      try {
+        engine = context.salvager().open(directory, cells::found);
+      } catch (KvException e) {
+        if (e.code() != ErrorCode.UNSUPPORTED) {
+          throw e;
+        }
+        isSalvaged = false;
+        engine = context.parts().opener().open(directory);
+      }
     } catch (KvException e) {
       if (e.code() != ErrorCode.DAMAGED && e.code() != ErrorCode.NOT_FOUND) {
         throw e;
@@ -259,31 +292,33 @@ public final class Rebuild {
       LOG.log(System.Logger.Level.WARNING, "nothing can be read from " + directory, e);
       return e.code() == ErrorCode.NOT_FOUND;
     }
-    try (engine) {
-      return ReadableCells.read(engine, (cells, sharedUntil) -> send(cells, sharedUntil, target));
-    }
-  }
-
-  private StorageEngine openForReading(Path directory) {
-    try {
-      return context.salvager().apply(directory);
-    } catch (KvException e) {
-      if (e.code() != ErrorCode.UNSUPPORTED) {
-        throw e;
+    try (StorageEngine opened = engine) {
+      if (isSalvaged) {
+        cells.readSalvaged(opened);
+      } else {
+        cells.readOpen(opened);
       }
-      return context.parts().opener().open(directory);
     }
+    return !cells.mayHaveLostUnshared();
   }
 
   private void send(List<Cell> cells, long sharedUntil, String target) {
     CatalogState state = catalog;
     List<Cell> kept = cells.stream().filter(cell -> !state.isDropped(cell.keyspace())).toList();
+    boolean isMember = spec.self().equals(state.member(group, context.others().self()));
+    Intake.Source source = isMember ? Intake.Source.REBUILD : Intake.Source.HANDOFF;
     pause(Duration.ofNanos(context.parts().throttle().take((int) PendingWrites.bytes(kept))));
     for (int attempt = 1; ; attempt++) {
       try {
         await(
             new HandoffTarget(target, group, catalog.epoch())
-                .send(kept, sharedUntil, context.calls(), context.stamps(), platform.clock()));
+                .send(
+                    kept,
+                    sharedUntil,
+                    source,
+                    context.calls(),
+                    context.stamps(),
+                    platform.clock()));
         return;
       } catch (KvException e) {
         if (attempt == SENDS_PER_PAGE || !e.code().isRetryable()) {

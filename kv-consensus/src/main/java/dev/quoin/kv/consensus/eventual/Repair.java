@@ -3,13 +3,14 @@ package dev.quoin.kv.consensus.eventual;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.eventual.RepairState.PeerState;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
-import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.state.ContentPages;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -174,6 +175,27 @@ public final class Repair {
             });
   }
 
+  /**
+   * Returns the hybrid time up to which a local replica has fetched every write from a majority, or
+   * 0. It lacks no earlier write that was acknowledged as a strong one.
+   */
+  long completeUntil(EventualReplica replica) {
+    Members members = replica.configuration().members();
+    Set<String> sources = new HashSet<>(Set.of(others.self()));
+    Map<String, Long> fetched = new HashMap<>();
+    state(replica.group())
+        .peers
+        .forEach((id, peer) -> fetched.put(id, peer.wasRefilling ? 0 : peer.fetchedUntil));
+    long until = Long.MAX_VALUE;
+    while (!members.isMajority(sources) && !fetched.isEmpty()) {
+      String latest = Collections.max(fetched.entrySet(), Map.Entry.comparingByValue()).getKey();
+      until = fetched.getOrDefault(latest, 0L);
+      fetched.remove(latest);
+      sources.add(latest);
+    }
+    return members.isMajority(sources) && !replica.isRefilling() ? until : 0;
+  }
+
   /** Returns whether a peer had all the writes that it has ever acknowledged when last synced. */
   public boolean wasWhole(long group, String id) {
     PeerState peer = state(group).peers.get(id);
@@ -206,9 +228,7 @@ public final class Repair {
                 peer.sharedUntil = Math.max(peer.sharedUntil, progress.fetchedUntil());
                 peer.deletesSharedUntil =
                     Math.max(peer.deletesSharedUntil, progress.deletedUntil());
-                // The stamp of a write is a little older than its arrival.
-                long skew = HybridLogicalClock.at(stamps.timing().maxSkew().toMillis());
-                replica.store().recordShared(peer.sharedUntil - skew);
+                replica.unshared().synced(progress.fetchedUntil());
               }
             });
   }

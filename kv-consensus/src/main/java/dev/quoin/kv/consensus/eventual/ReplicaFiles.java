@@ -15,13 +15,17 @@ import java.util.Objects;
  * {@code damaged-N} until the engine is refilled. Their presence marks the engine as incomplete.
  * Files with writes that could not be handed over move to the node's folder {@code kept}.
  */
-record ReplicaFiles(FileStore files, Path root, ReplicaDirectory home) {
+public record ReplicaFiles(FileStore files, Path root, ReplicaDirectory home) {
   private static final String DAMAGED = "damaged-";
   private static final String KEPT = "kept";
 
   static ReplicaFiles open(GroupParts parts, long group) {
-    Path root = parts.directory().resolve(Long.toString(group));
-    FileStore files = parts.platform().files();
+    return open(parts.platform().files(), parts.directory(), group);
+  }
+
+  /** Opens the directory of a group below the one that holds all replicas of a node. */
+  public static ReplicaFiles open(FileStore files, Path groups, long group) {
+    Path root = groups.resolve(Long.toString(group));
     return new ReplicaFiles(files, root, ReplicaDirectory.open(files, root));
   }
 
@@ -29,7 +33,8 @@ record ReplicaFiles(FileStore files, Path root, ReplicaDirectory home) {
     return home.engine();
   }
 
-  boolean hasPredecessors() {
+  /** Returns whether the engine is still being refilled. */
+  public boolean hasPredecessors() {
     try {
       return !predecessors().isEmpty();
     } catch (IOException e) {

@@ -75,14 +75,20 @@ public final class ReplicaHandoff {
     if (from == null) {
       return CompletableFuture.completedFuture(null);
     }
-    long sharedUntil = replica.store().sharedUntil();
+    long sharedUntil = replica.unshared().oldest();
     return CompletableFuture.supplyAsync(
             () -> Repair.read(replica, pages -> pages.since(since, from, HandoffTarget.PAGE_BYTES)),
             platform.scheduler()::execute)
         .thenCompose(
             page ->
                 target
-                    .send(page.cells(), sharedUntil, calls, stamps, platform.clock())
+                    .send(
+                        page.cells(),
+                        sharedUntil,
+                        Intake.Source.HANDOFF,
+                        calls,
+                        stamps,
+                        platform.clock())
                     .thenRun(() -> next = page.next()))
         .thenCompose(done -> send(target));
   }

@@ -28,7 +28,7 @@ public final class WriteFeed {
   private static final long MESSAGE_BYTES = 512 << 10;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private record Write(long group, List<Cell> cells, long bytes) {}
+  private record Write(long group, List<Cell> cells, long bytes, UnsharedWrites.Push push) {}
 
   private final class PeerQueue {
     final String id;
@@ -53,6 +53,7 @@ public final class WriteFeed {
         return;
       }
       Map<Long, List<Cell>> next = new TreeMap<>();
+      List<Write> sent = new ArrayList<>();
       long size = 0;
       while (size < MESSAGE_BYTES) {
         Write write = queue.poll();
@@ -60,6 +61,7 @@ public final class WriteFeed {
           break;
         }
         next.computeIfAbsent(write.group(), group -> new ArrayList<>()).addAll(write.cells());
+        sent.add(write);
         size += write.bytes();
         cells.addAndGet(-write.cells().size());
       }
@@ -69,7 +71,12 @@ public final class WriteFeed {
           calls
               .push(node, next, clock.nanos() + TIMEOUT.toNanos())
               .whenComplete(
-                  (response, failure) -> {
+                  (accepted, failure) -> {
+                    for (Write write : failure == null ? sent : List.<Write>of()) {
+                      if (accepted.contains(write.group())) {
+                        write.push().settle();
+                      }
+                    }
                     isBusy = false;
                     if (bytes.get() >= MESSAGE_BYTES) {
                       sending.run();
@@ -91,7 +98,7 @@ public final class WriteFeed {
     this.clock = clock;
   }
 
-  void push(String id, long group, List<Cell> cells) {
+  void push(String id, long group, List<Cell> cells, UnsharedWrites.Push push) {
     PeerQueue peer = queues.computeIfAbsent(id, PeerQueue::new);
     long size = PendingWrites.bytes(cells);
     long queued = peer.bytes.getAndAdd(size);
@@ -100,7 +107,7 @@ public final class WriteFeed {
       return;
     }
     peer.cells.addAndGet(cells.size());
-    peer.queue.add(new Write(group, cells, size));
+    peer.queue.add(new Write(group, cells, size, push));
     if (peer.bytes.get() >= MESSAGE_BYTES) {
       peer.sending.run();
     }

@@ -112,8 +112,9 @@ public final class Admission {
   }
 
   /** Admits writes to the local replica of an eventual shard. Each replica decides for itself. */
-  public @Nullable KvException admit(long group, StoredKeys keys, List<Cell> cells) {
-    return admit(group, List.of(), keys, cells, Growth::add);
+  public @Nullable KvException admit(
+      long group, StoredKeys keys, List<Cell> cells, Priority priority) {
+    return admit(group, List.of(), keys, cells, (growth, all) -> growth.add(all).raiseTo(priority));
   }
 
   private <W> @Nullable KvException admit(

@@ -102,6 +102,12 @@ final class Growth {
     return this;
   }
 
+  /** Lets the write go on for at least as long as work of a priority. */
+  void raiseTo(Priority priority) {
+    memoryPriority = memoryPriority.compareTo(priority) < 0 ? priority : memoryPriority;
+    diskPriority = diskPriority.compareTo(priority) < 0 ? priority : diskPriority;
+  }
+
   /** Adds one entry. One that {@code expires} also needs a key in the expiry index. */
   private void addEntry(int keyspace, Bytes key, int valueBytes, boolean expires) {
     boolean isNew = !stored.contains(keyspace, key);

@@ -14,6 +14,9 @@ public enum Priority {
   /** Tombstones for keys that an eventual replica lacks, and that another one may have. */
   TOMBSTONES(1),
 
+  /** The copies that a quorum read of an eventual pool must store before it answers. */
+  READ_REPAIR(2),
+
   /** Locks, accounts, changes of expiry and the repair of a shard. They use the headroom. */
   ESSENTIAL(3);
 

@@ -35,7 +35,7 @@ public final class ContentPages implements AutoCloseable {
   /** The maximum number of keys examined for a page, which bounds its time if few keys differ. */
   private static final int MAX_EXAMINED = 200_000;
 
-  /** The cells that a requester has room for. The ordinals are sent between nodes. */
+  /** The cells that a requester has room for. */
   public enum Scope {
     ALL,
 

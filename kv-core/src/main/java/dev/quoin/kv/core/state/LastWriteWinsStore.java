@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  * times; for each key, the greatest version wins. Engines of any kind that receive the same writes
  * have equal entries.
  *
- * <p>Calls of {@link #merge}, {@link #sweep}, {@link #purge}, {@link #takeOldestDeletion}, {@link
- * #drop}, {@link #rebuildDigest} and {@link #mark} must be serialized. Other methods are
- * thread-safe. The caller closes the engine.
+ * <p>Calls of {@link #merge}, {@link #sweep}, {@link #sweepRanges}, {@link #purge}, {@link
+ * #takeOldestDeletion}, {@link #drop}, {@link #rebuildDigest} and {@link #mark} must be serialized.
+ * Other methods are thread-safe. The caller closes the engine.
  */
 public final class LastWriteWinsStore {
   /** The size at which a batch is written; below the batch limit of every engine. */
@@ -82,7 +82,7 @@ public final class LastWriteWinsStore {
   private volatile long latest;
   private long position;
   private final AtomicLong purgedUntil = new AtomicLong();
-  private final AtomicLong sharedUntil = new AtomicLong();
+  private volatile long sharedUntil;
   private final AtomicLong purgedTombstones = new AtomicLong();
   private final boolean isOfEarlierRelease;
 
@@ -97,7 +97,7 @@ public final class LastWriteWinsStore {
     this.latest = record.latest();
     this.position = record.position();
     this.purgedUntil.set(record.purgedUntil());
-    this.sharedUntil.set(record.sharedUntil());
+    this.sharedUntil = record.sharedUntil();
     this.isOfEarlierRelease = record.isOfEarlierRelease();
     this.pages = new ContentPages(engine, digest);
     this.ranges = new RangeTombstones(pages);
@@ -148,12 +148,12 @@ public final class LastWriteWinsStore {
 
   /** Returns the hybrid time before which another replica has every write, or 0 if unknown. */
   public long sharedUntil() {
-    return sharedUntil.get();
+    return sharedUntil;
   }
 
-  /** Raises {@link #sharedUntil}. The next {@link #mark} stores it. */
+  /** Sets {@link #sharedUntil}. The next {@link #mark} stores it. */
   public void recordShared(long hybridTime) {
-    sharedUntil.accumulateAndGet(hybridTime, Math::max);
+    sharedUntil = hybridTime;
   }
 
   /** Returns whether the store was last marked by a release that recorded neither of the two. */
@@ -414,12 +414,23 @@ public final class LastWriteWinsStore {
    * @return whether more work may be due now
    */
   public boolean sweep(long now) {
+    boolean hasUnswept = sweepRanges();
+    return sweepExpired(now) || hasUnswept;
+  }
+
+  /** Deletes some of the entries that range tombstones cover, and returns whether more remain. */
+  public boolean sweepRanges() {
     if (ranges.hasUnswept()) {
       SweepStep step = new SweepStep();
       merge(ranges.nextRemovals(step));
       ranges.swept(step);
     }
-    return sweepExpired(now) || ranges.hasUnswept();
+    return ranges.hasUnswept();
+  }
+
+  /** Returns whether reads may still find entries that a range tombstone covers. */
+  public boolean hasUnsweptRanges() {
+    return ranges.hasUnswept();
   }
 
   private boolean sweepExpired(long now) {

@@ -4,30 +4,38 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.state.ContentPages.Position;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The range tombstones of a {@link LastWriteWinsStore}. Each turns the cells that it covers into
  * ordinary tombstones: arriving cells as they are merged, and stored ones in steps. Reads therefore
- * never consult them. Only {@link #count} is thread-safe.
+ * never consult them. Only {@link #count} and {@link #hasUnswept} are thread-safe.
  */
 final class RangeTombstones {
   /** A range whose stored cells from a key on are still to be deleted. */
-  private record Unswept(RangeTombstone tombstone, Bytes from) {}
+  private static final class Unswept {
+    final RangeTombstone tombstone;
+    Bytes from;
+
+    Unswept(RangeTombstone tombstone, Bytes from) {
+      this.tombstone = tombstone;
+      this.from = from;
+    }
+  }
 
   private final ContentPages pages;
 
   /** By the keys of their cells, and thus by time. */
   private final NavigableMap<Bytes, RangeTombstone> active = new TreeMap<>();
 
-  private final Deque<Unswept> unswept = new ArrayDeque<>();
+  private final Deque<Unswept> unswept = new ConcurrentLinkedDeque<>();
   private volatile int count;
 
   RangeTombstones(ContentPages pages) {
@@ -81,11 +89,11 @@ final class RangeTombstones {
   /** Examines some stored cells of the first unswept range, and returns their tombstones. */
   List<Cell> nextRemovals(SweepStep step) {
     Unswept first = unswept.element();
-    RangeTombstone tombstone = first.tombstone();
+    RangeTombstone tombstone = first.tombstone;
     List<Cell> removals = new ArrayList<>();
     step.scan(
         pages,
-        new Position(tombstone.keyspace(), first.from()),
+        new Position(tombstone.keyspace(), first.from),
         cell -> cell.keyspace() == tombstone.keyspace() && tombstone.range().contains(cell.key()),
         (cell, header) -> {
           if (tombstone.covers(cell, header)) {
@@ -97,10 +105,11 @@ final class RangeTombstones {
 
   /** Records that the result of {@link #nextRemovals} is stored. */
   void swept(SweepStep step) {
-    Unswept first = unswept.remove();
     Position next = step.next();
-    if (next != null) {
-      unswept.addFirst(new Unswept(first.tombstone(), next.key()));
+    if (next == null) {
+      unswept.remove();
+    } else {
+      unswept.element().from = next.key();
     }
   }
 

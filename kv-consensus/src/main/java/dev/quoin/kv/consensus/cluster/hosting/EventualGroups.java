@@ -33,8 +33,6 @@ import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.storage.StorageEngine;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,7 +46,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -75,12 +72,11 @@ public final class EventualGroups {
   @GuardedBy("this")
   private CatalogState catalog = CatalogState.EMPTY;
 
-  /** {@code salvager} opens a damaged engine for reading. */
   EventualGroups(
       String node,
       GroupParts parts,
       Replication.Context context,
-      Function<Path, StorageEngine> salvager,
+      Rebuild.Salvager salvager,
       Duration grace,
       RepairListener listener) {
     EventualRing ring = context.ring();
@@ -161,6 +157,7 @@ public final class EventualGroups {
     @Override
     public void add(EventualReplica replica) {
       repair.forget(replica.group());
+      ring.forget(replica.group());
       synchronized (EventualGroups.this) {
         replica.follow(catalog);
         replicas.put(replica.group(), replica);
@@ -208,15 +205,15 @@ public final class EventualGroups {
   }
 
   /**
-   * Returns the local replica of a group, or null if there is none, or it is catching up or is
-   * being refilled. One that is full or damaged counts only if no replica is in a better state.
+   * Returns the local replica of a group for a backup, or null if there is none or it is catching
+   * up. One that is full may lack writes.
    */
   public @Nullable EventualReplica upToDate(long group) {
     EventualReplica replica = replicas.get(group);
     return replica != null
             && !repair.isBehind(group)
             && !replica.isRefilling()
-            && (health(group) == ReplicaHealth.HEALTHY || ring.node().equals(ring.primary(group)))
+            && !replica.store().hasUnsweptRanges()
         ? replica
         : null;
   }

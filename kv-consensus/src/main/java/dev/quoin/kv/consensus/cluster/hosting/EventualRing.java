@@ -9,7 +9,9 @@ import dev.quoin.kv.consensus.eventual.Members;
 import dev.quoin.kv.consensus.eventual.PeerDirectory;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
@@ -33,7 +35,8 @@ public final class EventualRing implements PeerDirectory {
   /** The latest heartbeats of the reachable nodes, by node id. */
   private volatile Map<String, NodeHeartbeat> live = Map.of();
 
-  private volatile boolean isAnyNodeAbsent = true;
+  /** By group, the ids of the nodes that had no replica of it when they were last reachable. */
+  private final Map<Long, Set<String>> withoutReplica = new ConcurrentHashMap<>();
 
   public EventualRing(CatalogView view, PeerNodes peerNodes, NodeDirectory directory) {
     this.view = view;
@@ -53,9 +56,11 @@ public final class EventualRing implements PeerDirectory {
         .reachable()
         .forEach((name, heartbeat) -> now.put(heartbeat.identity().id().text(), heartbeat));
     live = now;
-    isAnyNodeAbsent =
-        view.state().nodes().values().stream()
-            .anyMatch(node -> node.isMember() && !isLive(node.id()));
+  }
+
+  /** Discards what is known about the former replicas of a group. */
+  void forget(long group) {
+    withoutReplica.remove(group);
   }
 
   /** Returns whether a group belongs to an eventual pool. */
@@ -92,8 +97,24 @@ public final class EventualRing implements PeerDirectory {
   }
 
   /** Returns whether the local replica of a group may be missing writes. */
-  public boolean isLocalBehind(long group) {
+  private boolean isLocalBehind(long group) {
     return localHealth.apply(group) != ReplicaHealth.HEALTHY;
+  }
+
+  /** Returns the names of the reachable nodes whose replicas of a group are healthy. */
+  public List<String> healthy(long group) {
+    return members(group).stream()
+        .filter(id -> health(id, group) == ReplicaHealth.HEALTHY)
+        .map(Members::name)
+        .toList();
+  }
+
+  /**
+   * Returns whether another replica of a group is likely to have more writes than the local one.
+   */
+  public boolean hasBetterReplica(long group) {
+    ReplicaHealth own = localHealth.apply(group);
+    return own != ReplicaHealth.HEALTHY && (own != ReplicaHealth.FULL || !healthy(group).isEmpty());
   }
 
   /** Returns the name of this node. */
@@ -150,11 +171,26 @@ public final class EventualRing implements PeerDirectory {
 
   @Override
   public boolean mayAwaitHandoff(long group) {
-    return isAnyNodeAbsent
-        || live.entrySet().stream()
-            .anyMatch(
-                node ->
-                    health(node.getValue(), group) != ReplicaHealth.HEALTHY
-                        && !members(group).contains(node.getKey()));
+    CatalogState state = view.state();
+    Collection<String> members = members(group);
+    Set<String> cleared =
+        withoutReplica.computeIfAbsent(group, first -> ConcurrentHashMap.newKeySet());
+    boolean mayAwait = false;
+    for (CatalogState.Node node : state.nodes().values()) {
+      NodeHeartbeat heartbeat = live.get(node.id());
+      if (members.contains(node.id()) || !node.isMember()) {
+        cleared.remove(node.id());
+        mayAwait |= node.isMember() && !isLive(node.id());
+        continue;
+      }
+      if (heartbeat != null && health(heartbeat, group) != ReplicaHealth.HEALTHY) {
+        cleared.remove(node.id());
+      } else if (heartbeat != null && heartbeat.epoch() >= state.epoch()) {
+        // A node reports a replica that has left as catching up, once it knows that.
+        cleared.add(node.id());
+      }
+      mayAwait |= !cleared.contains(node.id());
+    }
+    return mayAwait;
   }
 }

@@ -152,11 +152,10 @@ public final class Replication implements AutoCloseable {
               options.node(),
               parts,
               context,
-              // The rebuild has reported the damage, and sends whatever is readable.
-              at ->
+              (at, findings) ->
                   given
                       .engine()
-                      .openDamaged(at, given.platform(), given.engineSettings(), finding -> {}),
+                      .openDamaged(at, given.platform(), given.engineSettings(), findings),
               given.tombstoneGrace(),
               listener::repaired);
       this.groups = HostedGroups.open(self, parts, eventual, this::leadership, context.failed());

@@ -27,6 +27,7 @@ import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -161,8 +162,38 @@ public final class ClusterExport implements Export {
   public Entries scan(
       long group, int keyspace, @Nullable Bytes from, long sinceMillis, long reached) {
     checkServing(group);
-    return callAny(
-        group, replicas(group), node -> node.scan(group, keyspace, from, sinceMillis, reached));
+    List<String> nodes = replicas(group);
+    if (ring.isEventual(group)) {
+      List<String> healthy = nodes.stream().filter(ring.healthy(group)::contains).toList();
+      if (healthy.isEmpty()) {
+        return MergedPages.of(
+            callMajority(group, node -> node.scan(group, keyspace, from, 0, reached)),
+            keyspace,
+            sinceMillis);
+      }
+      nodes = healthy;
+    }
+    return callAny(group, nodes, node -> node.scan(group, keyspace, from, sinceMillis, reached));
+  }
+
+  /** Calls all reachable replicas, and fails unless a majority responds. */
+  private <T> List<T> callMajority(long group, Function<Export, T> call) {
+    CatalogState.Group known = view.state().groups().get(group);
+    List<T> responses = new ArrayList<>();
+    KvException failure =
+        KvException.notApplied(
+            ErrorCode.UNAVAILABLE, "group " + group + " has no reachable majority");
+    for (String node : replicas(group)) {
+      try {
+        responses.add(callAny(group, List.of(node), call));
+      } catch (KvException e) {
+        failure = e;
+      }
+    }
+    if (known == null || responses.size() <= known.replicas().size() / 2) {
+      throw failure;
+    }
+    return responses;
   }
 
   @Override

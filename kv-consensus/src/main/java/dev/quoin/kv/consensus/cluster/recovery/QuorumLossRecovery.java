@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
 import dev.quoin.kv.consensus.cluster.recovery.ShardSalvage.Copy;
 import dev.quoin.kv.consensus.cluster.recovery.ShardSalvage.Loss;
 import dev.quoin.kv.consensus.eventual.CellCodec;
+import dev.quoin.kv.consensus.eventual.ReplicaFiles;
 import dev.quoin.kv.consensus.group.GroupLogView;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SharedLog;
@@ -30,9 +31,9 @@ import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.Decision;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.state.LastWriteWinsStore;
+import dev.quoin.kv.core.state.RangeTombstone;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.routing.PoolMode;
-import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -45,7 +46,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -280,10 +280,16 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
           engines.put(group, copy);
         } else {
           forEachCell(copy, cell -> merged.merge(List.of(cell)));
+          forEachCell(copy, RangeTombstone.KEYSPACE, cell -> merged.merge(List.of(cell)));
         }
         lost.addAll(readable.losses());
         new GroupLogView(disk.log().group(group)).checkFollows(own.position());
-        hasIntact |= readable.losses().isEmpty();
+        if (ReplicaFiles.open(storage.platform().files(), disk.directory().groups(), group)
+            .hasPredecessors()) {
+          lost.add(Loss.unknown("a damaged replica was still being refilled"));
+        } else {
+          hasIntact |= readable.losses().isEmpty();
+        }
       } catch (KvException e) {
         if (!TableReader.isUnreadable(e)) {
           throw e;
@@ -301,6 +307,9 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
       for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
         store.merge(CellCodec.decode(log.entry(index).data()));
       }
+    }
+    while (store.hasUnsweptRanges()) {
+      store.sweepRanges();
     }
     for (Loss loss : hasIntact ? List.<Loss>of() : lost) {
       String table = loss.table();
@@ -350,19 +359,20 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
   }
 
   private void forEachCell(StorageEngine engine, Consumer<Cell> action) {
-    Set<String> tables = engine.tableNames();
-    for (KeyspaceRoute keyspace : layout.routes().values()) {
-      String table = StoreLayout.table(keyspace.number());
-      if (tables.contains(table)) {
-        TableReader.of(engine)
-            .read(
-                engine.table(table),
-                null,
-                row -> {
-                  action.accept(new Cell(keyspace.number(), row.key(), row.stored()));
-                  return true;
-                });
-      }
+    layout.routes().values().forEach(keyspace -> forEachCell(engine, keyspace.number(), action));
+  }
+
+  private static void forEachCell(StorageEngine engine, int keyspace, Consumer<Cell> action) {
+    String table = StoreLayout.table(keyspace);
+    if (engine.tableNames().contains(table)) {
+      TableReader.of(engine)
+          .read(
+              engine.table(table),
+              null,
+              row -> {
+                action.accept(new Cell(keyspace, row.key(), row.stored()));
+                return true;
+              });
     }
   }
 

@@ -332,7 +332,7 @@ public final class EventualShard implements Shard {
     String primary = leader();
     if (local != null
         && primary != null
-        && context.ring.isLocalBehind(group)
+        && context.ring.hasBetterReplica(group)
         && !primary.equals(context.ring.node())) {
       // The local replica is catching up and may be missing even old entries.
       return context

@@ -14,7 +14,9 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
+import dev.quoin.kv.consensus.cluster.recovery.QuorumLossRecovery;
 import dev.quoin.kv.core.entry.MetaRecord;
+import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.ClockRecord;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -23,12 +25,16 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.CrashableFiles;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Eventual pools with a node that is away for longer than tombstones last. */
 class EventualAbsenceTest {
@@ -51,8 +57,8 @@ class EventualAbsenceTest {
   private static String loseNode(VirtualCluster cluster) {
     String lost = holders(cluster).get(0);
     Keyspace keyspace = cluster.client().keyspace(POOL);
-    keyspace.put(OLD, OLD);
-    cluster.run(Duration.ofSeconds(10));
+    through(cluster, lost).put(OLD, OLD);
+    cluster.run(Duration.ofMillis(2_500));
     keyspace.put(RECENT, RECENT, STRONG);
     cluster.cut(lost);
     through(cluster, lost).put(SOLE, SOLE);
@@ -103,7 +109,7 @@ class EventualAbsenceTest {
   }
 
   @Test
-  void directoriesOfAnEarlierReleaseReviveNoKeyAndDropWritesOlderThanTheGracePeriod() {
+  void directoriesOfAnEarlierReleaseReviveNoKeyAndHandOverWhatTheirLogsStillHold() {
     try (VirtualCluster cluster = start(4)) {
       String lost = loseNode(cluster);
       List<String> others = holders(cluster);
@@ -120,7 +126,7 @@ class EventualAbsenceTest {
 
       bringBack(cluster, lost);
 
-      assertThat(cluster.contents(POOL)).isEmpty();
+      assertThat(cluster.contents(POOL)).containsOnlyKeys(SOLE);
     }
   }
 
@@ -180,6 +186,75 @@ class EventualAbsenceTest {
         assertThat(cluster.nodes())
             .allMatch(name -> through(cluster, name).count(KeyRange.all()) == 0);
       }
+    }
+  }
+
+  @Test
+  void nodeThatNeverHadAReplicaDelaysNoPurgeByBeingDown() {
+    try (VirtualCluster cluster = start(4)) {
+      cluster.run(Duration.ofSeconds(2));
+      cluster.nodes().stream()
+          .filter(name -> !holders(cluster).contains(name))
+          .forEach(cluster::kill);
+      cluster.client().keyspace(POOL).delete(OLD);
+
+      poll(cluster, "the tombstones to be purged", () -> purged(cluster) > 0);
+    }
+  }
+
+  @Test
+  void recoveryFromDisksInAnyOrderAppliesRangeDeletesThatOneOfThemHasMissed(@TempDir Path directory)
+      throws IOException {
+    try (VirtualCluster cluster = start(3)) {
+      cluster.cut("n1");
+      through(cluster, "n1").put(SOLE, SOLE);
+      cluster.run(Duration.ofSeconds(3));
+      cluster.kill("n1");
+      Keyspace keyspace = through(cluster, "n2");
+      keyspace.deleteRange(KeyRange.all());
+      keyspace.put(RECENT, RECENT);
+      cluster.run(Duration.ofSeconds(3));
+      List.of("n2", "n3").forEach(cluster::kill);
+
+      for (List<String> nodes : List.of(List.of("n1", "n2", "n3"), List.of("n3", "n2", "n1"))) {
+        Path copies = directory.resolve(nodes.get(0));
+        for (String node : nodes) {
+          copy(cluster.node(node).copyDisk(), Path.of("/" + node), copies.resolve(node));
+        }
+        SimulationOptions options = SimulationOptions.defaults();
+        List<Bytes> live = new ArrayList<>();
+        try (QuorumLossRecovery recovery =
+            new QuorumLossRecovery(
+                nodes.stream().map(copies::resolve).toList(),
+                Files.createDirectory(copies.resolve("scratch")),
+                Platform.system(),
+                options.log(),
+                name -> options.engine())) {
+          recovery.replay(
+              row -> {
+                if (!new Cell(row.keyspace(), row.key(), Objects.requireNonNull(row.stored()))
+                    .isTombstone()) {
+                  live.add(row.key());
+                }
+              });
+        }
+        assertThat(live).containsExactly(RECENT);
+      }
+    }
+  }
+
+  private static void copy(CrashableFiles disk, Path from, Path to) throws IOException {
+    Files.createDirectories(to);
+    for (Path path : disk.list(from)) {
+      Path target = to.resolve(String.valueOf(path.getFileName()));
+      byte[] content;
+      try {
+        content = disk.readAll(path);
+      } catch (IOException isDirectory) {
+        copy(disk, path, target);
+        continue;
+      }
+      Files.write(target, content);
     }
   }
 

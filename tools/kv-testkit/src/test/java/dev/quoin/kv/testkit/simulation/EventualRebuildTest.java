@@ -20,6 +20,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
@@ -145,6 +146,50 @@ class EventualRebuildTest {
       awaitHealth(cluster);
       cluster.kill("n2");
       assertThat(keyspace.get(SHARED, QUORUM).orElseThrow().value()).isEqualTo(utf8("only on two"));
+    }
+  }
+
+  @Test
+  void strongWriteThatAFullReplicaHasMissedSurvivesTheRebuildOfBothItsHolders() {
+    try (VirtualCluster cluster = start(3)) {
+      Keyspace keyspace = cluster.client().keyspace(POOL);
+      Bytes deleted = utf8("deleted");
+      keyspace.put(deleted, deleted, STRONG);
+      cluster.run(Duration.ofSeconds(2));
+      cluster.node("n3").resizeDisk(55L << 20);
+      cluster.run(Duration.ofSeconds(3));
+      keyspace.put(SOLE, SOLE, STRONG);
+      cluster.run(Duration.ofSeconds(1));
+      keyspace.delete(deleted);
+      poll(
+          cluster,
+          "a later tombstone to be purged",
+          () -> EventualDrill.total(cluster, EventualPoolStatus::purgedTombstones) == 3);
+      for (String name : List.of("n1", "n2")) {
+        cluster.kill(name);
+        assertThat(cluster.node(name).changeStored(PRECIOUS)).isPositive();
+      }
+
+      cluster.node("n3").resizeDisk(1L << 30);
+      List.of("n1", "n2").forEach(cluster::restart);
+      awaitHealth(cluster);
+
+      assertThat(cluster.contents(POOL)).containsOnlyKeys(SHARED, SOLE);
+      assertThat(cluster.node("n1").copyDisk().exists(Path.of("/n1/kept"))).isFalse();
+    }
+  }
+
+  @Test
+  void filesStayIfADamagedEntryMayBeAWriteThatNoPeerHas() throws IOException {
+    try (VirtualCluster cluster = start(3)) {
+      writeAloneAndKill(cluster, "n1");
+      assertThat(cluster.node("n1").changeStored("sole")).isPositive();
+
+      cluster.restart("n1");
+      cluster.heal();
+      awaitHealth(cluster);
+
+      assertThat(cluster.node("n1").copyDisk().list(Path.of("/n1/kept"))).hasSize(1);
     }
   }
 

@@ -9,17 +9,24 @@ import static dev.quoin.kv.testkit.simulation.EventualDrill.poll;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.through;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Acknowledgement;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Consistency;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
+import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +69,36 @@ class EventualRepairCostTest {
       cluster.node("n3").resizeDisk(1L << 30);
       awaitHealth(cluster);
       assertThat(countAlone(cluster)).isEqualTo(101);
+    }
+  }
+
+  @Test
+  void writeThatTheFirstFullReplicaHasMissedStaysReadableAndIsBackedUpOnceAllAreFull() {
+    try (VirtualCluster cluster =
+        EventualDrill.start(SimulationOptions.defaults(), 1, Seeds.next("a simulated cluster"))) {
+      Bytes key = utf8("key");
+      cluster.node("n3").resizeDisk(55L << 20);
+      cluster.run(Duration.ofSeconds(3));
+      through(cluster, "n1").put(key, key, PutOptions.ALWAYS.acknowledged(Acknowledgement.STRONG));
+      List.of("n1", "n2").forEach(name -> cluster.node(name).resizeDisk(55L << 20));
+      cluster.run(Duration.ofSeconds(5));
+
+      assertThat(through(cluster, "n1").count(KeyRange.all())).isEqualTo(1);
+      int keyspace = cluster.shardMap().keyspace(POOL).number();
+      List<Export.Scanned> exported = new ArrayList<>();
+      cluster.thread(
+          "backup",
+          () ->
+              exported.addAll(
+                  node(cluster, "n3")
+                      .export()
+                      .scan(group(cluster), keyspace, null, 0, 0)
+                      .entries()));
+      cluster.join();
+      assertThat(exported).extracting(Export.Scanned::key).containsExactly(key);
+      cluster.kill("n2");
+      cluster.run(Duration.ofSeconds(2));
+      assertThat(through(cluster, "n3").get(key, ReadOptions.of(Consistency.QUORUM))).isPresent();
     }
   }
 

@@ -1,0 +1,88 @@
+package dev.quoin.kv.consensus.eventual;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
+import java.util.Iterator;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Tracks the oldest fast write that a replica has accepted and no peer is known to have. If the
+ * replica is replaced, only writes from then on may be handed over after a purge. Thread-safe.
+ */
+final class UnsharedWrites {
+  /** The result of {@link #oldest} if every write is shared. */
+  static final long NONE = Long.MAX_VALUE;
+
+  /** After this long, a push counts as lost, and only anti-entropy shares its write. */
+  private static final long PUSH_TIME = HybridLogicalClock.at(3_000);
+
+  /** A write that is being pushed to the peers. */
+  static final class Push {
+    private final long stamp;
+    private final long beganAt;
+    private volatile boolean isSettled;
+
+    private Push(long stamp, long beganAt) {
+      this.stamp = stamp;
+      this.beganAt = beganAt;
+    }
+
+    /** Records that a peer has accepted the write, or that this replica has not. */
+    void settle() {
+      isSettled = true;
+    }
+  }
+
+  private final Stamps stamps;
+  private final Queue<Push> pushes = new ConcurrentLinkedQueue<>();
+
+  @GuardedBy("this")
+  private long oldestLost = NONE;
+
+  /** The hybrid time past which a peer must sync to have all writes whose pushes were lost. */
+  @GuardedBy("this")
+  private long lastLostAt;
+
+  UnsharedWrites(Stamps stamps) {
+    this.stamps = stamps;
+  }
+
+  /** Begins to track a write, before the replica stores it. */
+  Push add(long stamp) {
+    Push push = new Push(stamp, stamps.now());
+    pushes.add(push);
+    return push;
+  }
+
+  /** Records that stored writes from a hybrid time on may be at no peer. */
+  synchronized void addLost(long stamp) {
+    oldestLost = Math.min(oldestLost, stamp);
+    lastLostAt = Math.max(lastLostAt, stamps.now());
+  }
+
+  /** Records that a peer has fetched all that the replica had at a hybrid time. */
+  synchronized void synced(long hybridTime) {
+    if (hybridTime > lastLostAt) {
+      oldestLost = NONE;
+    }
+  }
+
+  /** Returns the stamp of the oldest write that may be at no peer, or {@link #NONE}. */
+  synchronized long oldest() {
+    long oldest = NONE;
+    long overdue = stamps.now() - PUSH_TIME;
+    for (Iterator<Push> all = pushes.iterator(); all.hasNext(); ) {
+      Push push = all.next();
+      if (push.isSettled) {
+        all.remove();
+      } else if (push.beganAt < overdue) {
+        addLost(push.stamp);
+        all.remove();
+      } else {
+        oldest = Math.min(oldest, push.stamp);
+      }
+    }
+    return Math.min(oldest, oldestLost);
+  }
+}
