@@ -170,7 +170,16 @@ final class ReplicaReads {
           "group %s: a poll for changes timed out behind those of other watches; poll again"
               .formatted(group));
     }
-    return replica.changes(query);
+    return replica.changes(query).thenApply(part -> unlessCutOff(query, part));
+  }
+
+  /** A replica without a leader cannot know that nothing has changed, so another one should say. */
+  private Response.Changes.Part unlessCutOff(Query.ReadChanges query, Response.Changes.Part part) {
+    if (part.changes().isEmpty() && query.waitMillis() > 0 && member.leader() == null) {
+      throw KvException.notApplied(
+          ErrorCode.UNAVAILABLE, "group " + group + " has no known leader; poll another replica");
+    }
+    return part;
   }
 
   private Executor executorFor(Query query) {

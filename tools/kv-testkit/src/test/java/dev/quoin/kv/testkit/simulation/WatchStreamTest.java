@@ -128,7 +128,7 @@ class WatchStreamTest {
 
         for (int i = 0; i < 8; i++) {
           keyspace.put(utf8("key" + i), utf8("v"));
-          assertThat(watch.next(Duration.ofSeconds(35)).map(Change::key)).contains(utf8("key" + i));
+          assertThat(watch.next(Duration.ofSeconds(5)).map(Change::key)).contains(utf8("key" + i));
         }
       }
     }
