@@ -348,9 +348,7 @@ final class StateTransfer {
   private void installed(String peer) {
     if (isInFlight() && replica.damage().cause() == null) {
       attempt(offeredIndex, List.of(peer));
-    } else {
-      entries.discard();
-      inFlight.set(false);
+    } else { entries.discard(); source = null; inFlight.set(false);
     }
   }
 
