@@ -83,9 +83,13 @@ final class WriteHealth {
       return KvException.inDoubt(
           ErrorCode.NO_SPACE, "cannot sync " + description + ": disk full: " + e.getMessage(), e);
     }
+    // A sync also reports a bad block that a compaction has met, which is no fault of the device.
+    boolean isDamage = RocksErrors.codeOf(e) == ErrorCode.DAMAGED;
     KvException failure =
         KvException.inDoubt(
-            ErrorCode.IO_ERROR, "cannot sync " + description + ": " + e.getMessage(), e);
+            isDamage ? ErrorCode.DAMAGED : ErrorCode.IO_ERROR,
+            "cannot sync " + description + ": " + e.getMessage(),
+            e);
     latch.set(failure);
     return failure;
   }

@@ -75,6 +75,31 @@ class RocksDamageTest {
   }
 
   @Test
+  void syncReportsABadBlockThatACompactionHasMetAsDamage() throws Exception {
+    try (RocksEngine engine = open()) {
+      fill(engine.table("t"), engine);
+    }
+    Path file = only(".sst");
+    flip(file, Files.size(file) / 2);
+
+    RocksEngine engine = RocksEngine.open(RocksOptions.builder(dir).externalLog(true).build());
+    Table table = engine.table("t");
+    // Each sync writes a table file that overlaps the damaged one, until RocksDB compacts them.
+    assertFails(
+        ErrorCode.DAMAGED,
+        () -> {
+          for (int i = 0; i < 10_000; i++) {
+            engine.put(table, key(0), value(0), Durability.NONE);
+            engine.put(table, key(ENTRIES - 1), value(0), Durability.NONE);
+            engine.sync();
+          }
+        });
+
+    assertFails(ErrorCode.DAMAGED, engine::sync);
+    engine.close();
+  }
+
+  @Test
   @Tag("integration")
   void openReportsAFlippedBitInTheSyncedWriteAheadLog() throws Exception {
     killedWriter();
