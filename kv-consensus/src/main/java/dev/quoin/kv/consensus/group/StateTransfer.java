@@ -348,7 +348,10 @@ final class StateTransfer {
   private void installed(String peer) {
     if (isInFlight() && replica.damage().cause() == null) {
       attempt(offeredIndex, List.of(peer));
-    } else { entries.discard(); source = null; inFlight.set(false);
+    } else {
+      entries.discard();
+      source = null;
+      inFlight.set(false);
     }
   }
 
