@@ -29,9 +29,9 @@ class ClusterMetricsTest {
             "eventualStatus",
             Map.of(
                 "carts",
-                new EventualPoolStatus(4, 2, 0, List.of("n3"), Duration.ofSeconds(7), 0, 0),
+                new EventualPoolStatus(4, 2, 0, List.of("n3"), Duration.ofSeconds(7), 0, 0, 0),
                 "new",
-                new EventualPoolStatus(4, 1, 4, List.of("n3"), null, 0, 0)));
+                new EventualPoolStatus(4, 1, 4, List.of("n3"), null, 0, 0, 0)));
     return (Cluster)
         Proxy.newProxyInstance(
             Cluster.class.getClassLoader(),

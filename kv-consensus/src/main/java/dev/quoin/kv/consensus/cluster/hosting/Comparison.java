@@ -201,7 +201,7 @@ final class Comparison {
           }
         });
     return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
-        .handle((done, failure) -> done);
+        .handle((done, failure) -> null);
   }
 
   private Verdict incomplete() {

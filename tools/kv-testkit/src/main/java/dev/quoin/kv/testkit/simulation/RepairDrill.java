@@ -3,6 +3,7 @@ package dev.quoin.kv.testkit.simulation;
 import static dev.quoin.kv.Bytes.utf8;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
@@ -16,6 +17,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -126,7 +128,7 @@ final class RepairDrill {
       disturb(victim, other);
       cluster.run(Duration.ofMillis(random.nextInt(1, random.nextBoolean() ? 300 : 4_000)));
       if (serves(victim) || serves(other)) {
-        put(utf8("probe"), utf8("step " + step));
+        put(utf8("probe-" + step), utf8("value"));
       }
     }
   }
@@ -288,7 +290,13 @@ final class RepairDrill {
   private void put(Bytes key, Bytes value) {
     await("a put", () -> keyspace.put(key, value));
     acknowledged.put(key, value);
-    await("a get", () -> keyspace.get(key).orElseThrow());
+    await(
+        "a get",
+        () -> {
+          if (!keyspace.get(key).map(Entry::value).equals(Optional.of(value))) {
+            throw new AssertionError("a get misses the acknowledged write of " + key);
+          }
+        });
   }
 
   private void await(String what, Runnable call) {
