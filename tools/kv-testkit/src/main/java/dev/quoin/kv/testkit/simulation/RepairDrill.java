@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -279,7 +280,7 @@ final class RepairDrill {
   }
 
   private static Bytes key(int number) {
-    return utf8("entry-%03d".formatted(number));
+    return utf8(String.format(Locale.ROOT, "entry-%03d", number));
   }
 
   private static String mark(int number) {

@@ -127,28 +127,31 @@ class RebuildTest {
     start(3, new NodeLimits(4 << 20, 20), Map.of("segment-bytes", "1048576"));
     operator.makeLeader("n1");
     cluster.kill("n3");
-    // At the rate of transfers, this takes as long as some hundred writes.
-    for (int i = 0; i < 512; i++) {
-      keyspace.put(utf8("large-" + i), Bytes.copyOf(new byte[128 << 10]));
-    }
+    putLargeValues();
+    // Over this link, the copy takes as long as some hundred writes.
+    cluster.world().links().set("n1", "n3", 0, Duration.ofMillis(300).toNanos());
     writes = true;
     write();
     cluster.restart("n3");
-    long began = cluster.world().time().nanos();
-
     Path spool = Path.of("/n3/groups/1/current-entries");
     cluster.until("n3 to collect entries", () -> cluster.node("n3").hasFile(spool));
+    cluster.until("n3 to finish the copy", () -> hasFolder("n3", "groups/1/current"));
+    cluster.world().links().set("n1", "n3", 0, 0);
     cluster.until("n3 to catch up", cluster.node("n3")::isReady);
 
-    assertThat(Duration.ofNanos(cluster.world().time().nanos() - began))
-        .isLessThan(Duration.ofSeconds(10));
+    assertThat(hasFolder("n3", "groups/1/engine-2")).as("n3 runs on its first copy").isTrue();
     writes = false;
     operator.awaitEqualReplicas();
     assertThat(cluster.node("n3").hasFile(spool)).isFalse();
+    putLargeValues();
+    cluster.until("the leader to release its log", () -> node("n1").logBytes() < 6 << 20);
+  }
+
+  /** Writes 8 MiB. */
+  private void putLargeValues() {
     for (int i = 0; i < 128; i++) {
-      keyspace.put(utf8("large-" + i), Bytes.copyOf(new byte[128 << 10]));
+      keyspace.put(utf8("large-" + i), Bytes.copyOf(new byte[64 << 10]));
     }
-    cluster.until("the leader to release its log", () -> node("n1").logBytes() < 8 << 20);
   }
 
   private void write() {
