@@ -60,6 +60,8 @@ class QuietWatchTest {
         for (int i = 0; i < 20; i++) {
           busy.put(utf8("page"), utf8("x".repeat(100_000)));
         }
+        // The simulated disks are on the heap, so let the nodes compact their files.
+        cluster.run(Duration.ofSeconds(2));
       }
 
       for (String node : cluster.nodes()) {
