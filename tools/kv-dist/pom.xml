@@ -233,7 +233,9 @@
                 <exclude>META-INF/DEPENDENCIES</exclude>
                 <exclude>META-INF/NOTICE*</exclude>
                 <exclude>META-INF/license/**</exclude>
-                <!-- These codecs and handlers are unused, in both copies of Netty. -->
+                <!-- These channels, codecs and handlers are unused, in both copies of Netty. -->
+                <exclude>**/netty/channel/pool/**</exclude>
+                <exclude>**/netty/channel/socket/oio/**</exclude>
                 <exclude>**/netty/handler/codec/compression/**</exclude>
                 <exclude>**/netty/handler/codec/http/multipart/**</exclude>
                 <exclude>**/netty/handler/codec/http/websocketx/**</exclude>
@@ -269,11 +271,12 @@
                 <exclude>**/*.proto</exclude>
               </excludes>
             </filter>
-            <!-- The unused event bus, and the Public Suffix List of the unused InternetDomainName. -->
+            <!-- The unused event bus and reflection, and the Public Suffix List of the unused InternetDomainName. -->
             <filter>
               <artifact>com.google.guava:guava</artifact>
               <excludes>
                 <exclude>com/google/common/eventbus/**</exclude>
+                <exclude>com/google/common/reflect/**</exclude>
                 <exclude>com/google/thirdparty/**</exclude>
               </excludes>
             </filter>
