@@ -349,9 +349,16 @@ public final class ScheduledBackups implements AutoCloseable {
     }
   }
 
+  private Map<String, String> ownFailures() {
+    // TreeMap's bulk copy of a sorted map fails if a task removes an entry meanwhile.
+    Map<String, String> copy = new TreeMap<>();
+    tasks.failures.forEach(copy::put);
+    return copy;
+  }
+
   /** Returns the status that this node publishes as the owner. */
   private Claim.Report ownReport() {
-    Map<String, String> failures = new TreeMap<>(tasks.failures);
+    Map<String, String> failures = ownFailures();
     failures.remove(CLAIMING);
     Survey known = survey;
     if (known == null) {
@@ -381,7 +388,7 @@ public final class ScheduledBackups implements AutoCloseable {
   public Status status() {
     Claim.Report report = isOnDuty.getAsBoolean() ? ownReport() : watch.report();
     Map<String, String> failures = new TreeMap<>(report.failures());
-    failures.putAll(tasks.failures);
+    failures.putAll(ownFailures());
     return new Status(
         moment(report.backupMillis()),
         moment(report.archivedMillis()),
