@@ -15,6 +15,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.spi.internal.Futures;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -73,7 +74,7 @@ final class EventualClient {
   }
 
   private String prefix() {
-    return "%02d/".formatted(range);
+    return String.format(Locale.ROOT, "%02d/", range);
   }
 
   /** The keys of a range have two tags, and so may be in two shards. */
