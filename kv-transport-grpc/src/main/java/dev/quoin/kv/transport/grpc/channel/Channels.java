@@ -9,6 +9,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -45,23 +46,31 @@ public final class Channels implements AutoCloseable {
 
   /** Opens a channel. Throws {@code INVALID_ARGUMENT} if the host name is malformed. */
   public ManagedChannel open(Endpoint endpoint, Duration connectTimeout) {
-    return open(endpoint, connectTimeout, options.tls());
+    return open(endpoint, connectTimeout, options.tls(), loops.group());
   }
 
   /**
-   * Opens a channel that uses {@code tls} instead of the TLS configuration in the options. The
-   * handlers see the raw bytes of its sockets.
+   * Opens a channel that uses {@code tls} instead of the TLS configuration in the options. It runs
+   * on {@code loop}, and the handlers see the raw bytes of its sockets.
    */
   public ManagedChannel open(
-      Endpoint endpoint, Duration connectTimeout, @Nullable Tls tls, ChannelHandler... first) {
+      Endpoint endpoint,
+      Duration connectTimeout,
+      @Nullable Tls tls,
+      EventLoopGroup loop,
+      ChannelHandler... first) {
     open.removeIf(ManagedChannel::isTerminated);
-    ManagedChannel channel = build(endpoint, connectTimeout, tls, first);
+    ManagedChannel channel = build(endpoint, connectTimeout, tls, loop, first);
     open.add(channel);
     return channel;
   }
 
   private ManagedChannel build(
-      Endpoint endpoint, Duration connectTimeout, @Nullable Tls tls, ChannelHandler[] first) {
+      Endpoint endpoint,
+      Duration connectTimeout,
+      @Nullable Tls tls,
+      EventLoopGroup loop,
+      ChannelHandler[] first) {
     try {
       NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target(endpoint));
       if (!useProxy) {
@@ -74,7 +83,7 @@ public final class Channels implements AutoCloseable {
       }
       return builder
           .intercept(RootContext.INTERCEPTOR)
-          .eventLoopGroup(loops.group())
+          .eventLoopGroup(loop)
           .channelFactory(() -> loops.newClientChannel(first), InetSocketAddress.class)
           .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, millis(connectTimeout))
           .directExecutor()

@@ -1,5 +1,5 @@
 /**
- * Networking code shared by the transports: event loops, TLS and outgoing gRPC channels.
+ * Networking code shared by the transports: event loops, deadlines, TLS and outgoing gRPC channels.
  *
  * <p>Internal to kv-transport-grpc. Depends on no other subpackage.
  */

@@ -11,8 +11,10 @@ import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.transport.grpc.GrpcOptions;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import dev.quoin.kv.transport.grpc.channel.Channels;
+import dev.quoin.kv.transport.grpc.channel.Deadlines;
 import dev.quoin.kv.transport.grpc.channel.EventLoops;
 import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,12 +26,19 @@ import org.jspecify.annotations.Nullable;
 /** The gRPC client transport. Owns the event loops and the channels that run on them. */
 public final class GrpcClientTransport implements ClientTransport {
   private final GrpcOptions options;
+  private final boolean multiplex;
   private final EventLoops loops;
   private final Channels channels;
   private final Set<HelloStream> helloStreams = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
   public GrpcClientTransport(GrpcOptions options) {
+    this(options, true);
+  }
+
+  /** Without {@code multiplex}, every call is an RPC of its own, as it is with an older node. */
+  GrpcClientTransport(GrpcOptions options, boolean multiplex) {
+    this.multiplex = multiplex;
     this.options = options;
     this.loops = new EventLoops("quoin-grpc-client", options.threads());
     this.channels = new Channels(options, loops, true);
@@ -61,24 +70,24 @@ public final class GrpcClientTransport implements ClientTransport {
       return CompletableFuture.failedFuture(closedFailure());
     }
     ReadClock reads = new ReadClock(options.platform().clock());
+    EventLoop loop = loops.group().next();
     ManagedChannel channel;
     try {
-      channel = channels.open(endpoint, timeout, tls, reads);
+      channel = channels.open(endpoint, timeout, tls, loop, reads);
     } catch (KvException e) {
       return CompletableFuture.failedFuture(e);
     }
-    Deadlines deadlines = new Deadlines(options.platform().clock(), loops.group().next());
-    HelloStream hello =
-        new HelloStream(endpoint, channel, reads, deadlines, credentials, helloStreams::remove);
+    Deadlines deadlines = new Deadlines(options.platform().clock(), loop);
+    Link link =
+        new Link(endpoint, channel, loop, reads, deadlines, options.maxFrameBytes(), multiplex);
+    HelloStream hello = new HelloStream(link, credentials, helloStreams::remove);
     helloStreams.add(hello);
     try {
       var unused =
-          loops
-              .group()
-              .schedule(
-                  () -> hello.fail(connectTimedOut(endpoint, timeout)),
-                  timeout.toNanos(),
-                  TimeUnit.NANOSECONDS);
+          loop.schedule(
+              () -> hello.fail(connectTimedOut(endpoint, timeout)),
+              timeout.toNanos(),
+              TimeUnit.NANOSECONDS);
       hello.start(options.clusterId());
     } catch (RejectedExecutionException e) {
       // The transport was closed concurrently.

@@ -11,9 +11,11 @@ import dev.quoin.kv.spi.transport.AnswerListener;
 import dev.quoin.kv.spi.transport.Call;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.transport.grpc.channel.Deadlines;
 import dev.quoin.kv.transport.grpc.mapping.Authorization;
 import dev.quoin.kv.transport.grpc.mapping.Contexts;
 import dev.quoin.kv.transport.grpc.mapping.HelloFeatures;
+import dev.quoin.kv.transport.grpc.mapping.Multiplex;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethods;
 import dev.quoin.kv.transport.grpc.mapping.Values;
@@ -25,12 +27,16 @@ import io.grpc.Metadata;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A gRPC channel restricted to a single connection. When that connection ends, the channel is shut
  * down instead of reconnecting. A {@link HelloStream} reports when the connection breaks or the
  * node drains.
+ *
+ * <p>Small unary calls share a {@link MultiplexStream} if the node has it. The first such call
+ * opens the stream, or opens it again after it has ended. Every other call is a {@link GrpcCall}.
  */
 final class GrpcConnection implements Connection {
   private enum State {
@@ -51,29 +57,30 @@ final class GrpcConnection implements Connection {
 
   private final Endpoint endpoint;
   private final ManagedChannel channel;
-  private final ReadClock reads;
+  private final Link link;
   private final Deadlines deadlines;
   private final @Nullable String authorization;
   private final int maxRequestBytes;
   private final List<Feature> missingFeatures;
   private final AtomicInteger inFlight = new AtomicInteger();
   private final CompletableFuture<@Nullable KvException> closed = new CompletableFuture<>();
+  private final boolean multiplex;
+  private final MultiplexStream.Limits limits;
+  private final AtomicReference<@Nullable MultiplexStream> stream = new AtomicReference<>();
   private volatile State state = State.OPEN;
 
-  GrpcConnection(
-      Endpoint endpoint,
-      ManagedChannel channel,
-      ReadClock reads,
-      Deadlines deadlines,
-      @Nullable String authorization,
-      HelloResponse node) {
+  GrpcConnection(Link link, @Nullable String authorization, HelloResponse node) {
     this.authorization = authorization;
-    this.endpoint = endpoint;
-    this.channel = channel;
-    this.reads = reads;
-    this.deadlines = deadlines;
+    this.link = link;
+    this.endpoint = link.endpoint();
+    this.channel = link.channel();
+    this.deadlines = link.deadlines();
     this.maxRequestBytes = Values.saturated(node.getMaxRequestBytes());
     this.missingFeatures = HelloFeatures.missing(node);
+    this.multiplex = link.multiplex() && node.getMultiplex();
+    this.limits =
+        new MultiplexStream.Limits(
+            Math.min(Multiplex.MAX_MESSAGE_BYTES, maxRequestBytes), link.maxResponseBytes());
   }
 
   @Override
@@ -95,13 +102,78 @@ final class GrpcConnection implements Connection {
 
   private <Q extends Message, A extends Message> Call call(
       RpcMethod<?, Q, A> rpc, RequestContext context, Request request, AnswerListener listener) {
-    Q message = rpc.encode(request, Contexts.encode(context));
+    MultiplexStream current = stream.get();
+    boolean mayShare =
+        multiplex && rpc.isUnary() && (current == null || !current.isUnimplemented());
+    Q message =
+        rpc.encode(
+            request, mayShare ? Contexts.encodeWithTrace(context) : Contexts.encode(context));
     long remaining = deadlines.remainingNanos(context.deadlineNanos());
     KvException refusal = refusal(request, message, remaining);
     if (refusal != null) {
       listener.failed(refusal);
       return ENDED;
     }
+    if (mayShare
+        && message.getSerializedSize() <= limits.messageBytes() - Multiplex.PART_OVERHEAD_BYTES) {
+      return multiplexedCall(rpc, context, request, message, listener);
+    }
+    if (current != null) {
+      // Keeps this call from overtaking earlier ones.
+      current.sendWaiting();
+    }
+    return ownCall(rpc, context, request, message, remaining, listener);
+  }
+
+  private <A extends Message> Call multiplexedCall(
+      RpcMethod<?, ?, A> rpc,
+      RequestContext context,
+      Request request,
+      Message message,
+      AnswerListener listener) {
+    MultiplexStream open = openStream();
+    MultiplexedCall<A> call =
+        new MultiplexedCall<>(
+            this,
+            rpc,
+            listener,
+            context.deadlineNanos(),
+            open,
+            message.toByteString(),
+            request.isWrite());
+    inFlight.incrementAndGet();
+    open.add(call);
+    deadlines.add(call);
+    return call;
+  }
+
+  private MultiplexStream openStream() {
+    while (true) {
+      MultiplexStream current = stream.get();
+      if (current != null && !current.hasEnded()) {
+        return current;
+      }
+      MultiplexStream created = new MultiplexStream(channel, link.loop(), limits);
+      if (stream.compareAndSet(current, created)) {
+        created.start(headers());
+        return created;
+      }
+    }
+  }
+
+  private Metadata headers() {
+    Metadata headers = new Metadata();
+    Authorization.put(headers, authorization);
+    return headers;
+  }
+
+  private <Q extends Message, A extends Message> Call ownCall(
+      RpcMethod<?, Q, A> rpc,
+      RequestContext context,
+      Request request,
+      Q message,
+      long remaining,
+      AnswerListener listener) {
     CallOptions options = CallOptions.DEFAULT;
     SendTracer sendTracer = null;
     if (request.isWrite()) {
@@ -112,9 +184,8 @@ final class GrpcConnection implements Connection {
     GrpcCall<Q, A> call =
         new GrpcCall<>(this, rpc, listener, sendTracer, context.deadlineNanos(), created);
     inFlight.incrementAndGet();
-    Metadata headers = new Metadata();
+    Metadata headers = headers();
     Contexts.putTimeout(headers, remaining);
-    Authorization.put(headers, authorization);
     Contexts.putTrace(headers, context.trace());
     call.start(message, headers);
     deadlines.add(call);
@@ -152,13 +223,13 @@ final class GrpcConnection implements Connection {
     return KvException.notApplied(code, endpoint + ": " + why);
   }
 
-  void ended(GrpcCall<?, ?> call) {
+  void ended(PendingCall<?> call) {
     inFlight.decrementAndGet();
     deadlines.remove(call);
   }
 
-  boolean isLate(GrpcCall<?, ?> call) {
-    return deadlines.remainingNanos(call.deadlineNanos()) <= 0;
+  long remainingNanos(long deadlineNanos) {
+    return deadlines.remainingNanos(deadlineNanos);
   }
 
   @Override
@@ -168,7 +239,7 @@ final class GrpcConnection implements Connection {
 
   @Override
   public long silentNanos() {
-    return reads.silentNanos();
+    return link.reads().silentNanos();
   }
 
   @Override

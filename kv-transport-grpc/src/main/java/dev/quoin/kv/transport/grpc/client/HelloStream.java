@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class HelloStream extends ClientCall.Listener<HelloResponse> {
   private final Endpoint endpoint;
   private final ManagedChannel channel;
-  private final ReadClock reads;
-  private final Deadlines deadlines;
+  private final Link link;
   private final @Nullable String authorization;
   private final ClientCall<HelloRequest, HelloResponse> call;
   private final Consumer<HelloStream> onEnd;
@@ -36,18 +35,11 @@ final class HelloStream extends ClientCall.Listener<HelloResponse> {
   private @Nullable GrpcConnection connection;
 
   /** Creates the stream without starting it. {@code onEnd} is called when it closes. */
-  HelloStream(
-      Endpoint endpoint,
-      ManagedChannel channel,
-      ReadClock reads,
-      Deadlines deadlines,
-      Credentials credentials,
-      Consumer<HelloStream> onEnd) {
+  HelloStream(Link link, Credentials credentials, Consumer<HelloStream> onEnd) {
     this.authorization = Authorization.text(credentials);
-    this.endpoint = endpoint;
-    this.channel = channel;
-    this.reads = reads;
-    this.deadlines = deadlines;
+    this.link = link;
+    this.endpoint = link.endpoint();
+    this.channel = link.channel();
     this.onEnd = onEnd;
     this.call = channel.newCall(RpcMethods.HELLO, CallOptions.DEFAULT);
   }
@@ -78,8 +70,7 @@ final class HelloStream extends ClientCall.Listener<HelloResponse> {
       fail(KvException.notApplied(ErrorCode.UNAVAILABLE, endpoint + " is shutting down"));
       return;
     }
-    GrpcConnection created =
-        new GrpcConnection(endpoint, channel, reads, deadlines, authorization, message);
+    GrpcConnection created = new GrpcConnection(link, authorization, message);
     connection = created;
     if (!connected.complete(created)) {
       created.close();

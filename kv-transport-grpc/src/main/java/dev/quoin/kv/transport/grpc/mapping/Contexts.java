@@ -25,9 +25,20 @@ public final class Contexts {
 
   private Contexts() {}
 
-  /** Writes the timeout, rounded up to a millisecond so that the node does not time out early. */
+  /** Rounds a timeout up to a millisecond, so that the node does not time out early. */
+  public static long timeoutMillis(long remainingNanos) {
+    return TimeUnit.NANOSECONDS.toMillis(remainingNanos - 1) + 1;
+  }
+
+  /** Converts a received, unsigned timeout, which has the same upper limit as the header. */
+  public static long timeoutNanos(long millis) {
+    long max = TimeUnit.SECONDS.toMillis(MAX_TIMEOUT);
+    return TimeUnit.MILLISECONDS.toNanos(millis < 0 ? max : Math.min(max, millis));
+  }
+
+  /** Writes the timeout header. */
   public static void putTimeout(Metadata headers, long remainingNanos) {
-    long millis = TimeUnit.NANOSECONDS.toMillis(remainingNanos - 1) + 1;
+    long millis = timeoutMillis(remainingNanos);
     headers.put(
         TIMEOUT,
         millis <= MAX_TIMEOUT
@@ -55,6 +66,15 @@ public final class Contexts {
       sent.setPrincipal(context.principal());
     }
     return sent.build();
+  }
+
+  /** Returns the {@code context} field of a call that has no headers for its trace context. */
+  public static @Nullable Context encodeWithTrace(RequestContext context) {
+    Context sent = encode(context);
+    String trace = context.trace();
+    return trace == null
+        ? sent
+        : (sent == null ? Context.newBuilder() : sent.toBuilder()).setTrace(trace).build();
   }
 
   private static boolean isPlain(RequestContext context) {
@@ -89,8 +109,7 @@ public final class Contexts {
    *
    * @param headersTrace the trace context from the headers, or null
    */
-  public static RequestContext decode(
-      Context context, @Nullable String headersTrace, long deadlineNanos) {
+  static RequestContext decode(Context context, @Nullable String headersTrace, long deadlineNanos) {
     String trace = context.hasTrace() ? context.getTrace() : headersTrace;
     if (trace == null && context.getSerializedSize() == 0) {
       return RequestContext.until(deadlineNanos);

@@ -43,7 +43,7 @@ public final class Failures {
   private Failures() {}
 
   public static void close(ServerCall<?, ?> call, KvException failure) {
-    String message = truncate(String.valueOf(failure.getMessage()));
+    String message = message(failure);
     Metadata trailers = new Metadata();
     trailers.put(DETAILS, details(failure, message));
     call.close(statusOf(failure.code()).withDescription(message), trailers);
@@ -67,7 +67,9 @@ public final class Failures {
     return details.build();
   }
 
-  private static String truncate(String message) {
+  /** Returns the message of a failure, truncated for sending. */
+  static String message(KvException failure) {
+    String message = String.valueOf(failure.getMessage());
     if (message.length() <= MAX_MESSAGE_CHARS) {
       return message;
     }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.transport.grpc.mapping;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -60,9 +61,26 @@ final class RequestMarshaller<Q extends Message> implements Marshaller<Q> {
     }
   }
 
+  /** Like {@link #parse(InputStream)}, but without a stream's buffer for a small request. */
+  @SuppressWarnings("unchecked") // A message's parser parses its own type.
+  @Nullable Q parse(ByteString message) {
+    if (mayHaveTooManyKeys(message.size())) {
+      return parse(message.newInput());
+    }
+    try {
+      return (Q) tooManyKeys.getParserForType().parseFrom(message);
+    } catch (InvalidProtocolBufferException e) {
+      return null;
+    }
+  }
+
+  private static boolean mayHaveTooManyKeys(int bytes) {
+    return bytes > RpcMethod.MAX_KEYS * MIN_ELEMENT_BYTES;
+  }
+
   /** Counts without allocating or consuming anything. Returns 0 if there cannot be too many. */
   private long countKeys(InputStream bytes) throws IOException {
-    if (bytes.available() <= RpcMethod.MAX_KEYS * MIN_ELEMENT_BYTES) {
+    if (!mayHaveTooManyKeys(bytes.available())) {
       return 0;
     }
     bytes.mark(Integer.MAX_VALUE);

@@ -234,7 +234,7 @@ final class Responses {
     return new Response.ConditionFailed(found);
   }
 
-  private static Failure failure(Response.Failed failed) {
+  static Failure failure(Response.Failed failed) {
     return Failure.newBuilder()
         .setCodeValue(failed.code().number())
         .setOutcome(outcome(failed.outcome()))
@@ -250,7 +250,7 @@ final class Responses {
     };
   }
 
-  private static Response failure(Failure failure) {
+  static Response.Failed failure(Failure failure) {
     ErrorCode code = ErrorCode.INTERNAL;
     for (ErrorCode known : ErrorCode.values()) {
       if (known.number() == failure.getCodeValue()) {

@@ -1,11 +1,19 @@
 package dev.quoin.kv.transport.grpc.mapping;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.transport.grpc.v1.Context;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -55,10 +63,59 @@ public record RpcMethod<R extends Request, Q extends Message, A extends Message>
     int responses(Q message);
   }
 
-  /** Returns whether a received message stands for a request that was too large to parse. */
-  public boolean hasTooManyKeys(Q received) {
-    return method.getRequestMarshaller() instanceof RequestMarshaller<Q> requests
-        && requests.hasTooManyKeys(received);
+  /** Returns the method's name without the service, such as {@code Get}. */
+  public String name() {
+    return requireNonNull(method.getBareMethodName());
+  }
+
+  public boolean isUnary() {
+    return method.getType() == MethodDescriptor.MethodType.UNARY;
+  }
+
+  /** Parses a request as gRPC does for this method. Pass the result to {@link #checked}. */
+  public @Nullable Q parseRequest(ByteString bytes) {
+    return requests().parse(bytes);
+  }
+
+  @SuppressWarnings("unchecked") // A message's parser parses its own type.
+  public A parseResponse(ByteString bytes) throws InvalidProtocolBufferException {
+    A kind = ((PrototypeMarshaller<A>) method.getResponseMarshaller()).getMessagePrototype();
+    return (A) requireNonNull(kind).getParserForType().parseFrom(bytes);
+  }
+
+  private RequestMarshaller<Q> requests() {
+    return (RequestMarshaller<Q>) method.getRequestMarshaller();
+  }
+
+  /** Returns a parsed request. Throws a KvException if it was malformed or had too many keys. */
+  public Q checked(@Nullable Q parsed) {
+    if (parsed == null) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "the message is not a valid " + type.getSimpleName() + " request (see kv.proto)");
+    }
+    if (requests().hasTooManyKeys(parsed)) {
+      throw RequestKeys.tooMany(MAX_KEYS);
+    }
+    return parsed;
+  }
+
+  /** A request with its context. */
+  public record Decoded<R>(R request, RequestContext context) {}
+
+  /**
+   * Decodes a request. Throws a KvException if it is invalid.
+   *
+   * @param headersTrace the trace context from the headers, or null
+   */
+  public Decoded<R> decode(Q received, @Nullable String headersTrace, long deadlineNanos) {
+    try {
+      return new Decoded<>(
+          decoder.apply(received),
+          Contexts.decode(context.apply(received), headersTrace, deadlineNanos));
+    } catch (IllegalArgumentException e) {
+      throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()), e);
+    }
   }
 
   /** Encodes a request, which must be an instance of {@link #type}. */

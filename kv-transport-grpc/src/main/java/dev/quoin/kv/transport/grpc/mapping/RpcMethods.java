@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The RPC methods of the Kv service. {@link #ALL} has one for each request type and a second one
- * for scans; Hello and Watch have their own handlers.
+ * for scans; Hello, Multiplex and Watch have their own handlers.
  */
 public final class RpcMethods {
   public static final MethodDescriptor<HelloRequest, HelloResponse> HELLO =

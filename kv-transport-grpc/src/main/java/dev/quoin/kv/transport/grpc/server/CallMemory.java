@@ -1,9 +1,9 @@
 package dev.quoin.kv.transport.grpc.server;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.transport.grpc.mapping.Contexts;
+import dev.quoin.kv.transport.grpc.mapping.Multiplex;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>As a stream tracer, this class sees each chunk of a request as it arrives, so incomplete
- * requests are counted too.
+ * requests are counted too. A Multiplex stream holds only the message that is arriving, because its
+ * calls have reservations of their own.
  */
 public final class CallMemory extends ServerStreamTracer {
   /**
@@ -35,19 +36,16 @@ public final class CallMemory extends ServerStreamTracer {
 
   private static final Context.Key<CallMemory> KEY = Context.key("dev.quoin.memory");
 
+  private final Reservation reservation = new Reservation();
   private final boolean withoutDeadline;
+  private final boolean multiplexed;
   // Accessed only on the event loop.
   private @Nullable Runnable onOverBudget;
   private long incomingBytes;
   private volatile @Nullable ConnectionGuard connection;
 
-  @GuardedBy("this")
-  private long reserved;
-
-  @GuardedBy("this")
-  private boolean closed;
-
-  private CallMemory(boolean withoutDeadline) {
+  private CallMemory(boolean withoutDeadline, boolean multiplexed) {
+    this.multiplexed = multiplexed;
     this.withoutDeadline = withoutDeadline;
   }
 
@@ -66,7 +64,7 @@ public final class CallMemory extends ServerStreamTracer {
         if (untimed) {
           Contexts.putTimeout(headers, timeoutNanos);
         }
-        return new CallMemory(untimed);
+        return new CallMemory(untimed, method.equals(Multiplex.METHOD.getFullMethodName()));
       }
     };
   }
@@ -97,16 +95,13 @@ public final class CallMemory extends ServerStreamTracer {
   }
 
   /** Grows the reservation to fit a message. Returns false if the budget is exhausted. */
-  synchronized boolean reserve(long messageBytes) {
-    long bytes = FIXED_BYTES + messageBytes;
-    if (closed || bytes <= reserved) {
-      return true;
-    }
-    if (connection != null && !connection.share().tryReserve(bytes - reserved)) {
-      return false;
-    }
-    reserved = bytes;
-    return true;
+  boolean reserve(long messageBytes) {
+    return reservation.growTo(FIXED_BYTES + messageBytes, multiplexed && messageBytes > 0);
+  }
+
+  /** Returns whether the arriving message is larger than a Multiplex stream allows. */
+  boolean isMessageTooLarge() {
+    return multiplexed && incomingBytes > Multiplex.MAX_MESSAGE_BYTES;
   }
 
   @Override
@@ -116,8 +111,10 @@ public final class CallMemory extends ServerStreamTracer {
 
   @Override
   public void serverCallStarted(ServerCallInfo<?, ?> call) {
-    synchronized (this) {
-      connection = ConnectionGate.guardOf(call.getAttributes());
+    ConnectionGuard guard = ConnectionGate.guardOf(call.getAttributes());
+    connection = guard;
+    if (guard != null) {
+      reservation.open(guard.share());
     }
   }
 
@@ -125,7 +122,9 @@ public final class CallMemory extends ServerStreamTracer {
   public void inboundWireSize(long bytes) {
     boolean isNewStep = (incomingBytes + bytes) / STEP_BYTES > incomingBytes / STEP_BYTES;
     incomingBytes += bytes;
-    if (isNewStep && connection != null && !connection.hasBuffersFor(incomingBytes)) {
+    if (multiplexed
+        ? isMessageTooLarge()
+        : isNewStep && connection != null && !connection.hasBuffersFor(incomingBytes)) {
       refuse();
     } else {
       reserveIncoming();
@@ -149,6 +148,9 @@ public final class CallMemory extends ServerStreamTracer {
   @Override
   public void inboundMessageRead(int number, long wireSize, long size) {
     incomingBytes = 0;
+    if (multiplexed) {
+      reservation.shrinkTo(FIXED_BYTES);
+    }
     reserveIncoming();
     if (connection != null) {
       connection.requestArrived();
@@ -157,12 +159,6 @@ public final class CallMemory extends ServerStreamTracer {
 
   @Override
   public void streamClosed(Status status) {
-    synchronized (this) {
-      closed = true;
-      if (connection != null) {
-        connection.share().release(reserved);
-      }
-      reserved = 0;
-    }
+    reservation.close();
   }
 }

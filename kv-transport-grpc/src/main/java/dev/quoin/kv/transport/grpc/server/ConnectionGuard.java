@@ -12,6 +12,8 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundBuffer;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
+import java.util.Objects;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +62,11 @@ final class ConnectionGuard extends ChannelDuplexHandler {
 
   MemoryBudget.Share share() {
     return share;
+  }
+
+  /** Returns the connection's event loop. The connection must have been registered. */
+  ScheduledExecutorService loop() {
+    return Objects.requireNonNull(context).executor();
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.transport.grpc.GrpcOptions;
+import dev.quoin.kv.transport.grpc.mapping.Multiplex;
 import dev.quoin.kv.transport.grpc.mapping.ProtoService;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethods;
@@ -29,6 +30,7 @@ final class GrpcListener implements Listener {
   private final HealthStatusManager health = new HealthStatusManager();
   private final HelloHandler hello;
   private final WatchHandler watches;
+  private final MultiplexHandler multiplex;
   private final ListenerServer server;
 
   /** Binds the port and starts serving. */
@@ -36,6 +38,7 @@ final class GrpcListener implements Listener {
       ListenOptions options, GrpcOptions grpcOptions, RequestHandler handler, MemoryBudget budget) {
     hello = new HelloHandler(options, handler);
     watches = new WatchHandler(handler, grpcOptions.platform());
+    multiplex = new MultiplexHandler(handler, inFlight, grpcOptions);
     health.setStatus(ProtoService.KV.name(), ServingStatus.SERVING);
     List<ServerServiceDefinition> services =
         List.of(
@@ -54,11 +57,13 @@ final class GrpcListener implements Listener {
   private ServerServiceDefinition kv(RequestHandler handler, GrpcOptions grpcOptions) {
     List<MethodDescriptor<?, ?>> methods = new ArrayList<>();
     methods.add(RpcMethods.HELLO);
+    methods.add(Multiplex.METHOD);
     methods.add(RpcMethods.WATCH);
     RpcMethods.ALL.forEach(rpc -> methods.add(rpc.method()));
     ServerServiceDefinition.Builder service =
         ServerServiceDefinition.builder(ProtoService.KV.describe(methods))
             .addMethod(RpcMethods.HELLO, hello)
+            .addMethod(Multiplex.METHOD, multiplex)
             .addMethod(RpcMethods.WATCH, watches);
     RpcMethods.ALL.forEach(rpc -> service.addMethod(method(rpc, handler, grpcOptions)));
     return service.build();
@@ -85,6 +90,7 @@ final class GrpcListener implements Listener {
     stopAccepting();
     hello.drain();
     watches.drain();
+    multiplex.drain();
     server.stopListening();
     boolean all = inFlight.awaitNone(timeout.toNanos());
     if (all) {

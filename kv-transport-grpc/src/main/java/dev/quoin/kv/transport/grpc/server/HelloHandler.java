@@ -31,6 +31,7 @@ public final class HelloHandler implements ServerCallHandler<HelloRequest, Hello
     this.handler = handler;
     this.self =
         HelloFeatures.announce(HelloResponse.newBuilder())
+            .setMultiplex(true)
             .setClusterId(options.clusterId())
             .setMaxRequestBytes(options.maxFrameBytes())
             .build();

@@ -1,5 +1,7 @@
 package dev.quoin.kv.transport.grpc.server;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
@@ -14,6 +16,16 @@ final class InFlightCalls {
   private final AtomicBoolean draining = new AtomicBoolean();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition none = lock.newCondition();
+
+  /** Returns the failure of a call that arrives while the listener is draining. */
+  static KvException shuttingDown() {
+    return KvException.notApplied(
+        ErrorCode.UNAVAILABLE, "the node is shutting down and is not accepting new calls");
+  }
+
+  boolean isDraining() {
+    return draining.get();
+  }
 
   /** Counts a new call, or returns false if the listener is draining. */
   boolean begin() {

@@ -9,6 +9,9 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>When the budget is exhausted, a connection may still reserve its fair share, so that one
  * connection cannot starve the others. Total use can therefore reach twice the limit.
+ *
+ * <p>A Multiplex stream may exceed both limits by a quarter, to receive a message and to reject its
+ * calls. An exhausted budget then fails single calls instead of the stream that carries them.
  */
 public final class MemoryBudget {
   /**
@@ -48,9 +51,18 @@ public final class MemoryBudget {
 
     /** Reserves more memory, or reserves nothing and returns false if over budget. */
     boolean tryReserve(long bytes) {
+      return tryReserve(bytes, limit);
+    }
+
+    /** Like {@link #tryReserve(long)}, but may use the headroom of Multiplex streams. */
+    boolean tryReserveHeadroom(long bytes) {
+      return tryReserve(bytes, limit + limit / 4);
+    }
+
+    private boolean tryReserve(long bytes, long max) {
       long all = taken.addAndGet(bytes);
       long ownTotal = own.addAndGet(bytes);
-      if (all <= limit || ownTotal <= limit / Math.max(1, shares.get())) {
+      if (all <= max || ownTotal <= max / Math.max(1, shares.get())) {
         return true;
       }
       release(bytes);

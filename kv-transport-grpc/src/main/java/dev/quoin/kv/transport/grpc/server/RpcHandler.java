@@ -3,9 +3,7 @@ package dev.quoin.kv.transport.grpc.server;
 import com.google.protobuf.Message;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.transport.grpc.GrpcOptions;
@@ -47,11 +45,7 @@ final class RpcHandler<R extends Request, Q extends Message, A extends Message>
     KvException refusal =
         !memory.reserve(0)
             ? CallMemory.overBudget()
-            : !inFlight.begin()
-                ? KvException.notApplied(
-                    ErrorCode.UNAVAILABLE,
-                    "the node is shutting down and is not accepting new calls")
-                : null;
+            : !inFlight.begin() ? InFlightCalls.shuttingDown() : null;
     if (refusal != null) {
       Failures.close(call, refusal);
       return new ServerCall.Listener<>() {};
@@ -93,14 +87,12 @@ final class RpcHandler<R extends Request, Q extends Message, A extends Message>
     }
 
     @Override
-    public void onMessage(@Nullable Q received) {
-      if (received == null) {
-        refuse(
-            "the message is not a valid " + rpc.type().getSimpleName() + " request (see kv.proto)");
-        return;
-      }
-      if (rpc.hasTooManyKeys(received)) {
-        refuse(RequestKeys.tooMany(RpcMethod.MAX_KEYS));
+    public void onMessage(@Nullable Q parsed) {
+      Q received;
+      try {
+        received = rpc.checked(parsed);
+      } catch (KvException e) {
+        refuse(e);
         return;
       }
       RpcMethod.Credit<Q> credit = rpc.credit();
@@ -139,22 +131,21 @@ final class RpcHandler<R extends Request, Q extends Message, A extends Message>
         refuse("the call has no request message");
         return;
       }
-      R request;
-      RequestContext context;
+      RpcMethod.Decoded<R> decoded;
       try {
-        request = rpc.decoder().apply(received);
-        context = Contexts.decode(rpc.context().apply(received), trace, deadlineNanos);
-      } catch (IllegalArgumentException e) {
-        refuse(String.valueOf(e.getMessage()));
+        decoded = rpc.decode(received, trace, deadlineNanos);
+      } catch (KvException e) {
+        refuse(e);
         return;
       }
-      GrpcResponder<R, A> created = new GrpcResponder<>(call, memory, rpc, request, credit);
+      GrpcResponder<R, A> created =
+          new GrpcResponder<>(call, memory, rpc, decoded.request(), credit);
       responder = created;
       Authentication.identify(
           handler,
           call,
           headers,
-          caller -> created.dispatch(handler, context, caller),
+          caller -> created.dispatch(handler, decoded.context(), caller),
           created::fail);
     }
 

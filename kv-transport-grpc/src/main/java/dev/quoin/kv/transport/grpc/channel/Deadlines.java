@@ -1,4 +1,4 @@
-package dev.quoin.kv.transport.grpc.client;
+package dev.quoin.kv.transport.grpc.channel;
 
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.Set;
@@ -19,28 +19,37 @@ import org.jspecify.annotations.Nullable;
  * slows header lookups and evicts the headers that never change. This transport sends the same
  * header in whole milliseconds.
  */
-final class Deadlines {
+public final class Deadlines {
+  /** A call with a deadline. */
+  public interface Timed {
+    long deadlineNanos();
+
+    boolean hasEnded();
+
+    /** Called on the timer's thread once the deadline has passed. The call may have ended. */
+    void expire();
+  }
 
   private static final long MIN_DELAY_NANOS = 1_000_000;
 
   private final Clock clock;
   private final ScheduledExecutorService timers;
-  private final Set<GrpcCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
+  private final Set<Timed> calls = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Alarm alarm;
 
   private record Alarm(long atNanos, Future<?> timer) {}
 
-  Deadlines(Clock clock, ScheduledExecutorService timers) {
+  public Deadlines(Clock clock, ScheduledExecutorService timers) {
     this.clock = clock;
     this.timers = timers;
   }
 
-  long remainingNanos(long deadlineNanos) {
+  public long remainingNanos(long deadlineNanos) {
     return deadlineNanos - clock.nanos();
   }
 
   /** Starts tracking a call, which may already have ended. */
-  void add(GrpcCall<?, ?> call) {
+  public void add(Timed call) {
     calls.add(call);
     if (call.hasEnded()) {
       calls.remove(call);
@@ -50,7 +59,7 @@ final class Deadlines {
   }
 
   /** Stops tracking a call, which may not have been added yet. */
-  void remove(GrpcCall<?, ?> call) {
+  public void remove(Timed call) {
     calls.remove(call);
   }
 
@@ -95,7 +104,7 @@ final class Deadlines {
     clear();
     long now = clock.nanos();
     long soonest = Long.MAX_VALUE;
-    for (GrpcCall<?, ?> call : calls) {
+    for (Timed call : calls) {
       long remaining = call.deadlineNanos() - now;
       if (remaining <= 0) {
         call.expire();

@@ -1,0 +1,47 @@
+package dev.quoin.kv.transport.grpc.server;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import org.jspecify.annotations.Nullable;
+
+/** The memory that one call holds of its connection's share of the budget. Thread-safe. */
+final class Reservation {
+  @GuardedBy("this")
+  private MemoryBudget.@Nullable Share share;
+
+  @GuardedBy("this")
+  private long reserved;
+
+  /** Starts charging a share. Until then, and after {@link #close}, any size is granted. */
+  synchronized void open(MemoryBudget.Share charged) {
+    share = charged;
+  }
+
+  /** Grows to at least this size. Returns false if the budget is exhausted. */
+  boolean growTo(long bytes) {
+    return growTo(bytes, false);
+  }
+
+  synchronized boolean growTo(long bytes, boolean useHeadroom) {
+    if (share == null || bytes <= reserved) {
+      return true;
+    }
+    long more = bytes - reserved;
+    boolean granted = useHeadroom ? share.tryReserveHeadroom(more) : share.tryReserve(more);
+    if (granted) {
+      reserved = bytes;
+    }
+    return granted;
+  }
+
+  synchronized void shrinkTo(long bytes) {
+    if (share != null && bytes < reserved) {
+      share.release(reserved - bytes);
+      reserved = bytes;
+    }
+  }
+
+  synchronized void close() {
+    shrinkTo(0);
+    share = null;
+  }
+}
