@@ -38,6 +38,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ final class MultiplexClientTest {
             .addMethod(Multiplex.METHOD, (call, headers) -> opened(call));
     addUnary(service, RpcMethods.of(put(0)).method());
     node =
-        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .flowControlWindow(WINDOW_BYTES)
             .addService(service.build())
             .build()
