@@ -2,8 +2,10 @@ package dev.quoin.kv.storage.rocks;
 
 import dev.quoin.kv.storage.rocks.RocksOptions.Compression;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
@@ -24,21 +26,21 @@ import org.rocksdb.WALRecoveryMode;
 
 /**
  * An open RocksDB database and its options. Every RocksDB option that differs from the default is
- * set in this class.
+ * set in this class or in {@link MemtableFilters}.
  *
  * <p>No Java listener, logger or comparator is registered, because a RocksDB thread that calls into
  * an exiting JVM blocks forever, while the JVM waits for that thread.
  *
  * @param db the database
  * @param handles the column families that existed at opening, including the unused default one
- * @param tableOptions the options for new column families
+ * @param filters the source of the options for new column families
  * @param disk the state of the disk at opening
  * @param natives the owner of the database and its options
  */
 record RocksDatabase(
     RocksDB db,
     List<ColumnFamilyHandle> handles,
-    ColumnFamilyOptions tableOptions,
+    MemtableFilters filters,
     InitialDiskState disk,
     NativeObjects natives) {
   /** The table format of RocksDB 8.6 and later. Older formats use more memory and check less. */
@@ -66,6 +68,8 @@ record RocksDatabase(
     boolean opened = false;
     try {
       ColumnFamilyOptions tables = tableOptions(options, resources, disk, natives);
+      MemtableFilters filters =
+          natives.own(new MemtableFilters(options, resources, tables, natives));
       DBOptions database = databaseOptions(options, fresh, resources, disk, natives);
       if (!logs.damage().isEmpty()) {
         database.setWalRecoveryMode(WALRecoveryMode.SkipAnyCorruptedRecords);
@@ -82,7 +86,10 @@ record RocksDatabase(
       }
       List<ColumnFamilyDescriptor> families = new ArrayList<>();
       for (byte[] name : fresh ? List.of(RocksDB.DEFAULT_COLUMN_FAMILY) : families(path)) {
-        families.add(new ColumnFamilyDescriptor(name, tables));
+        boolean unused = Arrays.equals(name, RocksDB.DEFAULT_COLUMN_FAMILY);
+        String family = new String(name, StandardCharsets.US_ASCII);
+        families.add(
+            new ColumnFamilyDescriptor(name, unused ? tables : filters.optionsFor(family)));
       }
       List<ColumnFamilyHandle> handles = new ArrayList<>();
       RocksDB db =
@@ -91,7 +98,7 @@ record RocksDatabase(
                   ? RocksDB.openReadOnly(database, path, families, handles)
                   : RocksDB.open(database, path, families, handles));
       opened = true;
-      return new RocksDatabase(db, handles, tables, disk, natives);
+      return new RocksDatabase(db, handles, filters, disk, natives);
     } finally {
       if (!opened) {
         natives.close();

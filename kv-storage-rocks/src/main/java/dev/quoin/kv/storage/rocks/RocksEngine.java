@@ -59,10 +59,15 @@ public final class RocksEngine implements StorageEngine {
   private final DiskSpaceGuard space;
   private final RocksMaintenance maintenance;
   private final SpaceReclaimer reclaimer;
+  private final LogTrimmer trimmer;
   private final RocksWriter writer;
   private final RocksSync syncs;
   private final ReadOptions readLatest;
   private final CloseGate gate;
+
+  /** Computed once, because a store asks for them on each lookup of an absent key. */
+  private final Set<Capability> capabilities;
+
   private final OpenResources openResources;
 
   /** Held while closing, so that a concurrent {@code close} waits for the first to finish. */
@@ -77,6 +82,7 @@ public final class RocksEngine implements StorageEngine {
       WriteHealth health)
       throws RocksDBException {
     this.options = options;
+    this.capabilities = capabilitiesOf(options);
     this.directory = directory;
     this.resources = resources;
     this.database = database;
@@ -91,6 +97,7 @@ public final class RocksEngine implements StorageEngine {
     this.readLatest = database.natives().own(new ReadOptions());
     this.tables = new RocksTables(this, database, health, space);
     this.maintenance = new RocksMaintenance(this, options, db, tables, health, syncs, space);
+    this.trimmer = new LogTrimmer(this, options, db, tables, space);
     this.reclaimer = new SpaceReclaimer(this, options, db, tables, maintenance, space);
     reclaimer.checkSoon();
   }
@@ -275,6 +282,7 @@ public final class RocksEngine implements StorageEngine {
       reclaimer.reclaimOrThrow(e);
       runInGate(() -> writer.write(writes, added, expiryChange, durability));
     }
+    trimmer.wrote(added);
   }
 
   @Override
@@ -288,6 +296,7 @@ public final class RocksEngine implements StorageEngine {
       reclaimer.reclaimOrThrow(e);
       putInGate(to, key, head, body, length, durability);
     }
+    trimmer.wrote((long) key.length() + length);
   }
 
   private void putInGate(
@@ -354,6 +363,10 @@ public final class RocksEngine implements StorageEngine {
 
   @Override
   public Set<Capability> capabilities() {
+    return capabilities;
+  }
+
+  private static Set<Capability> capabilitiesOf(RocksOptions options) {
     Set<Capability> all = EnumSet.of(Capability.LINKED_CHECKPOINT, Capability.CHECKSUMS);
     if (options.compression() != RocksOptions.Compression.NONE) {
       all.add(Capability.COMPRESSION);
@@ -381,6 +394,7 @@ public final class RocksEngine implements StorageEngine {
   public void close() {
     syncs.disableBackgroundSync();
     reclaimer.close();
+    trimmer.close();
     synchronized (closeLock) {
       maintenance.cancelCompaction();
       if (gate.close()) {

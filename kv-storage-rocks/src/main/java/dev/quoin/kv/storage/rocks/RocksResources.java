@@ -9,8 +9,9 @@ import org.rocksdb.WriteBufferManager;
 
 /**
  * Native memory shared by any number of engines in one process: a block cache and a budget for
- * memtables (unflushed writes), bounded together by the sum of their sizes. RocksDB's background
- * threads are always shared by the whole process. Thread-safe.
+ * memtables (unflushed writes), bounded together by the sum of their sizes. Cached blocks may fill
+ * the part of the budget that memtables leave unused. RocksDB's background threads are always
+ * shared by the whole process. Thread-safe.
  *
  * <p>The creator must close this object when it will open no more engines with it. Engines that are
  * still open keep using the memory, which is freed when the last of them closes. Engines opened
@@ -29,6 +30,10 @@ public final class RocksResources implements AutoCloseable {
   private final LRUCache cache;
   private final WriteBufferManager writeBuffers;
   private final NativeObjects natives = new NativeObjects();
+
+  /** The part of the memtable budget that is left for {@link MemtableFilters}. */
+  private long filterBytesLeft;
+
   private int references = 1;
   private boolean closed;
 
@@ -44,6 +49,7 @@ public final class RocksResources implements AutoCloseable {
     checkSize("cacheBytes", cacheBytes);
     checkSize("writeBufferBytes", writeBufferBytes);
     NativeLibrary.load();
+    filterBytesLeft = writeBufferBytes / 8;
     // Memtables are charged to the cache, so its capacity bounds both.
     cache = natives.own(new LRUCache(cacheBytes + writeBufferBytes, -1, false, 0.5));
     writeBuffers = natives.own(new WriteBufferManager(writeBufferBytes, cache));
@@ -85,6 +91,16 @@ public final class RocksResources implements AutoCloseable {
     if (--references == 0) {
       natives.close();
     }
+  }
+
+  synchronized boolean reserveFilter(long bytes) {
+    boolean fits = bytes <= filterBytesLeft;
+    filterBytesLeft -= fits ? bytes : 0;
+    return fits;
+  }
+
+  synchronized void releaseFilter(long bytes) {
+    filterBytesLeft += bytes;
   }
 
   LRUCache cache() {

@@ -84,6 +84,7 @@ final class RocksTables {
       throw health.writeFailed("drop table " + table.name(), e);
     }
     byName.remove(table.name(), table);
+    database.filters().release(PREFIX + table.name());
     database.db().destroyColumnFamilyHandle(table.handle);
   }
 
@@ -144,7 +145,7 @@ final class RocksTables {
   synchronized void reshape(TreeShape shape) throws RocksDBException {
     var changes = MutableColumnFamilyOptions.builder();
     shape.applyTo(changes);
-    shape.applyTo(database.tableOptions());
+    database.filters().reshape(shape);
     for (ColumnFamilyHandle handle : handles()) {
       database.db().setOptions(handle, changes.build());
     }
@@ -179,11 +180,13 @@ final class RocksTables {
       ColumnFamilyHandle handle =
           database
               .db()
-              .createColumnFamily(new ColumnFamilyDescriptor(family, database.tableOptions()));
+              .createColumnFamily(
+                  new ColumnFamilyDescriptor(family, database.filters().optionsFor(PREFIX + name)));
       RocksTable created = new RocksTable(engine, database.db(), name, handle);
       byName.put(name, created);
       return created;
     } catch (RocksDBException e) {
+      database.filters().release(PREFIX + name);
       throw health.writeFailed("create table " + name, e);
     }
   }

@@ -134,8 +134,8 @@ public record Contenders(List<String> classes, Map<String, String> settings, boo
                         + " data)",
                 BUFFERED, "write-ahead log, sync=false",
                 SYNC, "write-ahead log, sync=true, group commit"),
-            "same as the rocks engine: one column family; 256 MiB block cache; 4 memtables of 64"
-                + " MiB; 10-bit Bloom filter; 4 KiB blocks; LZ4; write-ahead log up to 256 MiB;"
+            "same as the rocks engine: one column family; 512 MiB for the block cache and 4"
+                + " memtables of 64 MiB; Bloom filters in files and memtables; 4 KiB blocks; LZ4; write-ahead log up to 256 MiB;"
                 + " native objects reused",
             RocksContender::new),
         new ContenderKind(

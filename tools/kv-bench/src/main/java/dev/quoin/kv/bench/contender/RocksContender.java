@@ -53,6 +53,7 @@ final class RocksContender implements Contender {
               .setBlockCache(cache)
               .setCacheIndexAndFilterBlocks(true)
               .setCacheIndexAndFilterBlocksWithHighPriority(true)
+              .setPinL0FilterAndIndexBlocksInCache(true)
               .setPinTopLevelIndexAndFilter(true)
               .setOptimizeFiltersForMemory(true)
               .setFilterPolicy(own(new BloomFilter(10, false)));
@@ -63,6 +64,10 @@ final class RocksContender implements Contender {
               .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION)
               .setWriteBufferSize(64L << 20)
               .setMaxWriteBufferNumber(4)
+              .setArenaBlockSize(128 << 10)
+              .setMaxCompactionBytes(256L << 20)
+              .setMemtablePrefixBloomSizeRatio(0.01)
+              .setMemtableWholeKeyFiltering(true)
               .setLevelCompactionDynamicLevelBytes(true);
       DBOptions options =
           own(new DBOptions())
