@@ -56,7 +56,7 @@ final class EmbeddedStore {
     }
     this.snapshots =
         new HeldSnapshots(options.platform(), HeldSnapshots.Budget.EMBEDDED, any -> false);
-    this.engine = new SnapshotsGiveWay(engine, snapshots);
+    this.engine = SnapshotsGiveWay.decorate(engine, snapshots);
     this.options = options;
     this.durability = options.durability();
     this.clock = options.platform().clock();

@@ -7,17 +7,27 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
+import dev.quoin.kv.spi.storage.NeighbourReader;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** An engine that ends the clients' snapshots, which keep old data, before it rejects a write. */
-final class SnapshotsGiveWay extends ForwardingStorageEngine {
+class SnapshotsGiveWay extends ForwardingStorageEngine {
   private final HeldSnapshots snapshots;
 
-  SnapshotsGiveWay(StorageEngine engine, HeldSnapshots snapshots) {
+  private SnapshotsGiveWay(StorageEngine engine, HeldSnapshots snapshots) {
     super(engine);
     this.snapshots = snapshots;
+  }
+
+  /** Decorates an engine. The result is a {@link NeighbourReader} if the engine is one. */
+  static StorageEngine decorate(StorageEngine engine, HeldSnapshots snapshots) {
+    return engine instanceof NeighbourReader
+        ? new WithNeighbours(engine, snapshots)
+        : new SnapshotsGiveWay(engine, snapshots);
   }
 
   @Override
@@ -56,6 +66,17 @@ final class SnapshotsGiveWay extends ForwardingStorageEngine {
     }
     if (!snapshots.giveWay()) {
       throw failure;
+    }
+  }
+
+  private static final class WithNeighbours extends SnapshotsGiveWay implements NeighbourReader {
+    WithNeighbours(StorageEngine engine, HeldSnapshots snapshots) {
+      super(engine, snapshots);
+    }
+
+    @Override
+    public @Nullable Bytes get(Table table, Bytes key, BiConsumer<Bytes, Bytes> neighbours) {
+      return ((NeighbourReader) delegate()).get(table, key, neighbours);
     }
   }
 }

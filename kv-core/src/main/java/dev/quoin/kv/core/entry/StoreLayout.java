@@ -8,7 +8,6 @@ import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.nio.ByteBuffer;
-import java.util.regex.Pattern;
 
 /**
  * The kind of store that an engine holds. It is recorded in the table {@code meta}, so that one
@@ -30,8 +29,6 @@ public enum StoreLayout {
   /** The key of the record that holds the layout. */
   public static final Bytes KEY = Bytes.utf8("layout");
 
-  private static final Pattern KEYSPACE = Pattern.compile("d[0-9]+");
-
   private final int number;
 
   StoreLayout(int number) {
@@ -50,7 +47,13 @@ public enum StoreLayout {
 
   /** Returns whether a table holds a keyspace, whose values start with a {@link ValueHeader}. */
   public static boolean isKeyspace(String table) {
-    return KEYSPACE.matcher(table).matches();
+    // Matches d[0-9]+ without a Matcher, because lookups of absent keys call this.
+    for (int i = 1; i < table.length(); i++) {
+      if (table.charAt(i) < '0' || table.charAt(i) > '9') {
+        return false;
+      }
+    }
+    return table.length() > 1 && table.charAt(0) == 'd';
   }
 
   /** Returns the weakest durability of an engine, for writes that the node's log already holds. */

@@ -6,10 +6,12 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.NeighbourReader;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageReader;
 import dev.quoin.kv.spi.storage.Table;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,13 @@ public final class VerifiedLookup {
   /** Like {@link #get(StorageEngine, Table, Bytes)}, in a snapshot of the engine. */
   public static @Nullable Bytes get(
       StorageEngine engine, StorageReader reader, Table table, Bytes key) {
+    if (reader instanceof NeighbourReader direct) {
+      NeighbourCheck check = new NeighbourCheck(table);
+      Bytes found = direct.get(table, key, check);
+      if (!check.foundDamage) {
+        return found;
+      }
+    }
     Bytes stored = reader.get(table, key);
     if (stored == null
         && !engine.capabilities().contains(Capability.CHECKSUMS)
@@ -87,6 +96,25 @@ public final class VerifiedLookup {
         throw e;
       }
       return e;
+    }
+  }
+
+  /**
+   * Notes whether a neighbour is damaged, in which case cursors decide whether it hides the key.
+   */
+  private static final class NeighbourCheck implements BiConsumer<Bytes, Bytes> {
+    private final Table table;
+    private final boolean hasHeaders;
+    boolean foundDamage;
+
+    NeighbourCheck(Table table) {
+      this.table = table;
+      this.hasHeaders = hasHeaders(table);
+    }
+
+    @Override
+    public void accept(Bytes key, Bytes stored) {
+      foundDamage |= hasHeaders && damage(table, key, stored) != null;
     }
   }
 }

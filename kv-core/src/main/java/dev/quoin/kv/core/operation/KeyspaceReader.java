@@ -173,6 +173,7 @@ public record KeyspaceReader(
     long examinedBytes = 0;
     int examined = 0;
     try (Cursor cursor = source.scan(table, new ScanRange(scan.range(), scan.isReverse(), false))) {
+      cursor.expect(scan.limit());
       while (entries.size() < scan.limit() && cursor.next()) {
         check(++examined, checkDeadline);
         Bytes key = cursor.key();

@@ -20,6 +20,12 @@ public interface Cursor extends AutoCloseable {
   boolean next();
 
   /**
+   * Hints that the caller will probably read this many more entries and then close the cursor, so
+   * that the engine need not read further ahead. It changes no result. The default does nothing.
+   */
+  default void expect(long entries) {}
+
+  /**
    * Returns the current key, which stays valid after the cursor moves or is closed.
    *
    * @throws IllegalStateException unless the last call to {@link #next} returned true

@@ -17,7 +17,8 @@ import org.lmdbjava.Env;
  * requires that no transaction be active while the map is replaced, because it may hold pointers
  * into the map. An idle transaction holds only page numbers and a reader slot, but a native cursor
  * does hold pointers. Cursors therefore reopen their native cursor when {@link #mapGrowths}
- * changes.
+ * changes. LMDB does not document this, so {@link NativeLibrary} accepts only version 0.9, and
+ * {@code LmdbMapGrowthTest} tests the bundled release.
  */
 final class Environment {
   private final Env<NativeBytes> env;

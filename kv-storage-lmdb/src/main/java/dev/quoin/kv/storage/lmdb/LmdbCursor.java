@@ -15,10 +15,11 @@ import org.lmdbjava.SeekOp;
 /**
  * A cursor that copies entries to the heap in chunks. It takes the gate and the view's lock once
  * per chunk, and the native cursor keeps its position between chunks. Chunks start small, so that
- * short scans are cheap, and grow fourfold up to {@link #MAX_ENTRIES} or {@link #MAX_BYTES}.
+ * short scans are cheap, and grow fourfold up to {@link #MAX_ENTRIES} or {@link #MAX_BYTES}. They
+ * end where the caller expects to stop, and start small again if it continues.
  */
 final class LmdbCursor implements Cursor {
-  /** The check of an absent key's neighbours reads only one entry. */
+  /** Many callers want only the first entry. */
   private static final int FIRST_ENTRIES = 1;
 
   private static final int MAX_ENTRIES = 1024;
@@ -36,6 +37,10 @@ final class LmdbCursor implements Cursor {
 
   private int[] keyLengths = new int[FIRST_ENTRIES];
   private int limit = FIRST_ENTRIES;
+
+  /** The entries that the caller expects beyond the current chunk, or 0 if that is unknown. */
+  private long expected;
+
   private int count;
   private int at = -1;
   private boolean atEnd;
@@ -71,6 +76,15 @@ final class LmdbCursor implements Cursor {
     }
     at++;
     return at < count;
+  }
+
+  @Override
+  public void expect(long more) {
+    expected = Math.max(0, more - Math.max(0, count - at - 1));
+    // A caller with a high limit may well stop earlier, for example when its page is full.
+    if (expected > 0 && expected <= MAX_ENTRIES) {
+      limit = (int) expected;
+    }
   }
 
   @Override
@@ -203,10 +217,18 @@ final class LmdbCursor implements Cursor {
     if (count > 0) {
       last = UnsafeBytes.wrap(entries[count - 1], 0, keyLengths[count - 1]);
     }
-    limit = Math.min(limit * 4, MAX_ENTRIES);
+    advanceLimit();
     if (!found) {
       atEnd = true;
       closeNative();
+    }
+  }
+
+  private void advanceLimit() {
+    limit = Math.min(limit * 4, MAX_ENTRIES);
+    if (expected > 0) {
+      expected = Math.max(0, expected - count);
+      limit = (int) Math.max(FIRST_ENTRIES, Math.min(limit, expected));
     }
   }
 

@@ -8,6 +8,7 @@ import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.EngineLimits;
 import dev.quoin.kv.spi.storage.EngineStatistics;
+import dev.quoin.kv.spi.storage.NeighbourReader;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -15,6 +16,7 @@ import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #verify} reliably detects a damaged page structure. A truncated file is rejected when it
  * is opened.
  */
-public final class LmdbEngine implements StorageEngine {
+public final class LmdbEngine implements StorageEngine, NeighbourReader {
   private static final Set<Capability> CAPABILITIES =
       Set.of(Capability.EXTERNAL_LOG, Capability.MAPPED_READS);
   private static final Set<Capability> UNSYNCED_CAPABILITIES =
@@ -219,23 +221,34 @@ public final class LmdbEngine implements StorageEngine {
 
   @Override
   public @Nullable Bytes get(Table table, Bytes key) {
+    return lookUp(table, key, null);
+  }
+
+  @Override
+  public @Nullable Bytes get(Table table, Bytes key, BiConsumer<Bytes, Bytes> neighbours) {
+    return lookUp(table, key, neighbours);
+  }
+
+  private @Nullable Bytes lookUp(
+      Table table, Bytes key, @Nullable BiConsumer<Bytes, Bytes> neighbours) {
     int ticket = environment.enter();
     try {
       LmdbTable known = tables.of(table);
       Limits.ALL.checkKey(key);
       Reader reader = readers.tryTake();
       if (reader != null) {
-        return get(reader, known, key);
+        return get(reader, known, key, neighbours);
       }
     } finally {
       environment.leave(ticket);
     }
-    return awaitReaderAndGet(table, key);
+    return awaitReaderAndGet(table, key, neighbours);
   }
 
-  private @Nullable Bytes get(Reader reader, LmdbTable table, Bytes key) {
+  private @Nullable Bytes get(
+      Reader reader, LmdbTable table, Bytes key, @Nullable BiConsumer<Bytes, Bytes> neighbours) {
     try {
-      return reader.get(table, key);
+      return reader.get(table, key, neighbours);
     } catch (RuntimeException e) {
       throw Failures.read("read from table " + table.name(), e);
     } finally {
@@ -245,13 +258,14 @@ public final class LmdbEngine implements StorageEngine {
 
   private record Found(@Nullable Bytes value) {}
 
-  private @Nullable Bytes awaitReaderAndGet(Table table, Bytes key) {
+  private @Nullable Bytes awaitReaderAndGet(
+      Table table, Bytes key, @Nullable BiConsumer<Bytes, Bytes> neighbours) {
     return readers
         .await(
             () -> {
               LmdbTable known = tables.of(table);
               Reader reader = readers.tryTake();
-              return reader == null ? null : new Found(get(reader, known, key));
+              return reader == null ? null : new Found(get(reader, known, key, neighbours));
             })
         .value();
   }
@@ -323,7 +337,7 @@ public final class LmdbEngine implements StorageEngine {
   }
 
   /** A snapshot backed by a {@link View}. */
-  private static final class LmdbSnapshot implements Snapshot {
+  private static final class LmdbSnapshot implements Snapshot, NeighbourReader {
     private final View view;
     private final Tables tables;
 
@@ -334,10 +348,20 @@ public final class LmdbEngine implements StorageEngine {
 
     @Override
     public @Nullable Bytes get(Table table, Bytes key) {
+      return lookUp(table, key, null);
+    }
+
+    @Override
+    public @Nullable Bytes get(Table table, Bytes key, BiConsumer<Bytes, Bytes> neighbours) {
+      return lookUp(table, key, neighbours);
+    }
+
+    private @Nullable Bytes lookUp(
+        Table table, Bytes key, @Nullable BiConsumer<Bytes, Bytes> neighbours) {
       view.checkOpen();
       LmdbTable known = LmdbTable.of(table, tables);
       Limits.ALL.checkKey(key);
-      return view.get(known, key);
+      return view.get(known, key, neighbours);
     }
 
     @Override

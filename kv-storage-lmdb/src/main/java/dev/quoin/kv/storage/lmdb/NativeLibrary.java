@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.lmdb;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.NativeLibraries;
 import java.nio.file.Path;
@@ -21,12 +22,24 @@ final class NativeLibrary {
   /**
    * Loads the libraries unless they are already loaded.
    *
-   * @throws KvException UNSUPPORTED if they do not exist for this platform or cannot be unpacked
+   * @throws KvException UNSUPPORTED if they do not exist for this platform or cannot be unpacked,
+   *     or if LMDB has another version than 0.9
    */
   static synchronized void load() {
     if (!loaded) {
       NativeLibraries.load("LMDB", NativeLibrary::loadFrom);
+      Meta.Version version = Meta.version();
+      checkVersion(version.major, version.minor);
       loaded = true;
+    }
+  }
+
+  /** The engine relies on details of 0.9, and a system property can replace the bundled library. */
+  static void checkVersion(int major, int minor) {
+    if (major != 0 || minor != 9) {
+      throw KvException.notApplied(
+          ErrorCode.UNSUPPORTED,
+          "LMDB version: " + major + "." + minor + " (expected: 0.9); use the bundled library");
     }
   }
 

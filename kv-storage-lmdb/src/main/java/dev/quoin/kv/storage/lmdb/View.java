@@ -7,6 +7,7 @@ import dev.quoin.kv.KvException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,14 +61,14 @@ final class View {
     }
   }
 
-  @Nullable Bytes get(LmdbTable table, Bytes key) {
+  @Nullable Bytes get(LmdbTable table, Bytes key, @Nullable BiConsumer<Bytes, Bytes> neighbours) {
     int ticket = environment().enter();
     try {
       lock.lock();
       try {
         checkOpen();
         table.checkNotDropped();
-        return table.isVisibleTo(transaction) ? reader.get(table, key) : null;
+        return table.isVisibleTo(transaction) ? reader.get(table, key, neighbours) : null;
       } catch (RuntimeException e) {
         throw Failures.read("read from table " + table.name(), e);
       } finally {

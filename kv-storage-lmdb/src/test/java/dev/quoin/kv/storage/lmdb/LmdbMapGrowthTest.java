@@ -3,8 +3,11 @@ package dev.quoin.kv.storage.lmdb;
 import static dev.quoin.kv.storage.lmdb.EngineFixture.key;
 import static dev.quoin.kv.storage.lmdb.EngineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
@@ -16,9 +19,11 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.lmdbjava.Meta;
 
 class LmdbMapGrowthTest {
   private static final int INITIAL_KEYS = 200;
@@ -26,6 +31,41 @@ class LmdbMapGrowthTest {
   private static final int KEYS_PER_WRITER = 2000;
 
   @TempDir Path directory;
+
+  /** Before raising the version, check what {@link Environment} says about idle transactions. */
+  @Test
+  void lmdbHasTheVersionWhoseResizingWeRelyOn() {
+    NativeLibrary.load();
+    Meta.Version version = Meta.version();
+    assertThat(List.of(version.major, version.minor, version.patch)).containsExactly(0, 9, 33);
+    assertThatThrownBy(() -> NativeLibrary.checkVersion(1, 0))
+        .isInstanceOfSatisfying(
+            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void snapshotAndItsCursorSurviveAResizedMap(boolean writeMap) {
+    LmdbOptions options =
+        LmdbOptions.builder(directory).mapBytes(1 << 20).writeMap(writeMap).build();
+    try (LmdbEngine engine = LmdbEngine.open(options)) {
+      Table table = engine.table("t");
+      for (int i = 0; i < 10; i++) {
+        engine.put(table, key(i), value(i, 1000), Durability.BUFFERED);
+      }
+      try (Snapshot before = engine.snapshot();
+          Cursor cursor = before.scan(table, ScanRange.all())) {
+        for (int i = 0; i < 10; i++) {
+          assertThat(cursor.next()).isTrue();
+          assertThat(cursor.value()).isEqualTo(value(i, 1000));
+          engine.put(table, key(9 - i), value(i, 1 << 20), Durability.BUFFERED);
+          assertThat(before.get(table, key(9 - i))).isEqualTo(value(9 - i, 1000));
+        }
+        assertThat(cursor.next()).isFalse();
+      }
+      assertThat(engine.statistics().details().get("map_growths")).isGreaterThanOrEqualTo(3L);
+    }
+  }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
