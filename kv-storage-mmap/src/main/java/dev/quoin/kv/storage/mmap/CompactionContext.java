@@ -12,7 +12,7 @@ import dev.quoin.kv.storage.mmap.segment.SegmentRoller;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import dev.quoin.kv.storage.mmap.segment.WriteLock;
 
-/** The engine components that compaction uses. */
+/** The engine components that compaction and the saving of the indexes use. */
 record CompactionContext(
     CloseGate gate,
     LeakDetector leakDetector,

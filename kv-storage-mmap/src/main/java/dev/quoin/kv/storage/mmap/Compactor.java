@@ -7,6 +7,7 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.MapFaults;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.storage.mmap.index.IndexFile;
 import dev.quoin.kv.storage.mmap.segment.CompactionPlan;
 import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.Segment;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +76,7 @@ final class Compactor {
   private boolean waitingForSpace;
 
   private volatile boolean closed;
+  private volatile LongConsumer onRoundEnded = copiedBytes -> {};
 
   /** Whether writes have paused, in which case the lower garbage ratio applies. */
   private volatile boolean idle;
@@ -103,6 +106,11 @@ final class Compactor {
 
   private interface Selector {
     List<Segment> of(CompactionPlan plan);
+  }
+
+  /** Sets a callback that runs before the next round can begin, with the bytes that were copied. */
+  void onRoundEnded(LongConsumer callback) {
+    onRoundEnded = callback;
   }
 
   /** Starts a background round if any segment needs compaction. */
@@ -377,6 +385,7 @@ final class Compactor {
           behind = options.compactInBackground() && isBehind(plan());
           idle = idle && idleDetector.isIdle();
           deleteSpares(idle ? 0 : SpareSegments.MAX);
+          onRoundEnded.accept(current.written());
         }
       }
       return true;
@@ -393,8 +402,9 @@ final class Compactor {
       return false;
     }
     Headroom headroom = Headroom.measure(options, context.segments());
-    if (headroom.usableBytes() - headroom.bytesToLeave(false) < 2 * plan.bytesToCopy(wanted)
-        && deleteSpares(0)) {
+    if (headroom.usableBytes() - headroom.bytesToLeave(false) < 2 * plan.bytesToCopy(wanted)) {
+      deleteSpares(0);
+      IndexFile.delete(platform.files(), options.directory());
       headroom = Headroom.measure(options, context.segments());
     }
     List<Segment> chosen = fitting(plan, wanted, headroom);
@@ -498,6 +508,18 @@ final class Compactor {
     stepLock.lock();
     try {
       action.run();
+    } finally {
+      stepLock.unlock();
+    }
+  }
+
+  /** Runs a task while compaction is paused, unless a round is in progress or the engine closes. */
+  void runIfBetweenRounds(Runnable task) {
+    stepLock.lock();
+    try {
+      if (round == null && !closed) {
+        task.run();
+      }
     } finally {
       stepLock.unlock();
     }

@@ -6,6 +6,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.internal.disk.EngineDisk;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.SpaceReserve;
+import dev.quoin.kv.storage.mmap.index.IndexFile;
 import dev.quoin.kv.storage.mmap.segment.Failures;
 import dev.quoin.kv.storage.mmap.segment.SegmentLog;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
@@ -73,7 +74,9 @@ final class DiskSpaceGuard {
       long mostBytes = headroom.usableBytes();
       int futileRounds = 0;
       while (headroom.usableBytes() - records.length() < headroom.bytesToLeave(essential)) {
-        if (futileRounds < MAX_FUTILE_ROUNDS && compactor.reclaim()) {
+        if (deleteIndexFile()) {
+          headroom = measure();
+        } else if (futileRounds < MAX_FUTILE_ROUNDS && compactor.reclaim()) {
           headroom = measure();
           futileRounds += headroom.usableBytes() > mostBytes ? 0 : 1;
           mostBytes = Math.max(mostBytes, headroom.usableBytes());
@@ -117,6 +120,7 @@ final class DiskSpaceGuard {
     if (!reserve.isWhole() && !records.isEssential()) {
       onShortage();
       try {
+        deleteIndexFile();
         if (!reserve.restore()) {
           throw KvException.notApplied(
               ErrorCode.NO_SPACE,
@@ -129,7 +133,10 @@ final class DiskSpaceGuard {
     }
   }
 
-  /** Releases reserved space for a rejected write if it is essential; returns whether to retry. */
+  /**
+   * Frees space for a rejected write, from the reserve only if it is essential; returns whether to
+   * retry.
+   */
   boolean releaseReserve(RecordBuffer records, KvException refusal) {
     boolean full =
         refusal.outcome() == Outcome.NOT_APPLIED && refusal.getCause() instanceof DiskFullException;
@@ -137,11 +144,16 @@ final class DiskSpaceGuard {
       onShortage();
     }
     try {
-      return full && records.isEssential() && reserve.releasePortion();
+      return full && (deleteIndexFile() || (records.isEssential() && reserve.releasePortion()));
     } catch (IOException e) {
       refusal.addSuppressed(e);
       return false;
     }
+  }
+
+  /** The saved index only speeds up recovery, so it gives way first. */
+  private boolean deleteIndexFile() throws IOException {
+    return IndexFile.delete(options.platform().files(), options.directory());
   }
 
   private void onShortage() {

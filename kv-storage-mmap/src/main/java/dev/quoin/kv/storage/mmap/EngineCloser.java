@@ -2,18 +2,11 @@ package dev.quoin.kv.storage.mmap;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.MapFaults;
-import dev.quoin.kv.storage.mmap.index.IndexFile;
-import dev.quoin.kv.storage.mmap.index.MmapTable;
-import dev.quoin.kv.storage.mmap.index.Node;
-import dev.quoin.kv.storage.mmap.index.View;
 import dev.quoin.kv.storage.mmap.segment.Failures;
 import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import java.io.IOException;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,17 +15,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class EngineCloser {
   private final EngineParts parts;
-  private final FileStore files;
 
   EngineCloser(EngineParts parts) {
     this.parts = parts;
-    this.files = parts.store();
   }
 
   void close() {
     boolean stopped = false;
     try {
       parts.compactor().close();
+      parts.saver().close();
       Segment unused = parts.roller().close();
       parts.merger().close();
       stopMappedAppends();
@@ -116,41 +108,7 @@ final class EngineCloser {
     }
 
     // Only now that the data is durable, because a merge can run out of memory or find damage.
-    parts.overwrites().settleWithLock();
-    View view = parts.merger().current();
-    Map<Integer, Node> roots = new TreeMap<>();
-    for (MmapTable table : parts.tables().all()) {
-      roots.put(table.id, view.root(table.id));
-    }
-    writeIndex(
-        manifest.generation(), new IndexFile.Content(parts.log().lastSequence(), end, roots));
-  }
-
-  /** Saves the indexes. A failure is not fatal, because the next open can rebuild them. */
-  private void writeIndex(long generation, IndexFile.Content content) {
-    try {
-      IndexFile.write(
-          files,
-          parts.directory().path(),
-          generation,
-          content,
-          parts.segments().all(),
-          parts.tables().all());
-    } catch (IOException e) {
-      parts
-          .options()
-          .listener()
-          .hint("Cannot write the index file, so the next open will be slow: " + e);
-      removeIndex();
-    }
-  }
-
-  private void removeIndex() {
-    try {
-      files.delete(parts.directory().path().resolve(IndexFile.NAME));
-    } catch (IOException e) {
-      parts.options().listener().backgroundFailed(e); // the partial file only wastes space
-    }
+    parts.saver().saveOnClose(manifest);
   }
 
   /** Unmaps the segments only if all background work is known to have stopped. */

@@ -14,11 +14,12 @@ import dev.quoin.kv.storage.mmap.index.Delta;
 import dev.quoin.kv.storage.mmap.index.IndexBudget;
 import dev.quoin.kv.storage.mmap.index.IndexFile;
 import dev.quoin.kv.storage.mmap.index.Merger;
-import dev.quoin.kv.storage.mmap.index.Node;
 import dev.quoin.kv.storage.mmap.index.RecoveredIndex;
 import dev.quoin.kv.storage.mmap.index.Recovery;
 import dev.quoin.kv.storage.mmap.index.SalvagedIndex;
+import dev.quoin.kv.storage.mmap.index.SavedIndex;
 import dev.quoin.kv.storage.mmap.index.TableCatalog;
+import dev.quoin.kv.storage.mmap.index.TailReplay;
 import dev.quoin.kv.storage.mmap.index.View;
 import dev.quoin.kv.storage.mmap.segment.CutTails;
 import dev.quoin.kv.storage.mmap.segment.DamageReports;
@@ -52,9 +53,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens an engine. Initializes a new directory; otherwise loads the indexes from the file saved by
- * a clean close, or rebuilds them from the segments. Before any write, it advances the manifest's
- * generation, which invalidates the saved index file.
+ * Opens an engine. Initializes a new directory; otherwise loads the saved indexes and replays any
+ * later writes, or rebuilds the indexes from the segments. Before any write, it advances the
+ * manifest's generation, so that a file saved by a clean close no longer counts as current.
  */
 final class EngineOpener {
   /** Enough reserved disk space to delete tens of thousands of keys on a full disk. */
@@ -98,6 +99,15 @@ final class EngineOpener {
       long lastSequence,
       List<Segment> full,
       List<Segment> discarded) {}
+
+  /**
+   * The indexes and the log of an opened store.
+   *
+   * @param keepsIndexFile whether the index file can serve the next recovery too
+   * @param unsavedBytes the size of the records that this recovery would replay
+   */
+  private record Recovered(
+      Delta delta, View view, Tail tail, boolean keepsIndexFile, long unsavedBytes) {}
 
   static MmapEngine open(MmapOptions options, CompactionQueue compactions) {
     FileStore files = options.platform().files();
@@ -156,22 +166,16 @@ final class EngineOpener {
     ManifestFile manifest = ManifestFile.open(files, reserve, path, damages);
     TableCatalog tables = new TableCatalog(segments, manifest);
     openSegments(manifest.current());
-    Delta delta = new Delta();
-    View view = new View(0, Map.of(), segments.array());
-    IndexFile.Content content =
-        IndexFile.read(files, path, manifest.current().generation(), segments, tables);
-    Tail tail = content == null ? null : cleanTail(manifest.current(), content);
-    if (tail == null || content == null) {
-      tail = scan(manifest.current(), tables, delta);
-    } else {
-      for (Map.Entry<Integer, Node> root : content.roots().entrySet()) {
-        view = view.withRoot(root.getKey(), root.getValue());
-      }
-    }
+    Recovered loaded = load(manifest.current(), tables);
+    Recovered recovered = loaded != null ? loaded : scan(manifest.current(), tables);
     if (!options.readOnly()) {
-      persistRecovered(manifest, tail);
+      // Otherwise the file would outlive a log that recovery has cut below its position.
+      if (!recovered.keepsIndexFile()) {
+        IndexFile.delete(files, path);
+      }
+      persistRecovered(manifest, recovered.tail());
     }
-    return assemble(reserve, manifest, tables, delta, view, tail);
+    return assemble(reserve, manifest, tables, recovered);
   }
 
   private MmapEngine salvage(Consumer<Damage> findings) throws IOException {
@@ -184,7 +188,8 @@ final class EngineOpener {
         SalvagedIndex.load(files, path, survey, segments, tables, delta, findings);
     View view = new View(0, Map.of(), segments.array());
     Tail none = new Tail(null, 0, 0, List.of(), List.of());
-    EngineParts parts = assemble(reserve, manifest, tables, delta, view, none);
+    EngineParts parts =
+        assemble(reserve, manifest, tables, new Recovered(delta, view, none, false, 0));
     // The new store's budget has room for a second copy of its trees, which its merges hardly use
     // because salvage writes in key order. These trees take that room, and must not count twice.
     parts.budget().close();
@@ -227,8 +232,42 @@ final class EngineOpener {
     }
   }
 
-  private @Nullable Tail cleanTail(Manifest manifest, IndexFile.Content content)
-      throws IOException {
+  /** Starts from the index file. Returns null if it is missing or unusable. */
+  private @Nullable Recovered load(Manifest manifest, TableCatalog tables) throws IOException {
+    try {
+      SavedIndex saved = IndexFile.read(files, path, manifest, false, segments, tables);
+      if (saved == null) {
+        return null;
+      }
+      boolean canResume = saved.canResume(manifest, segments);
+      boolean keepsFile = canResume && IndexSaver.hasRoom(options, segments, 0);
+      Tail clean = saved.isCurrent(manifest) ? cleanTail(manifest, saved) : null;
+      Delta delta = new Delta();
+      if (clean != null) {
+        long unsavedBytes = keepsFile ? 0 : segments.all().stream().mapToLong(Segment::live).sum();
+        return new Recovered(delta, saved.takeView(segments), clean, keepsFile, unsavedBytes);
+      }
+      TailReplay.Result replayed =
+          canResume
+              ? new TailReplay(saved, segments, tables, delta)
+                  .run(manifest, platform, options.indexMemoryBytes(), this::recovery)
+              : null;
+      if (replayed == null) {
+        return null;
+      }
+      Tail tail = tail(manifest, replayed.recovery(), replayed.index());
+      return new Recovered(delta, replayed.view(), tail, keepsFile, replayed.index().addedBytes());
+    } catch (InternalError e) {
+      return null; // if a segment is unreadable, the full scan will identify it
+    } catch (OutOfMemoryError e) {
+      if (IndexFile.isCurrent(files, path, manifest)) {
+        throw e;
+      }
+      return null; // the file may hold many keys that have since been deleted
+    }
+  }
+
+  private @Nullable Tail cleanTail(Manifest manifest, SavedIndex content) throws IOException {
     Segment active = null;
     for (Manifest.SegmentEntry entry : manifest.segments()) {
       if (!entry.sealed()) {
@@ -244,22 +283,33 @@ final class EngineOpener {
     return new Tail(active, content.end(), content.lastSequence(), List.of(), List.of());
   }
 
-  private Tail scan(Manifest manifest, TableCatalog tables, Delta delta) throws IOException {
+  private Recovered scan(Manifest manifest, TableCatalog tables) throws IOException {
     tables.all().forEach(table -> table.index.clear());
     segments.all().forEach(segment -> segment.restore(0, 0, segment.header.birthSequence(), 0));
     RecoveredIndex index = new RecoveredIndex(tables, segments, manifest.seed());
-    // Not the fail-stop files: a copy that cannot be synced must not stop the engine.
-    CutTails tails = new CutTails(platform.files(), path, listener, options.readOnly());
-    Recovery recovery =
-        new Recovery(files, segments, index, damages, tails, options.indexMemoryBytes());
+    Recovery recovery = recovery(index);
     recovery.scan(manifest);
-    checkAllocated("table", index.highestUnknownTable(), manifest.nextTable());
-    segments.all().forEach(segment -> index.observeSequence(segment.header.birthSequence()));
+    Tail tail = tail(manifest, recovery, index);
     MapFaults.surface();
+    Delta delta = new Delta();
     for (long address : index.addresses()) {
       delta.append(address);
     }
     delta.publish();
+    View view = new View(0, Map.of(), segments.array());
+    return new Recovered(delta, view, tail, false, index.addedBytes());
+  }
+
+  private Recovery recovery(RecoveredIndex index) {
+    // Not the fail-stop files: a copy that cannot be synced must not stop the engine.
+    CutTails tails = new CutTails(platform.files(), path, listener, options.readOnly());
+    return new Recovery(files, segments, index, damages, tails, options.indexMemoryBytes());
+  }
+
+  private Tail tail(Manifest manifest, Recovery recovery, RecoveredIndex index) {
+    checkAllocated("table", index.highestUnknownTable(), manifest.nextTable());
+    segments.all().forEach(segment -> index.observeSequence(segment.header.birthSequence()));
+
     return new Tail(
         recovery.active(),
         recovery.end(),
@@ -307,7 +357,7 @@ final class EngineOpener {
     }
   }
 
-  /** Deletes the engine files that the manifest does not list, and the now stale index file. */
+  /** Deletes the engine files that the manifest does not list. */
   private void removeOrphans() throws IOException {
     Set<Path> known = new HashSet<>();
     segments.all().forEach(segment -> known.add(segment.path));
@@ -320,17 +370,14 @@ final class EngineOpener {
 
   private static boolean isEngineFile(Path file) {
     String name = file.getFileName().toString();
-    return SegmentFiles.isEngineFile(file) || name.equals(IndexFile.NAME) || name.endsWith(".new");
+    return SegmentFiles.isEngineFile(file) || name.endsWith(".new");
   }
 
   private EngineParts assemble(
-      SpaceReserve reserve,
-      ManifestFile manifest,
-      TableCatalog tables,
-      Delta delta,
-      View view,
-      Tail tail)
+      SpaceReserve reserve, ManifestFile manifest, TableCatalog tables, Recovered recovered)
       throws IOException {
+    Delta delta = recovered.delta();
+    Tail tail = recovered.tail();
     WriteLock writeLock = new WriteLock();
     SegmentRoller roller =
         new SegmentRoller(
@@ -357,7 +404,7 @@ final class EngineOpener {
             listener,
             options.indexMemoryBytes(),
             manifest.current().seed(),
-            view.withSegments(segments.array()));
+            recovered.view().withSegments(segments.array()));
     merger.current();
     IndexBudget budget =
         new IndexBudget(options.indexMemoryBytes(), tables, merger, delta, listener);
@@ -374,27 +421,25 @@ final class EngineOpener {
             platform.scheduler(),
             listener);
     DisorderCounter disorder = new DisorderCounter();
-    Compactor compactor =
-        new Compactor(
-            options,
-            new CompactionContext(
-                gate,
-                new LeakDetector(views, spares, listener),
-                manifest,
-                segmentFiles,
-                segments,
-                tables,
-                writeLock,
-                roller,
-                log,
-                syncer,
-                delta,
-                merger,
-                overwrites,
-                options.segmentBytes(),
-                manifest.current().seed()),
-            disorder,
-            compactions);
+    CompactionContext context =
+        new CompactionContext(
+            gate,
+            new LeakDetector(views, spares, listener),
+            manifest,
+            segmentFiles,
+            segments,
+            tables,
+            writeLock,
+            roller,
+            log,
+            syncer,
+            delta,
+            merger,
+            overwrites,
+            options.segmentBytes(),
+            manifest.current().seed());
+    Compactor compactor = new Compactor(options, context, disorder, compactions);
+    IndexSaver saver = new IndexSaver(options, context, files, path, recovered.unsavedBytes());
     DiskSpaceGuard spaceGuard = new DiskSpaceGuard(options, segments, log, reserve, compactor);
     Writer writer =
         new Writer(
@@ -409,7 +454,8 @@ final class EngineOpener {
             budget,
             spaceGuard,
             new PagesAhead(platform, listener),
-            overwrites);
+            overwrites,
+            saver);
     return new EngineParts(
         options,
         directory,
@@ -432,6 +478,7 @@ final class EngineOpener {
         overwrites,
         disorder,
         compactor,
+        saver,
         damages);
   }
 }

@@ -46,6 +46,7 @@ record EngineParts(
     Overwrites overwrites,
     DisorderCounter disorder,
     Compactor compactor,
+    IndexSaver saver,
     DamageReports damages) {
   long seed() {
     return manifest.current().seed();
@@ -69,6 +70,7 @@ record EngineParts(
 
     // Last, and without throwing, because a failed open unmaps the segments.
     roller.start(log.lastSequence());
+    saver.start(compactor);
     compactor.compactOnOpen();
     compactor.scheduleIdleCheck();
   }
@@ -77,6 +79,7 @@ record EngineParts(
   void stopBackgroundWork() {
     syncer.stopBackgroundSyncs();
     compactor.stop();
+    saver.stop();
     roller.stop();
   }
 

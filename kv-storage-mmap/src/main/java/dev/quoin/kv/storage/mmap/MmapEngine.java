@@ -53,7 +53,8 @@ import org.jspecify.annotations.Nullable;
  *   get ── Reader ── HashIndex ── Segment
  *   scan, snapshot ── View ── Segment
  *   Compactor ── CompactionRound: copies live records to new Segments, then updates the indexes
- *   open ── EngineOpener ── IndexFile, or Recovery
+ *   IndexSaver ── IndexSnapshot ── IndexFile
+ *   open ── EngineOpener ── IndexFile, TailReplay or a full Recovery
  * </pre>
  *
  * <p>A put updates only the hash index, because updating a tree in the critical section would halve
@@ -92,8 +93,8 @@ public final class MmapEngine implements StorageEngine {
 
   /**
    * Opens the engine in {@link MmapOptions#directory}, creating the directory if it does not exist.
-   * After an unclean shutdown, this reads all segments to rebuild the indexes. The caller must
-   * close the engine.
+   * After an unclean shutdown, this replays the writes since the indexes were last saved. The
+   * caller must close the engine.
    *
    * @throws KvException with outcome NOT_APPLIED and code IN_USE if the directory is already open,
    *     WRONG_ENGINE if it belongs to another engine, FORMAT_TOO_NEW if a newer version wrote it,
@@ -389,7 +390,9 @@ public final class MmapEngine implements StorageEngine {
 
     /** Pauses compaction while dropping, since a half-removed table has wrong live-byte counts. */
     void drop(MmapTable table) throws IOException {
+      long keys = table.index.entries();
       parts.compactor().runPaused(() -> dropNow(table));
+      parts.saver().tableDropped(keys);
       parts.compactor().tableDropped();
     }
 

@@ -41,6 +41,7 @@ final class Writer {
   private final DiskSpaceGuard spaceGuard;
   private final PagesAhead pages;
   private final Overwrites overwrites;
+  private final IndexSaver saver;
 
   /** The batch being indexed. Batched records up to {@code batchesVisible} are fully indexed. */
   private volatile @Nullable BatchInFlight inFlight;
@@ -59,7 +60,8 @@ final class Writer {
       IndexBudget budget,
       DiskSpaceGuard spaceGuard,
       PagesAhead pages,
-      Overwrites overwrites) {
+      Overwrites overwrites,
+      IndexSaver saver) {
     this.lock = lock;
     this.log = log;
     this.segments = segments;
@@ -72,6 +74,7 @@ final class Writer {
     this.spaceGuard = spaceGuard;
     this.pages = pages;
     this.overwrites = overwrites;
+    this.saver = saver;
   }
 
   /**
@@ -105,6 +108,7 @@ final class Writer {
     merger.wake();
     overwrites.wake();
     compactor.scheduleIdleCheck();
+    saver.wake();
   }
 
   private long lockAndApply(RecordBuffer records, boolean exact) {

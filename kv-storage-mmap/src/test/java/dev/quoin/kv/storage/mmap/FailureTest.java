@@ -238,7 +238,7 @@ class FailureTest {
     engine.put(engine.table("t"), key(1), key(2), Durability.BUFFERED);
     files.probe(
         (operation, file) -> {
-          if (file.endsWith(IndexFile.NAME)) {
+          if (file.getFileName().toString().startsWith(IndexFile.NAME)) {
             throw new IOException("No space left on device");
           }
         });

@@ -11,11 +11,14 @@ import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
+import dev.quoin.kv.storage.mmap.index.IndexFile;
 import dev.quoin.kv.storage.mmap.segment.KeyHash;
 import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.ManifestFile;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.CrashableFiles;
+import dev.quoin.kv.tck.fault.FaultyFiles;
+import dev.quoin.kv.tck.fault.FileOperation;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.io.IOException;
 import java.time.Duration;
@@ -105,6 +108,41 @@ class HashCollisionTest {
         assertThat(engine.statistics().diskBytes()).isLessThan(3L * EngineFixture.SEGMENT);
         change(engine, table, model, random);
       }
+    }
+  }
+
+  @Test
+  void indexSavedWhileCollidingKeysDisplaceEachOtherIsComplete() throws IOException {
+    Random random = new Random(Seeds.next("saving with hash collisions"));
+    Map<Bytes, Bytes> model = new TreeMap<>();
+    VirtualTime time = new VirtualTime(1);
+    FaultyFiles files = new FaultyFiles(disk);
+    try (MmapEngine engine = MmapEngine.open(EngineFixture.options(files, time).build())) {
+      Table table = engine.table("t");
+      files.probe(
+          (operation, file) -> {
+            if (operation == FileOperation.CREATE && file.endsWith(IndexFile.NAME + ".new")) {
+              for (int i = 0; i < 5; i++) {
+                change(engine, table, model, random);
+                assertThat(engine.statistics().entries()).isEqualTo(model.size());
+              }
+            }
+          });
+      for (int round = 0; round < 20; round++) {
+        disk.delete(EngineFixture.HOME.resolve(IndexFile.NAME));
+        for (int i = 0; i < 100; i++) {
+          change(engine, table, model, random);
+        }
+        time.advance(Duration.ofSeconds(2));
+        CrashableFiles killed = disk.snapshot();
+        try (MmapEngine recovered = EngineFixture.open(killed)) {
+          assertThat(killed.exists(EngineFixture.HOME.resolve(IndexFile.NAME))).isTrue();
+          for (Bytes key : KEYS) {
+            assertThat(recovered.get(recovered.table("t"), key)).isEqualTo(model.get(key));
+          }
+        }
+      }
+      files.heal();
     }
   }
 

@@ -10,7 +10,12 @@ import java.util.zip.CRC32C;
  * its block number and content, and the content.
  */
 final class BlockWriter {
-  static final int BLOCK = 1 << 20;
+  /** The largest block that a reader accepts. */
+  static final int MAX_BLOCK = 1 << 20;
+
+  /** Small, because all shards of a node may be saving at once. The longest key must fit. */
+  private static final int BLOCK = 128 << 10;
+
   static final int HEADER = 8;
 
   private final StorageFile file;
@@ -29,13 +34,13 @@ final class BlockWriter {
     block.putLong(value);
   }
 
-  void putLongs(long[] values) throws IOException {
+  void putLongs(long[] values, int count) throws IOException {
     int done = 0;
-    while (done < values.length) {
+    while (done < count) {
       if (block.remaining() < Long.BYTES) {
         flush();
       }
-      int part = Math.min(values.length - done, block.remaining() / Long.BYTES);
+      int part = Math.min(count - done, block.remaining() / Long.BYTES);
       block.asLongBuffer().put(values, done, part);
       block.position(block.position() + part * Long.BYTES);
       done += part;

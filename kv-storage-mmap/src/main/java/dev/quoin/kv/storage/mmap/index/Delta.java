@@ -69,7 +69,8 @@ public final class Delta {
     published.setRelease(appended);
   }
 
-  long published() {
+  /** Returns the number of addresses published so far. */
+  public long published() {
     return published.get();
   }
 

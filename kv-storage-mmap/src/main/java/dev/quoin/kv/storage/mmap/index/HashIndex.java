@@ -47,6 +47,9 @@ public final class HashIndex {
   private final AtomicLong entryCount = new AtomicLong();
   private volatile long slotsTotal;
 
+  /** Receives the removed entries while the index is being saved. Guarded by the write lock. */
+  private @Nullable HashSnapshot snapshot;
+
   HashIndex(SegmentSet segments, int table, long seed) {
     this.segments = segments;
     this.table = table;
@@ -176,7 +179,7 @@ public final class HashIndex {
    */
   public void put(long hash, long address, long previous) {
     if (previous != 0) {
-      SLOT.setRelease(slotsOf(hash), slotOf(hash, previous), entry(hash, address));
+      replace(hash, previous, entry(hash, address));
     } else {
       insert(hash, address);
     }
@@ -184,9 +187,16 @@ public final class HashIndex {
 
   /** Removes the key whose address is {@code previous}. Requires the write lock. */
   public void remove(long hash, long previous) {
-    SLOT.setRelease(slotsOf(hash), slotOf(hash, previous), DELETED);
+    replace(hash, previous, DELETED);
     live[partition(hash)]--;
     count(-1);
+  }
+
+  private void replace(long hash, long previous, long entry) {
+    SLOT.setRelease(slotsOf(hash), slotOf(hash, previous), entry);
+    if (snapshot != null) {
+      snapshot.keep(partition(hash), entry(hash, previous));
+    }
   }
 
   /** Returns whether an entry with this hash points to {@code address}. Requires the write lock. */
@@ -239,29 +249,40 @@ public final class HashIndex {
     return PARTITIONS;
   }
 
-  int countOf(int partition) {
-    return live[partition];
+  /** Returns the number of entries in each partition. Requires the write lock. */
+  int[] counts() {
+    return live.clone();
   }
 
-  /** Returns the entries of a partition. Must not run concurrently with a writer. */
-  long[] entriesOf(int partition) {
-    long[] entries = new long[live[partition]];
-    long[] slots = slots(partition);
-    int found = 0;
-    for (int i = 0; found < entries.length && slots != null; i++) {
-      if (slots[i] != EMPTY && slots[i] != DELETED) {
-        entries[found++] = slots[i];
-      }
+  /** Returns the slots of a partition, which the caller may read while it holds the write lock. */
+  long[] slotsAt(int partition) {
+    return Objects.requireNonNullElse(slots(partition), new long[0]);
+  }
+
+  /** Moves the entries among the first {@code size} copied slots to the front, and counts them. */
+  static int pack(long[] slots, int size) {
+    int entries = 0;
+    for (int i = 0; i < size; i++) {
+      long slot = slots[i];
+      slots[entries] = slot;
+      // Adds 1 unless the slot is EMPTY or DELETED. A branch would be mispredicted half the time.
+      entries += (int) (-(slot >>> 1) >>> 63);
     }
     return entries;
   }
 
-  /** Fills an empty partition with entries previously returned by {@link #entriesOf}. */
+  /** Requires the write lock. */
+  void reportRemovalsTo(@Nullable HashSnapshot newSnapshot) {
+    snapshot = newSnapshot;
+  }
+
+  /** Fills an empty partition with saved entries. */
   void restore(int partition, long[] entries) {
     long[] slots = new long[Math.max(MIN_SLOTS, entries.length * 2)];
     for (long entry : entries) {
       fill(slots, entry);
     }
+
     used[partition] = entries.length;
     live[partition] = entries.length;
     PARTITION.setRelease(partitions, partition, slots);

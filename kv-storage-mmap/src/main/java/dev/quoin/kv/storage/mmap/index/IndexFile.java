@@ -2,7 +2,6 @@ package dev.quoin.kv.storage.mmap.index;
 
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
-import dev.quoin.kv.spi.runtime.MapFaults;
 import dev.quoin.kv.spi.runtime.StorageFile;
 import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.Segment;
@@ -11,163 +10,181 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file in which a clean close saves both indexes, so that the next open need not scan the
- * segments. It holds the hash entries by partition, the tree leaves and the segment counters. The
- * file is only a cache: it is valid for one manifest generation, and if it is stale or corrupt, the
+ * The file that holds both indexes as of one position of the log: the hash entries by partition,
+ * the tree leaves and the segment counters. It is only a cache. If it is missing or corrupt, the
  * indexes are rebuilt from the segments.
+ *
+ * <p>Earlier releases use the file only if it has the manifest's generation, which a file written
+ * by an open engine never has. They delete it before they write to the store.
  */
 public final class IndexFile {
   public static final String NAME = "INDEX";
+  private static final String PARTIAL = NAME + ".new";
 
-  private static final long BEGIN = 0x51_55_4F_49_4E_49_44_58L; // QUOINIDX
-  private static final long FINISH = ~BEGIN;
+  static final long BEGIN = 0x51_55_4F_49_4E_49_44_58L; // QUOINIDX
+  static final long FINISH = ~BEGIN;
 
-  /**
-   * The part of the file that is not loaded directly into the hash indexes and segments.
-   *
-   * @param lastSequence the last sequence number assigned
-   * @param end the offset at which the log ends in its last segment
-   * @param roots the tree roots by table ID
-   */
-  public record Content(long lastSequence, int end, Map<Integer, Node> roots) {}
+  /** A hash entry, a head and an address, and a share of the leaf's prefix. */
+  private static final int BYTES_PER_KEY = 25;
 
   private IndexFile() {}
 
-  public static void write(
+  /** Returns the approximate size of a file for these tables. */
+  public static long estimateBytes(TableCatalog tables) {
+    return tables.entries() * BYTES_PER_KEY
+        + (long) tables.all().size() * HashIndex.partitions() * Long.BYTES;
+  }
+
+  /** Returns the generation to record in a file that is written while the store may change. */
+  public static long whileOpen(Manifest manifest) {
+    return -manifest.generation();
+  }
+
+  /**
+   * Durably writes a file that {@link #commit} can put in place. Returns whether it is complete.
+   */
+  public static boolean prepare(
       FileStore files,
       Path directory,
       long generation,
-      Content content,
-      List<Segment> segments,
-      Iterable<MmapTable> tables)
+      IndexSnapshot snapshot,
+      Merger merger,
+      BooleanSupplier cancelled)
       throws IOException {
-    Path path = directory.resolve(NAME);
-    files.delete(path);
-    try (StorageFile file = files.open(path, OpenMode.CREATE)) {
+    abandon(files, directory);
+    try (StorageFile file = files.open(directory.resolve(PARTIAL), OpenMode.CREATE)) {
       BlockWriter out = new BlockWriter(file);
-      out.putLong(BEGIN);
-      out.putLong(Manifest.FORMAT);
-      out.putLong(generation);
-      out.putLong(content.lastSequence());
-      out.putLong(content.end());
-      out.putLong(segments.size());
-      for (Segment segment : segments) {
-        out.putLong(segment.id);
-        out.putLong(segment.live());
-        out.putLong(segment.tombstones());
-        out.putLong(segment.birthSequence());
-        out.putLong(segment.lastSequence());
+      if (!snapshot.writeTo(out, generation, merger, cancelled)) {
+        return false;
       }
-      for (MmapTable table : tables) {
-        out.putLong(table.id);
-        writeHash(out, table.index);
-        writeLeaves(out, content.roots().getOrDefault(table.id, Leaf.EMPTY));
-      }
-      out.putLong(-1);
-      out.putLong(FINISH);
       out.finish();
       file.sync();
+      return true;
     }
   }
 
-  private static void writeHash(BlockWriter out, HashIndex index) throws IOException {
-    for (int p = 0; p < HashIndex.partitions(); p++) {
-      out.putLong(index.countOf(p));
-    }
-    for (int p = 0; p < HashIndex.partitions(); p++) {
-      out.putLongs(index.entriesOf(p));
+  /** Replaces the file. This need not be durable, because the previous one remains usable. */
+  public static void commit(FileStore files, Path directory) throws IOException {
+    files.rename(directory.resolve(PARTIAL), directory.resolve(NAME));
+  }
+
+  /** Deletes a file that was prepared but not committed. */
+  public static void abandon(FileStore files, Path directory) throws IOException {
+    if (files.exists(directory.resolve(PARTIAL))) {
+      files.delete(directory.resolve(PARTIAL));
     }
   }
 
-  private static void writeLeaves(BlockWriter out, Node node) throws IOException {
-    List<Leaf> leaves = new ArrayList<>();
-    collect(node, leaves);
-    out.putLong(leaves.size());
-    for (Leaf leaf : leaves) {
-      out.putLong(leaf.prefix.length);
-      out.putBytes(leaf.prefix);
-      out.putLong(leaf.keyLength);
-      out.putLong(leaf.size());
-      out.putLongs(leaf.heads);
-      out.putLongs(leaf.addresses);
+  /** Deletes the file, and returns whether it existed. */
+  public static boolean delete(FileStore files, Path directory) throws IOException {
+    boolean exists = files.exists(directory.resolve(NAME));
+    if (exists) {
+      files.delete(directory.resolve(NAME));
     }
-  }
-
-  private static void collect(Node node, List<Leaf> leaves) {
-    if (node instanceof Inner inner) {
-      for (Node child : inner.children) {
-        collect(child, leaves);
-      }
-    } else if (node.entries() > 0) {
-      leaves.add((Leaf) node);
-    }
+    return exists;
   }
 
   /**
    * Loads the file into the tables' hash indexes and the segments' counters, which must be empty.
+   * Omits the hash entries for segments that no longer exist.
    *
-   * @return the remaining content, or null if the file is missing, corrupt or from another
-   *     generation; the indexes and counters may then be partly filled, and the caller must reset
+   * @param onlyCurrent whether to reject a file from an earlier generation
+   * @return the remaining content, or null if the file is missing, corrupt or newer than the
+   *     manifest; the indexes and counters may then be partly filled, and the caller must reset
    *     them
    */
-  public static @Nullable Content read(
-      FileStore files, Path directory, long generation, SegmentSet segments, TableCatalog tables) {
-    Keys keys = new Keys(segments.array());
-    return read(
-        files,
-        directory,
-        generation,
-        segments,
-        tables,
-        (table, leaves) -> TreeMerge.build(leaves, keys));
-  }
-
-  /** Loads the file, and leaves it to {@code trees} to build each table's tree from its leaves. */
-  static @Nullable Content read(
+  public static @Nullable SavedIndex read(
       FileStore files,
       Path directory,
-      long generation,
+      Manifest manifest,
+      boolean onlyCurrent,
       SegmentSet segments,
-      TableCatalog tables,
-      BiFunction<MmapTable, List<Leaf>, Node> trees) {
+      TableCatalog tables) {
     Path path = directory.resolve(NAME);
     if (!files.exists(path)) {
       return null;
     }
     try (StorageFile file = files.open(path, OpenMode.READ)) {
       BlockReader in = new BlockReader(file);
-      if (in.getLong() != BEGIN || in.getLong() != Manifest.FORMAT || in.getLong() != generation) {
-        return null;
-      }
-      long lastSequence = in.getLong();
-      int end = (int) in.getLong();
-      readSegments(in, segments);
-      Map<Integer, Node> roots = new TreeMap<>();
-      for (long id = in.getLong(); id != -1; id = in.getLong()) {
-        MmapTable table = tables.byId((int) id);
-        if (table == null) {
-          return null;
-        }
-        readHash(in, table.index);
-        roots.put(table.id, trees.apply(table, readLeaves(in)));
-      }
-      MapFaults.surface();
-      return in.getLong() == FINISH ? new Content(lastSequence, end, roots) : null;
-    } catch (IOException | InternalError e) {
-      return null; // if a segment is unreadable, the full scan will identify it
+      long generation = readGeneration(in);
+
+      boolean usable =
+          onlyCurrent
+              ? generation == manifest.generation()
+              : Math.abs(generation) <= manifest.generation();
+      return usable
+          ? readContent(in, generation, generation == manifest.generation(), segments, tables)
+          : null;
+    } catch (IOException e) {
+      return null;
     }
   }
 
-  private static void readSegments(BlockReader in, SegmentSet segments) throws IOException {
+  /** Returns whether a clean close wrote the file, and the store has not been opened since. */
+  public static boolean isCurrent(FileStore files, Path directory, Manifest manifest) {
+    try (StorageFile file = files.open(directory.resolve(NAME), OpenMode.READ)) {
+      return readGeneration(new BlockReader(file)) == manifest.generation();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private static long readGeneration(BlockReader in) throws IOException {
+    if (in.getLong() != BEGIN || in.getLong() != Manifest.FORMAT) {
+      throw new IOException("the index file has an unknown format");
+    }
+    return in.getLong();
+  }
+
+  private static @Nullable SavedIndex readContent(
+      BlockReader in, long generation, boolean current, SegmentSet segments, TableCatalog tables)
+      throws IOException {
+    long lastSequence = in.getLong();
+    int end = (int) in.getLong();
+    List<Segment> surviving = readSegments(in, segments, current);
+    Coverage coverage = new Coverage(surviving, 0, 0);
+    Map<MmapTable, List<Leaf>> leaves = new LinkedHashMap<>();
+    List<long[]> dropped = new ArrayList<>();
+    for (long id = in.getLong(); id != -1; id = in.getLong()) {
+      MmapTable table = tables.byId((int) id);
+      if (table != null) {
+        readHash(in, coverage, (entries, partition) -> table.index.restore(partition, entries));
+        leaves.put(table, readLeaves(in));
+      } else if (current) {
+        return null;
+      } else {
+        readHash(in, coverage, (entries, partition) -> dropped.add(entries));
+        readLeaves(in);
+      }
+    }
+    if (in.getLong() != FINISH) {
+      return null;
+    }
+    long seed = in.hasMore() ? in.getLong() : 0;
+    long activeId = in.hasMore() ? in.getLong() : 0;
+    return new SavedIndex(
+        new SavedIndex.Position(generation, seed, lastSequence, activeId, end),
+        surviving,
+        leaves,
+        dropped);
+  }
+
+  /** Restores the counters of the segments that still exist, and returns those segments. */
+  private static List<Segment> readSegments(BlockReader in, SegmentSet segments, boolean current)
+      throws IOException {
     Map<Long, Segment> byId = new TreeMap<>();
     segments.all().forEach(segment -> byId.put(segment.id, segment));
+    List<Segment> surviving = new ArrayList<>();
     for (long left = in.getLong(); left > 0; left--) {
       Segment segment = byId.get(in.getLong());
       long live = in.getLong();
@@ -176,13 +193,16 @@ public final class IndexFile {
       long sequence = in.getLong();
       if (segment != null) {
         segment.restore(live, tombstones, birthSequence, sequence);
-      } else if (live > 0) {
+        surviving.add(segment);
+      } else if (live > 0 && current) {
         throw new IOException("the index file refers to a segment that the manifest does not list");
       }
     }
+    return surviving;
   }
 
-  private static void readHash(BlockReader in, HashIndex index) throws IOException {
+  private static void readHash(BlockReader in, Coverage coverage, ObjIntConsumer<long[]> partitions)
+      throws IOException {
     int[] counts = new int[HashIndex.partitions()];
     long keys = 0;
     for (int p = 0; p < counts.length; p++) {
@@ -194,8 +214,10 @@ public final class IndexFile {
       throw new OutOfMemoryError("cannot load an index of " + keys + " keys");
     }
     for (int p = 0; p < counts.length; p++) {
-      if (counts[p] > 0) {
-        index.restore(p, in.getLongs(counts[p]));
+      long[] entries = in.getLongs(counts[p]);
+      int kept = coverage.retain(entries, entries.length);
+      if (kept > 0) {
+        partitions.accept(kept == entries.length ? entries : Arrays.copyOf(entries, kept), p);
       }
     }
   }
@@ -216,12 +238,16 @@ public final class IndexFile {
   private static final class BlockReader {
     private final StorageFile file;
     private final ByteBuffer block =
-        ByteBuffer.allocate(BlockWriter.HEADER + BlockWriter.BLOCK).limit(0);
+        ByteBuffer.allocate(BlockWriter.HEADER + BlockWriter.MAX_BLOCK).limit(0);
     private long position;
     private int number;
 
     BlockReader(StorageFile file) {
       this.file = file;
+    }
+
+    boolean hasMore() throws IOException {
+      return block.hasRemaining() || position < file.size();
     }
 
     long getLong() throws IOException {
@@ -262,7 +288,7 @@ public final class IndexFile {
       block.clear().limit(BlockWriter.HEADER);
       int read = file.read(block, position);
       int length = read < BlockWriter.HEADER ? -1 : block.getInt(0);
-      if (length <= 0 || length > BlockWriter.BLOCK) {
+      if (length <= 0 || length > BlockWriter.MAX_BLOCK) {
         throw new IOException("block " + number + " of the index file has an invalid length");
       }
       block.limit(BlockWriter.HEADER + length);

@@ -41,6 +41,20 @@ public final class Leaf extends Node {
     return 88 + prefix.length + addresses.length * 16L;
   }
 
+  /** Returns a leaf with only the entries for covered records. This leaf is unusable afterwards. */
+  Leaf retaining(Coverage coverage) {
+    int kept = 0;
+    for (int i = 0; i < size(); i++) {
+      if (coverage.covers(addresses[i])) {
+        heads[kept] = heads[i];
+        addresses[kept++] = addresses[i];
+      }
+    }
+    return kept == size()
+        ? this
+        : new Leaf(prefix, Arrays.copyOf(heads, kept), Arrays.copyOf(addresses, kept), keyLength);
+  }
+
   /** Returns whether, for a key of the given length, equal heads imply equal keys. */
   boolean isDecidedByHead(int otherLength) {
     return otherLength == keyLength && keyLength <= prefix.length + 8;

@@ -48,6 +48,7 @@ public final class Merger {
   private View working;
 
   private long target;
+  private int slice = SLICE;
 
   private volatile long threshold = MIN_PENDING;
   private volatile boolean closed;
@@ -75,7 +76,11 @@ public final class Merger {
 
   /** Returns a view that includes every write completed before this call. */
   public View current() {
-    long wanted = delta.published();
+    return including(delta.published());
+  }
+
+  /** Returns a view that includes the delta at least up to this position. */
+  View including(long wanted) {
     if (view.position() < wanted) {
       mergeTo(wanted);
     }
@@ -85,6 +90,20 @@ public final class Merger {
   /** Returns the most recently published view, without merging newer writes. */
   public View latest() {
     return view;
+  }
+
+  /**
+   * Merges in the calling thread, in slices as large as the memory allows, because each slice may
+   * copy all leaves. For recovery, which has no reader to delay.
+   */
+  View mergeInBulk() {
+    slice = bulkEntries();
+    return current();
+  }
+
+  /** Returns the number of pending entries that fill a slice of {@link #mergeInBulk}. */
+  int bulkEntries() {
+    return maxSliceKeyBytes / 16;
   }
 
   public void wake() {
@@ -161,7 +180,7 @@ public final class Merger {
     Map<Integer, KeyRun> runs = new TreeMap<>();
     long position = before.position();
     int keyBytes = 0;
-    for (int count = 0; count < SLICE && keyBytes < maxSliceKeyBytes && position < wanted; ) {
+    for (int count = 0; count < slice && keyBytes < maxSliceKeyBytes && position < wanted; ) {
       long[] addresses = delta.take(wanted, TAKE_BATCH);
       keyBytes += gather(addresses, next.keys(), runs);
       count += addresses.length;

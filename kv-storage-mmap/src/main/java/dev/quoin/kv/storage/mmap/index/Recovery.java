@@ -17,7 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans all segments after an unclean shutdown and finds the end of the log.
+ * Scans the segments after an unclean shutdown and finds the end of the log. It skips the sealed
+ * segments that a saved index covers.
  *
  * <ul>
  *   <li>A sealed segment must be intact; otherwise recovery fails with DAMAGED.
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class Recovery {
+  /** The number of records that are added to the index together. */
+  private static final int GROUP = 32;
+
   private final FileStore files;
   private final SegmentSet segments;
   private final RecoveredIndex index;
@@ -48,6 +52,10 @@ public final class Recovery {
   private int end;
   private long chainSequence;
 
+  private final int[] groupOffsets = new int[GROUP];
+  private @Nullable Segment groupSegment;
+  private int groupSize;
+
   public Recovery(
       FileStore files,
       SegmentSet segments,
@@ -63,7 +71,7 @@ public final class Recovery {
     this.order =
         new ReplayOrder(
             files,
-            segments.all(),
+            segments.all().stream().filter(segment -> !index.covers(segment)).toList(),
             index,
             memoryBytes,
             output -> scanSealed(output, output.limit()));
@@ -86,7 +94,7 @@ public final class Recovery {
     return end;
   }
 
-  /** Scans all segments in the manifest, which must already be open. */
+  /** Scans the segments in the manifest, which must already be open. */
   public void scan(Manifest manifest) throws IOException {
     List<Segment> chain = new ArrayList<>();
     List<Integer> durable = new ArrayList<>();
@@ -95,7 +103,7 @@ public final class Recovery {
       if (!entry.sealed()) {
         chain.add(segment);
         durable.add(entry.length());
-      } else if (!segment.header.ordered()) {
+      } else if (!segment.header.ordered() && !index.covers(segment)) {
         scanSealed(segment, entry.length()); // the manifest lists the log in order
       }
     }
@@ -107,6 +115,25 @@ public final class Recovery {
       }
     }
     order.advanceTo(Long.MAX_VALUE);
+    addGroup();
+  }
+
+  private void add(Segment segment, int offset) {
+    if (index.covers(segment, offset)) {
+      return;
+    }
+    if (segment != groupSegment || groupSize == GROUP) {
+      addGroup();
+      groupSegment = segment;
+    }
+    groupOffsets[groupSize++] = offset;
+  }
+
+  private void addGroup() {
+    if (groupSegment != null) {
+      index.addAll(groupSegment, groupOffsets, groupSize);
+    }
+    groupSize = 0;
   }
 
   private void scanSealed(Segment segment, int length) throws IOException {
@@ -119,7 +146,7 @@ public final class Recovery {
           if (!segment.header.ordered()) {
             order.advanceTo(scanner.sequence());
           }
-          index.add(segment, scanner);
+          add(segment, scanner.offset());
         }
       }
       if (scanner.offset() != length) {
@@ -148,7 +175,7 @@ public final class Recovery {
         if (!scanner.is(RecordFormat.WATERMARK)) {
           batch.add(scanner.offset());
           if (!scanner.is(RecordFormat.CONTINUES)) {
-            batch.forEach(offset -> index.add(segment, offset));
+            batch.forEach(offset -> add(segment, offset));
             batch.clear();
           }
         }

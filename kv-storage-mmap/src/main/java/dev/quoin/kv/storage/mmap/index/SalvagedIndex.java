@@ -38,18 +38,9 @@ public final class SalvagedIndex {
       Delta delta,
       Consumer<Damage> findings)
       throws IOException {
-    Map<MmapTable, List<Leaf>> leaves = new LinkedHashMap<>();
-    IndexFile.Content saved =
-        IndexFile.read(
-            files,
-            directory,
-            survey.manifest().generation(),
-            segments,
-            tables,
-            (table, list) -> {
-              leaves.put(table, list);
-              return Leaf.EMPTY;
-            });
+    SavedIndex saved = IndexFile.read(files, directory, survey.manifest(), true, segments, tables);
+    Map<MmapTable, List<Leaf>> leaves = saved == null ? new LinkedHashMap<>() : saved.leaves();
+
     RecoveredIndex index = new RecoveredIndex(tables, segments, survey.manifest().seed());
     Consumer<View> reportStale = view -> {};
     // Writes beyond the lengths in the manifest would be newer than the index file.

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.zip.CRC32C;
@@ -556,6 +557,7 @@ public final class Segment {
    */
   private static final class WrittenBytes {
     private static final int CHUNK = 1 << 16;
+    private static final byte[] ZEROS = new byte[CHUNK];
 
     private final StorageFile file;
     private final int salt;
@@ -571,7 +573,8 @@ public final class Segment {
       for (int end = to; end > from; ) {
         int start = Math.max(from, end - chunk.length);
         int read = file.read(ByteBuffer.wrap(chunk, 0, end - start), start);
-        for (int last = read - 1; last >= 0; last--) {
+        boolean blank = read <= 0 || Arrays.equals(chunk, 0, read, ZEROS, 0, read);
+        for (int last = read - 1; !blank && last >= 0; last--) {
           if (chunk[last] != 0) {
             return start + last;
           }

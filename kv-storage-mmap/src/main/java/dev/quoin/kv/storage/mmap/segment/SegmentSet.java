@@ -81,11 +81,16 @@ public final class SegmentSet {
 
   @GuardedBy("this")
   private void rebuild(List<Segment> all) {
-    @Nullable Segment[] next = new Segment[8 * Integer.highestOneBit(all.size() + 1)];
-    for (Segment segment : all) {
-      next[position(next, segment.slot)] = segment;
-    }
-    segments = next;
+    segments = arrayOf(all);
     count = all.size();
+  }
+
+  /** Returns a table of these segments, for {@link #at(Segment[], long)}. */
+  public static @Nullable Segment[] arrayOf(List<Segment> all) {
+    @Nullable Segment[] table = new Segment[8 * Integer.highestOneBit(all.size() + 1)];
+    for (Segment segment : all) {
+      table[position(table, segment.slot)] = segment;
+    }
+    return table;
   }
 }
