@@ -68,6 +68,7 @@ record EngineReport(
             report
                 .title(title(size, durability))
                 .table(Summary.of(rounds.all(), size, durability, quick).table()));
+    forEachTable((size, durability) -> addOverhead(report, size, durability));
     notes().forEach(report::note);
     forEachTable((size, durability) -> report.figure(chart(size, durability)));
     if (!columns.isEmpty()) {
@@ -80,6 +81,16 @@ record EngineReport(
       report.ratios(ratios());
     }
     return report;
+  }
+
+  private void addOverhead(Report report, int size, Durability durability) {
+    List<List<String>> table =
+        Overhead.table(
+            Summary.of(rounds.all(), size, durability, quick),
+            direct || durability == Durability.SYNC);
+    if (!table.isEmpty()) {
+      report.title(Overhead.TITLE + ": " + title(size, durability)).table(table);
+    }
   }
 
   private void forEachTable(BiConsumer<Integer, Durability> action) {
@@ -110,7 +121,7 @@ record EngineReport(
     notes.add("Engines without * are used through Kv, with default settings.");
     if (!rounds.matching(Map.of(Label.WORKLOAD, Row.AGED.text())).isEmpty()) {
       notes.add(
-          "aged: every key was overwritten three times, without explicit compaction. Memory excludes the page cache.");
+          "aged: every key was overwritten three times, without explicit compaction. Memory includes RocksDB's block cache, but not the page cache, which the other engines use instead.");
     }
     Map<String, Set<String>> caveats = new LinkedHashMap<>();
     Map<String, Set<String>> skipped = new LinkedHashMap<>();

@@ -87,6 +87,21 @@ class EngineReportTest {
   }
 
   @Test
+  void overheadComparesEachEngineWithTheLibraryThatFlushesAsOften() {
+    direct = false;
+    rate("rocks", Row.GET, 80);
+    assertThat(report().report(List.of()).toString()).doesNotContain(Overhead.TITLE);
+    rate("rocksdb-raw", Row.GET, 100);
+    rate("lmdb", Row.PUT, 1);
+    rate("lmdb-fast", Row.PUT, 50);
+    rate("lmdb-raw", Row.PUT, 100);
+    String shown = report().report(List.of()).toString();
+    assertThat(shown.substring(shown.indexOf(Overhead.TITLE)))
+        .containsPattern("rocks +— +1.25x")
+        .containsPattern("lmdb-fast +2.00x +—");
+  }
+
+  @Test
   void summaryPrefersLessDiskAndIgnoresATinyLead() {
     add("mmap", Row.SETTLE, Metric.DISK, 100, 100);
     add("rocks", Row.SETTLE, Metric.DISK, 400, 400);
