@@ -215,7 +215,7 @@ final class IndexSaver {
   /** Makes everything durable that the file reflects, so that it is never ahead of the log. */
   private void syncLog() {
     context.log().checkWritable();
-    context.syncer().syncTo(context.log().appended());
+    context.syncer().syncForBackgroundWork();
   }
 
   /** Returns whether the disk has room for an index file, besides what the data may need. */

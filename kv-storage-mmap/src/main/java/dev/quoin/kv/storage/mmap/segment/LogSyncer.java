@@ -69,12 +69,17 @@ public final class LogSyncer {
   private void syncInBackground() {
     int ticket = gate.enter();
     try {
-      writeLock.lock(); // the write that found this run pending may not be visible yet
-      writeLock.unlock();
-      group.syncTo(log.appended());
+      syncForBackgroundWork();
     } finally {
       gate.leave(ticket);
     }
+  }
+
+  /** Blocks until all writes so far are durable. For rare background work: mapped appends go on. */
+  public void syncForBackgroundWork() {
+    writeLock.lock(); // the write that prompted this sync may not be visible yet
+    writeLock.unlock();
+    group.syncTo(log.appended());
   }
 
   /** Blocks until the log is durable up to {@code position}. */
