@@ -64,6 +64,12 @@ class ManualTest {
   }
 
   @Test
+  void performancePageHasTheCostOverTheBareLibraries() throws Exception {
+    Summary summary = Summary.of(results("overhead.json"), 1024, Durability.BUFFERED, false);
+    expectTable("overhead.json", Overhead.table(summary, false));
+  }
+
+  @Test
   void performancePageHasTheClusterTable() throws Exception {
     List<List<String>> rows = new ArrayList<>();
     rows.add(
