@@ -10,6 +10,7 @@ import dev.quoin.kv.core.operation.DeleteRangeOperation;
 import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.WriteAllOperation;
 import dev.quoin.kv.core.session.Receipt;
 import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.spi.message.Request;
@@ -112,6 +113,10 @@ final class KeyspaceWrites {
   private BitSet stripes(Operation operation) {
     if (operation instanceof Operation.OnKey one) {
       return StripedLocks.stripes(one.keyspace(), one.key());
+    } else if (operation instanceof WriteAllOperation all) {
+      BitSet stripes = StripedLocks.none();
+      all.forEach(write -> stripes.or(stripes(write)));
+      return stripes;
     }
     return operation instanceof BatchOperation several
         ? StripedLocks.stripes(several.keyspace(), several.writes())

@@ -124,7 +124,7 @@ public final class StoreService implements AutoCloseable {
           new EmbeddedWatches(store).revalidate((Request.Revalidate) request, deadline(context));
       case GET_ALL, GET_EXPIRY, LOAD, SCAN, COUNT ->
           reads(request).execute(request, deadline(context));
-      case PUT, UPDATE, DELETE, DELETE_RANGE, BATCH, TRANSACT -> write(context, request);
+      case PUT, UPDATE, DELETE, DELETE_RANGE, BATCH, WRITE_ALL, TRANSACT -> write(context, request);
       case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT ->
           new EmbeddedSnapshots(store).execute(context, request);
       case MANY -> many(context, (Request.Many) request);

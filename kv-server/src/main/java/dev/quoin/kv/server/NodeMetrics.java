@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Records a node's request metrics in a Micrometer registry: {@code quoin.server.requests} (latency
  * by kind and outcome), {@code quoin.server.queue} (time spent waiting for a thread), {@code
  * quoin.server.refused} (rejections by kind and reason), {@code quoin.server.together} (operations
- * within {@code many} requests), {@code quoin.server.defects} (internal errors), and gauges of the
- * current load.
+ * within {@code many}, {@code get_all} and {@code write_all} requests), {@code
+ * quoin.server.defects} (internal errors), and gauges of the current load.
  *
  * <p>Add an instance to {@link NodeParts#dispatchListeners}, start the node, and then call {@link
  * #watch}.
@@ -44,7 +44,8 @@ public final class NodeMetrics implements DispatchListener {
 
   private Counter together(String access) {
     return Counter.builder(PREFIX + "together")
-        .description("Reads and writes received inside requests of kind many")
+        .description(
+            "Reads and writes received inside requests of kind many, get_all and write_all")
         .tag("access", access)
         .register(registry);
   }

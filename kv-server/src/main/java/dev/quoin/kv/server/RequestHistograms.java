@@ -85,7 +85,8 @@ final class RequestHistograms implements MultiCollector {
           buckets[bucket] += inBucket;
           count += inBucket;
         }
-        reads += RequestKind.READS.contains(kind) ? count : 0;
+        // The keys of a getAll have been counted instead, because it may be many gets.
+        reads += RequestKind.READS.contains(kind) && kind != RequestKind.GET_ALL ? count : 0;
         writes += RequestKind.WRITES.contains(kind) ? count : 0;
         failures += outcome > 1 ? count : 0;
       }

@@ -70,6 +70,13 @@ record SampleRequests(String keyspace, Bytes key) {
           each(
               List.of(List.<Request>of(), List.of(put(), OWN.put()), List.of(OWN.get(), delete())),
               Request.Many::new);
+      case WRITE_ALL ->
+          each(
+              List.of(
+                  List.<Request>of(),
+                  List.of(put()),
+                  List.of(delete(), new Request.Delete(keyspace, OWN.key, DeleteOptions.ALWAYS))),
+              it -> new Request.WriteAll(keyspace, it));
       case TRANSACT -> transactions();
       case WATCH -> each(ranges, it -> new Request.Watch(keyspace, it, Bytes.EMPTY, false, 0));
       case GET_SHARD_MAP -> List.of(new Request.GetShardMap(0));

@@ -244,7 +244,9 @@ final class SideEffectsTest {
     for (int i = 0; i < requests.size(); i++) {
       Response part = responses.get(i);
       seen.add(part.getClass().getSimpleName());
-      if (part instanceof Response.Failed failed) {
+      if (part.equals(Request.WriteAll.LEFT_OUT)) {
+        continue; // It is audited when the client sends it again.
+      } else if (part instanceof Response.Failed failed) {
         assertThat(failed.code()).isNotEqualTo(ErrorCode.INTERNAL);
         seen.add(failed.code().name());
         if (failed.code() == ErrorCode.FORBIDDEN || writes(requests.get(i))) {

@@ -26,7 +26,7 @@ public final class Verbs {
       case BATCH -> Verb.BATCH;
       case SCAN -> Verb.SCAN;
       case COUNT -> Verb.COUNT;
-      case MANY -> Verb.MANY;
+      case MANY, WRITE_ALL -> Verb.MANY;
       case TRANSACT -> Verb.TRANSACT;
       case WATCH -> Verb.WATCH;
       case CREATE_KEYSPACE -> Verb.CREATE_KEYSPACE;

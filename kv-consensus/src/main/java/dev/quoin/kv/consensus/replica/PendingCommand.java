@@ -49,7 +49,7 @@ final class PendingCommand {
    */
   static PendingCommand of(Submission submission, long deadlineNanos, Completion completion) {
     Command command = submission.command();
-    if (CombinedWrites.accepts(command)) {
+    if (CombinedWrites.hasOnlyWrites(command)) {
       return new PendingCommand(
           submission, CombinedWrites.bytes(command), null, deadlineNanos, completion);
     }

@@ -102,7 +102,7 @@ public final class PendingEntry {
   /** Returns whether all commands are puts and deletes. */
   boolean hasOnlyWrites() {
     for (Submission submission : submissions) {
-      if (!CombinedWrites.accepts(submission.command())) {
+      if (!CombinedWrites.hasOnlyWrites(submission.command())) {
         return false;
       }
     }

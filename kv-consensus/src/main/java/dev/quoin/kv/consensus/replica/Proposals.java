@@ -156,7 +156,7 @@ final class Proposals {
 
   private void checkFits(Command command) {
     KeyspaceStateMachine machine = state.get();
-    if (!CombinedWrites.accepts(command)) {
+    if (!CombinedWrites.hasOnlyWrites(command)) {
       otherCommandNanos = clock.nanos();
       WriteCost.of(command)
           .check(machine == null ? EngineLimits.GUARANTEED_BATCH_BYTES : machine.maxBatchBytes());

@@ -10,6 +10,7 @@ import dev.quoin.kv.core.operation.ExpireOperation;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.TransactOperation;
+import dev.quoin.kv.core.operation.WriteAllOperation;
 import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.core.state.Cell;
 import java.util.List;
@@ -59,6 +60,8 @@ final class Growth {
       addEntry(put.keyspace(), put.key(), put.value().length(), !put.changesOneRecord());
     } else if (command instanceof Command.Traced traced) {
       add(traced.command());
+    } else if (command instanceof WriteAllOperation all) {
+      all.forEach(this::add);
     } else if (command instanceof BatchOperation batch) {
       for (Batch.Write write : batch.writes()) {
         if (write instanceof Batch.Put put) {

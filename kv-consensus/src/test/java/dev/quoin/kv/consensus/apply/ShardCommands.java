@@ -32,13 +32,16 @@ import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.ShardRole;
 import dev.quoin.kv.core.operation.TransactOperation;
 import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.core.operation.WriteAllOperation;
 import dev.quoin.kv.spi.message.Edit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Generates the commands of a Raft shard. It reads a replica, so that many of them take effect. */
 final class ShardCommands {
@@ -76,6 +79,7 @@ final class ShardCommands {
             this::put,
             steps::get,
             this::batch,
+            this::writeAll,
             () -> new TransactOperation(checks(), steps(), steps()),
             this::prepare,
             this::decide,
@@ -150,6 +154,22 @@ final class ShardCommands {
               : new Batch.Put(key, utf8("1"), expiry));
     }
     return new BatchOperation(choices.keyspace(), writes);
+  }
+
+  private Command writeAll() {
+    int keyspace = choices.keyspace();
+    List<Operation.@Nullable OnKey> writes = new ArrayList<>();
+    for (Bytes key : new LinkedHashSet<>(choices.upTo(4, choices::key))) {
+      writes.add(
+          switch (choices.below(4)) {
+            case 0 -> null;
+            case 1 -> new DeleteOperation(keyspace, key, Condition.ALWAYS);
+            default ->
+                new PutOperation(
+                    keyspace, key, utf8("1"), Condition.ALWAYS, choices.orEdge(lifespan()));
+          });
+    }
+    return new WriteAllOperation(writes);
   }
 
   private Command prepare() {

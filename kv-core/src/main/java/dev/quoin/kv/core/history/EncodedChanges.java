@@ -3,9 +3,11 @@ package dev.quoin.kv.core.history;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.core.operation.WriteAllOperation;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Response;
@@ -27,28 +29,43 @@ public final class EncodedChanges implements ChangeBlock {
   /** The approximate memory overhead of a block, and of each log entry that it refers to. */
   private static final int FIXED_BYTES = 128;
 
-  /** Marks a command that is not a referenced put in {@link Puts#offsets}. */
+  /** Marks a write that is not a referenced put in {@link Puts#offsets}. */
   public static final int NO_PUT = -1;
 
   /**
    * The puts of a log entry that took effect.
    *
    * @param time the hybrid time at which the entry was applied
-   * @param offsets for each command, the offset of its change within the entry, or {@link #NO_PUT}
+   * @param offsets for each command, or each write of a {@link WriteAllOperation}, the offset of
+   *     its change within the entry, or {@link #NO_PUT}
    */
   @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   public record Puts(long index, long time, Bytes payload, int[] offsets) {
+    /** Returns how many of the {@link #offsets} belong to a command. */
+    public static int slots(Command command) {
+      return command instanceof WriteAllOperation all ? all.writes().size() : 1;
+    }
+
+    /** Returns what one of a command's slots stands for, or null for a write that was left out. */
+    public static @Nullable Command at(Command command, int slot) {
+      return command instanceof WriteAllOperation all ? all.writes().get(slot) : command;
+    }
+
     private void addTo(List<StoredChange> changes) {
       List<Submission> commands = EntryCodec.decode(index, payload).submissions();
-      for (int ordinal = 0; ordinal < offsets.length; ordinal++) {
-        if (offsets[ordinal] != NO_PUT) {
-          PutOperation put = (PutOperation) commands.get(ordinal).command();
-          ValueHeader header =
-              new ValueHeader(index, ordinal, time, ValueHeader.NEVER)
-                  .withLifespan(put.lifespan(), ValueHeader.NEVER);
-          changes.add(
-              StoredChange.of(
-                  index, offsets[ordinal], put.keyspace(), put.key(), put.value(), header, null));
+      int next = 0;
+      for (int ordinal = 0; ordinal < commands.size(); ordinal++) {
+        Command command = commands.get(ordinal).command();
+        for (int slot = 0; slot < slots(command); slot++) {
+          int offset = offsets[next++];
+          if (offset != NO_PUT && at(command, slot) instanceof PutOperation put) {
+            ValueHeader header =
+                new ValueHeader(index, ordinal, time, ValueHeader.NEVER)
+                    .withLifespan(put.lifespan(), ValueHeader.NEVER);
+            changes.add(
+                StoredChange.of(
+                    index, offset, put.keyspace(), put.key(), put.value(), header, null));
+          }
         }
       }
     }

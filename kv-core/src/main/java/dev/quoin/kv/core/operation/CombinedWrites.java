@@ -45,8 +45,16 @@ public final class CombinedWrites {
     return write.keyspace() > 0 && length > 0 && length <= CommandCodec.MAX_KEY_BYTES;
   }
 
-  /** Returns the approximate encoded size of a command that this class {@link #accepts}. */
+  /** Returns whether a command consists only of writes that this class {@link #accepts}. */
+  public static boolean hasOnlyWrites(Command command) {
+    return accepts(command) || command instanceof WriteAllOperation;
+  }
+
+  /** Returns the approximate encoded size of a command that {@link #hasOnlyWrites}. */
   public static int bytes(Command write) {
+    if (write instanceof WriteAllOperation all) {
+      return WRITE_BYTES + all.bytes();
+    }
     int value = write instanceof PutOperation put ? put.value().length() : 0;
     return WRITE_BYTES + ((Operation.OnKey) write).key().length() + value;
   }
@@ -102,10 +110,8 @@ public final class CombinedWrites {
       if (hasSession) {
         CommandCodec.checkSequence(sequence, acknowledged, in);
       }
-      Operation write = Operation.Type.decode(in.octet(), in);
-      if (!accepts(write)) {
-        throw in.malformed("command type: " + write.type() + " (expected: PUT or DELETE)");
-      }
+      Operation write = Operation.Type.decodePutOrDelete(in.octet(), in);
+
       writes.add(new Submission(session, sequence, acknowledged, write));
     } while (in.remaining() > 0);
   }

@@ -32,7 +32,8 @@ public interface Operation extends Command {
     TRANSACT(12, TransactOperation::decode),
     LEASE(22, LeaseOperation::decode),
     EXPIRING_BATCH(25, BatchOperation::decodeExpiring),
-    BOUNDED_DELETE_RANGE(32, in -> DeleteRangeOperation.decode(in, true));
+    BOUNDED_DELETE_RANGE(32, in -> DeleteRangeOperation.decode(in, true)),
+    WRITE_ALL(35, WriteAllOperation::decode);
 
     private static final @Nullable Type[] BY_NUMBER = new Type[256];
 
@@ -60,6 +61,14 @@ public interface Operation extends Command {
       }
       return type.decoder.apply(in);
     }
+
+    /** Checks the type first, so that malformed input cannot nest commands without limit. */
+    static OnKey decodePutOrDelete(int number, BinaryReader in) {
+      if (number != PUT.number && number != DELETE.number) {
+        throw in.malformed("command type: " + number + " (expected: PUT or DELETE)");
+      }
+      return (OnKey) decode(number, in);
+    }
   }
 
   /** An operation on one key. Only these may be the steps of a transaction. */
@@ -84,6 +93,8 @@ public interface Operation extends Command {
     Operation operation =
         switch (RequestType.of(write)) {
           case BATCH -> BatchOperation.of(keyspace, (Request.Batch) write);
+          case WRITE_ALL ->
+              WriteAllOperation.of(keyspace, (Request.WriteAll) write, (part, valid) -> true);
           case DELETE_RANGE ->
               new DeleteRangeOperation(
                   keyspace.number(), ((Request.DeleteRange) write).range(), rangeLimit, true);

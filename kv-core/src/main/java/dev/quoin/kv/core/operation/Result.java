@@ -125,7 +125,8 @@ public sealed interface Result {
   record Measured(long count, long digest) implements Result {}
 
   /**
-   * A transaction, or one group's part of it, was executed or prepared.
+   * A transaction, or one group's part of it, was executed or prepared; or a {@link
+   * WriteAllOperation} was executed.
    *
    * @param failedCheck the index of the check that failed, or {@link #ALL_HOLD}
    * @param results the results of measuring checks, followed by one result for each step
@@ -149,9 +150,11 @@ public sealed interface Result {
 
     @Override
     public Response toResponse(Request request) {
-      return RequestType.of(request) == RequestType.TRANSACT
-          ? toTransactResponse((Request.Transact) request)
-          : Response.Done.INSTANCE;
+      return switch (RequestType.of(request)) {
+        case TRANSACT -> toTransactResponse((Request.Transact) request);
+        case WRITE_ALL -> WriteAllOperation.respond((Request.WriteAll) request, results);
+        default -> Response.Done.INSTANCE;
+      };
     }
 
     /** Returns the response to the transaction that produced this result. */

@@ -122,7 +122,7 @@ public final class ResultCodec {
 
   private static void transacted(Result.Transacted transacted, BinaryWriter out) {
     out.number(transacted.failedCheck() + 1);
-    out.list(transacted.results(), part -> out.bytes(encode(part)));
+    out.list(transacted.results(), part -> encodeNested(part, out));
   }
 
   /** Throws INVALID_ARGUMENT, with the offset, for malformed input; or FORMAT_TOO_NEW. */

@@ -3,6 +3,7 @@ package dev.quoin.kv.core.state;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.WriteAllOperation;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
@@ -38,6 +39,7 @@ public final class EmptyKeyspace {
     checkKeys(request);
     return switch (RequestType.of(request)) {
       case UPDATE -> new Result.Updated(null, 0);
+      case WRITE_ALL -> WriteAllOperation.noneExecuted((Request.WriteAll) request);
       case DELETE ->
           ((Request.Delete) request).options().expectedVersion() == null
               ? new Result.Deleted(0, false)

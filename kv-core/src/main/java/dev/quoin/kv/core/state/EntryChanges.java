@@ -5,8 +5,10 @@ import dev.quoin.kv.core.entry.Lifespan;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.history.ChangeBlock;
 import dev.quoin.kv.core.history.EncodedChanges;
+import dev.quoin.kv.core.history.EncodedChanges.Puts;
 import dev.quoin.kv.core.history.PreviousValues;
 import dev.quoin.kv.core.history.StoredChange;
+import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.StoredEntry;
@@ -23,10 +25,11 @@ final class EntryChanges {
   /** The size from which a log entry outweighs the overhead of a reference to it. */
   private static final int MIN_REFERENCED_BYTES = 512;
 
+  private static final int NO_SLOT = -1;
   private static final LogEntry NO_ENTRY = new LogEntry(0, 0, List.of());
 
   private List<StoredChange> changes = new ArrayList<>();
-  private final List<EncodedChanges.Puts> puts = new ArrayList<>();
+  private final List<Puts> puts = new ArrayList<>();
   private PreviousValues previousValues = new PreviousValues();
   private LogEntry entry = NO_ENTRY;
   private int offset;
@@ -34,6 +37,12 @@ final class EntryChanges {
 
   /** The offsets of the current entry's referenced puts, or null if it has none yet. */
   private int @Nullable [] offsets;
+
+  // The search for the slots of puts, which come in order: the command that it has reached, that
+  // command's first index in offsets, and its next slot.
+  private int ordinal;
+  private int firstSlot;
+  private int nextSlot;
 
   // How much of each list is in the engine.
   private int writtenChanges;
@@ -44,6 +53,9 @@ final class EntryChanges {
     entry = next;
     offset = 0;
     offsets = null;
+    ordinal = 0;
+    firstSlot = 0;
+    nextSlot = 0;
   }
 
   boolean keepsPrevious() {
@@ -62,26 +74,39 @@ final class EntryChanges {
       @Nullable Bytes value,
       ValueHeader header,
       @Nullable StoredEntry previous) {
-    if (value != null && previous == null && isDescribedByEntry(header.ordinal())) {
+    int slot = value == null || previous != null ? NO_SLOT : slotOf(header.ordinal(), key);
+    if (slot != NO_SLOT) {
       if (offsets == null) {
-        offsets = new int[entry.submissions().size()];
+        offsets =
+            new int
+                [entry.submissions().stream().mapToInt(each -> Puts.slots(each.command())).sum()];
         Arrays.fill(offsets, EncodedChanges.NO_PUT);
-        puts.add(
-            new EncodedChanges.Puts(entry.index(), header.timestamp(), entry.payload(), offsets));
+        puts.add(new Puts(entry.index(), header.timestamp(), entry.payload(), offsets));
       }
-      offsets[header.ordinal()] = offset++;
+      offsets[slot] = offset++;
     } else {
       Bytes before = previous == null ? null : previousValues.keep(previous.value());
       changes.add(StoredChange.of(entry.index(), offset++, keyspace, key, value, header, before));
     }
   }
 
-  /** Returns whether the change that a command makes follows from the log entry alone. */
-  private boolean isDescribedByEntry(int ordinal) {
-    return !keepsPrevious
-        && entry.payload().length() >= MIN_REFERENCED_BYTES
-        && entry.submissions().get(ordinal).command() instanceof PutOperation put
-        && put.lifespan() != Lifespan.KEPT;
+  /** Returns the index in {@link #offsets} of a put, if its change follows from the entry alone. */
+  private int slotOf(int commandOrdinal, Bytes key) {
+    if (keepsPrevious || entry.payload().length() < MIN_REFERENCED_BYTES) {
+      return NO_SLOT;
+    }
+    for (; ordinal < commandOrdinal; ordinal++) {
+      firstSlot += Puts.slots(entry.submissions().get(ordinal).command());
+      nextSlot = 0;
+    }
+    Command command = entry.submissions().get(ordinal).command();
+    while (nextSlot < Puts.slots(command)) {
+      int slot = nextSlot++;
+      if (Puts.at(command, slot) instanceof PutOperation put && put.key().equals(key)) {
+        return put.lifespan() == Lifespan.KEPT ? NO_SLOT : firstSlot + slot;
+      }
+    }
+    return NO_SLOT;
   }
 
   /** Marks the last change as an expiry. */

@@ -27,6 +27,7 @@ import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.operation.StaleRecords;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.core.operation.WriteAllOperation;
 import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.core.session.ReplicaSessions;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -694,7 +695,9 @@ public final class KeyspaceStateMachine {
     } else if (command instanceof Command.TwoPhase part) {
       return transactions.execute(part, now, overlay);
     } else if (transactions.isLocked(command, now)) {
-      return new Result.Locked();
+      return command instanceof WriteAllOperation all
+          ? all.without(write -> transactions.isLocked(write, now)).execute(overlay)
+          : new Result.Locked();
     }
     return ((Operation) command).execute(overlay);
   }

@@ -220,9 +220,10 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
       return null;
     }
     Responder filtered = ReadableKeys.of(request, rights, responder);
-    if (type == RequestType.MANY && accounts.isConfirmed()) {
+    if (type == RequestType.WRITE_ALL || (type == RequestType.MANY && accounts.isConfirmed())) {
       PartialAuthorization selection =
-          PartialAuthorization.of((Request.Many) request, rights, who.name());
+          PartialAuthorization.of(
+              request, rights, missing -> accounts.rejection(forbidden(who.name(), missing)));
       if (selection != null) {
         return selection.admitted(
             arrival.context(), audit.auditAlways(arrival.context(), request, filtered));
@@ -252,6 +253,10 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
 
   /** {@link Accounts} checks this exactly, but earlier releases and other clients send a delete. */
   private boolean deletesLastAdministrator(Request request) {
+    if (request instanceof Request.WriteAll all) {
+      return all.keyspace().equals(Accounts.KEYSPACE)
+          && all.writes().stream().anyMatch(this::deletesLastAdministrator);
+    }
     AccountTable known = accounts.table();
     return request instanceof Request.Delete delete
         && delete.keyspace().equals(Accounts.KEYSPACE)

@@ -137,16 +137,19 @@ final class AuditLog implements AutoCloseable {
       return;
     }
     switch (RequestType.of(request)) {
-      case MANY -> {
+      case MANY, WRITE_ALL -> {
         List<Request> parts = RequestType.parts(request);
         Origin partOrigin = origin;
         for (int i = 0; i < parts.size(); i++) {
           Response partResponse =
               response instanceof Response.Many answers ? answers.responses().get(i) : response;
-          if (isAudited(parts.get(i)) || isDenied(partResponse)) {
+          // The client sends a write that was left out again, and it is recorded then.
+          if (isDenied(partResponse)
+              || (isAudited(parts.get(i)) && !partResponse.equals(Request.WriteAll.LEFT_OUT))) {
             record(parts.get(i), partResponse, partOrigin);
           }
-          partOrigin = parts.get(i).isWrite() ? partOrigin.next() : partOrigin;
+          boolean isNumbered = request instanceof Request.Many && parts.get(i).isWrite();
+          partOrigin = isNumbered ? partOrigin.next() : partOrigin;
         }
       }
       case READ_SNAPSHOT -> record(((Request.ReadSnapshot) request).read(), response, origin);
@@ -155,7 +158,7 @@ final class AuditLog implements AutoCloseable {
               .forEach(
                   (keyspace, keys) -> {
                     Map<String, Object> fields = commonFields(request, keyspace, origin);
-                    addKeys(keys, fields);
+                    addKeys(keys, SHOWN_KEYS, fields);
                     write(fields, response);
                   });
       default -> {
@@ -244,7 +247,9 @@ final class AuditLog implements AutoCloseable {
       fields.put("action", ((Request.ChangeNode) request).change().name().toLowerCase(Locale.ROOT));
       fields.put("node", ((Request.ChangeNode) request).node());
     } else if (type.scope() == RequestType.Scope.KEYS) {
-      addKeys(RequestType.keys(request), fields);
+      // A getAll may be the gets of many callers, none of which may go unrecorded.
+      int shown = type == RequestType.GET_ALL ? Request.WriteAll.MAX_WRITES : SHOWN_KEYS;
+      addKeys(RequestType.keys(request), shown, fields);
     } else if (key != null) {
       fields.put("key", text(key));
     } else if (range != null) {
@@ -253,8 +258,8 @@ final class AuditLog implements AutoCloseable {
     }
   }
 
-  private static void addKeys(List<Bytes> keys, Map<String, Object> fields) {
-    fields.put("keys", keys.stream().limit(SHOWN_KEYS).map(AuditLog::text).toList());
+  private static void addKeys(List<Bytes> keys, int shown, Map<String, Object> fields) {
+    fields.put("keys", keys.stream().limit(shown).map(AuditLog::text).toList());
     fields.put("count", keys.size());
   }
 

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.RequestService;
+import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -213,7 +214,9 @@ final class Call implements RequestService.Write {
     if (begun || failure == null) {
       dispatcher.listener().ended(kind, failure, queuedNanos, nanos);
       dispatcher.slow().ended(request, responder, failure, nanos, now);
-      if (kind == RequestKind.MANY) {
+      if (kind == RequestKind.GET_ALL) {
+        dispatcher.listener().endedTogether(RequestKeys.count(request), 0);
+      } else if (kind.type().hasIndependentParts()) {
         List<Request> parts = RequestType.parts(request);
         int writes = 0;
         for (Request part : parts) {

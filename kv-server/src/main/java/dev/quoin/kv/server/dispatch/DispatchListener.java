@@ -22,7 +22,8 @@ public interface DispatchListener {
   default void ended(RequestKind kind, @Nullable ErrorCode failure, long queuedNanos, long nanos) {}
 
   /**
-   * Called when a {@link RequestKind#MANY} request ends, in addition to {@link #ended}.
+   * Called when a {@link RequestKind#MANY}, {@link RequestKind#GET_ALL} or {@link
+   * RequestKind#WRITE_ALL} request ends, in addition to {@link #ended}.
    *
    * @param reads the number of reads in the request
    * @param writes the number of writes in the request

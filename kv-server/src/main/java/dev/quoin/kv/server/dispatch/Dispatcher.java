@@ -243,7 +243,7 @@ public final class Dispatcher implements RequestHandler {
           case SCAN -> Math.min(((Request.Scan) request).scan().pageBytes(), MAX_PAGE_BYTES);
           case MANY -> OVERHEAD_BYTES * RequestKeys.count(request);
           // These are copied at least once more before they reach the engine.
-          case BATCH, TRANSACT -> own + KEY_BYTES * RequestKeys.count(request);
+          case BATCH, WRITE_ALL, TRANSACT -> own + KEY_BYTES * RequestKeys.count(request);
           default -> KEY_BYTES * RequestKeys.count(request);
         };
     return Math.max(own, Math.min(own + more, maxEstimatedBytes));

@@ -44,7 +44,8 @@ public enum RequestKind {
   READ_SNAPSHOT,
   CLOSE_SNAPSHOT,
   LOAD,
-  REVALIDATE;
+  REVALIDATE,
+  WRITE_ALL;
 
   /** The kinds that read entries. */
   public static final Set<RequestKind> READS =
@@ -79,7 +80,7 @@ public enum RequestKind {
 
   /** Returns whether the kind counts as traffic in the overview and in the list of slow calls. */
   public boolean isDataRequest() {
-    return this == MANY || READS.contains(this) || WRITES.contains(this);
+    return type.hasIndependentParts() || READS.contains(this) || WRITES.contains(this);
   }
 
   /** Returns whether the request may take too long to run on an event loop. */

@@ -13,13 +13,18 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Arrival;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The requests of a batch are authorized individually. */
 final class PartialAuthorizationTest {
   private static final Response WRITTEN = new Response.Written(new Version(7, 0));
   private static final RequestContext NO_SESSION = RequestContext.until(1);
+
+  private static final Function<String, KvException> DENY =
+      missing -> AccessControl.forbidden("ann", missing);
 
   private final FakeResponder caller = new FakeResponder();
 
@@ -30,7 +35,17 @@ final class PartialAuthorizationTest {
   private static PartialAuthorization select(String... keyspaces) {
     Request.Many many =
         new Request.Many(Stream.of(keyspaces).map(PartialAuthorizationTest::put).toList());
-    return PartialAuthorization.of(many, new Rights(List.of(Grant.parse("write:mine"))), "ann");
+    return PartialAuthorization.of(many, new Rights(List.of(Grant.parse("write:mine"))), DENY);
+  }
+
+  private @Nullable Arrival admitAll(String... keys) {
+    List<Request> writes =
+        Stream.of(keys)
+            .<Request>map(key -> new Request.Put("a", utf8(key), utf8("v"), PutOptions.ALWAYS))
+            .toList();
+    Rights rights = new Rights(List.of(Grant.parse("write:a/mine")));
+    return PartialAuthorization.of(new Request.WriteAll("a", writes), rights, DENY)
+        .admitted(NO_SESSION.withSession(5, 1, 0), caller);
   }
 
   private List<Object> results() {
@@ -68,6 +83,23 @@ final class PartialAuthorizationTest {
     assertThat(select("mine", "other").admitted(session, caller)).isNull();
     assertThat(caller.answers()).isEmpty();
     assertThat(caller.ends()).isOne();
+    assertThat(caller.code()).isEqualTo(ErrorCode.FORBIDDEN);
+  }
+
+  @Test
+  void forbiddenWritesOfAWriteAllKeepTheirPositionsAndAnEarlierResult() {
+    Arrival admitted = admitAll("other1", "mine", "other2");
+    assertThat(((Request.WriteAll) admitted.request()).excluded()).containsExactlyInAnyOrder(0, 2);
+    // An earlier attempt, which still had the right, has applied the last write.
+    admitted
+        .responder()
+        .answer(new Response.Many(List.of(Request.WriteAll.LEFT_OUT, WRITTEN, WRITTEN)), true);
+    assertThat(results()).containsExactly(ErrorCode.FORBIDDEN, WRITTEN, WRITTEN);
+  }
+
+  @Test
+  void fullyForbiddenWriteAllFailsAsAWholeBecauseAnEarlierAttemptMayBeInDoubt() {
+    assertThat(admitAll("other1", "other2")).isNull();
     assertThat(caller.code()).isEqualTo(ErrorCode.FORBIDDEN);
   }
 }

@@ -3,10 +3,12 @@ package dev.quoin.kv.server.access;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
@@ -77,11 +79,13 @@ final class TransactionAccessTest {
         .isEqualTo("read:a");
   }
 
-  private static List<String> auditLines(Path directory, Request.Transact request, Response answer)
+  private static List<String> auditLines(Path directory, Request request, Response answer)
       throws IOException {
     Path file = directory.resolve("audit.log");
     try (AuditLog log =
-        AuditLog.open(new SecurityConfig.Audit(file, false, 1 << 20, 1), Platform.system())) {
+        AuditLog.open(
+            new SecurityConfig.Audit(file, request instanceof Request.GetAll, 1 << 20, 1),
+            Platform.system())) {
       Responder audited = log.auditIfNeeded(RequestContext.until(0), request, new FakeResponder());
       if (answer instanceof Response.Failed failed) {
         audited.fail(failed.toException());
@@ -154,5 +158,31 @@ final class TransactionAccessTest {
                 new Request.Transact(List.of(ONE), List.of(GET), List.of()),
                 new Response.Transacted(-1, List.of(Response.Found.NOTHING))))
         .isEmpty();
+  }
+
+  @Test
+  void batchedWritesAreAuditedSinglyOnceTheyAreExecuted(@TempDir Path directory)
+      throws IOException {
+    Request delete = new Request.Delete("a", utf8("y"), DeleteOptions.ALWAYS);
+    Response denied = new Response.Failed(ErrorCode.FORBIDDEN, Outcome.NOT_APPLIED, "no");
+    Response answer =
+        new Response.Many(List.of(Response.Done.INSTANCE, Request.WriteAll.LEFT_OUT, denied));
+    assertThat(auditLines(directory, new Request.WriteAll("a", List.of(PUT, PUT, delete)), answer))
+        .containsExactly(
+            "\"put\",\"keyspace\":\"a\",\"key\":\"x\",\"end\":\"OK\"",
+            "\"delete\",\"keyspace\":\"a\",\"key\":\"y\",\"end\":\"FORBIDDEN\"");
+  }
+
+  @Test
+  void batchedGetsAreAuditedWithEveryKey(@TempDir Path directory) throws IOException {
+    List<Bytes> keys = IntStream.range(0, 200).mapToObj(i -> utf8("y" + i)).toList();
+    assertThat(
+            auditLines(
+                directory,
+                new Request.GetAll("a", keys, ReadOptions.DEFAULT),
+                new Response.Entries(List.of())))
+        .singleElement()
+        .asString()
+        .contains("\"y199\"],\"count\":200");
   }
 }

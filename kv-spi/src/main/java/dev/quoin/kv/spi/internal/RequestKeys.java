@@ -23,7 +23,7 @@ public final class RequestKeys {
     return switch (RequestType.of(request)) {
       case GET_ALL -> ((Request.GetAll) request).keys().size();
       case BATCH -> ((Request.Batch) request).batch().writes().size();
-      case MANY -> ((Request.Many) request).requests().size();
+      case MANY, WRITE_ALL -> RequestType.parts(request).size();
       case READ_SNAPSHOT -> count(((Request.ReadSnapshot) request).read());
       case TRANSACT -> {
         Request.Transact transact = (Request.Transact) request;

@@ -53,7 +53,9 @@ public enum Feature {
   NEAR_CACHES(16, 2048, "near caches"),
 
   /** A transaction over several shards reads at one instant, and its locks also delay expiries. */
-  LOGGED_EXPIRY(17, 0, "locks on expiries");
+  LOGGED_EXPIRY(17, 0, "locks on expiries"),
+  /** Independent puts and deletes as one request, one log command and one result of a session. */
+  WRITE_ALL(18, 4096, "batched puts and deletes");
 
   /** The feature level of preview 1. */
   public static final int FIRST_LEVEL = 1;

@@ -4,12 +4,16 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.DeleteOptions;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,8 +46,8 @@ public sealed interface Request {
   }
 
   /**
-   * Returns the key of this request. For a batch, whose keys share one route, that is the first
-   * key. Returns null for a read of several keys, a range request, or a request without a key.
+   * Returns the key of this request. For several writes in one shard, that is the first key.
+   * Returns null for a read of several keys, a range request, or a request without a key.
    */
   default @Nullable Bytes key() {
     return null;
@@ -258,6 +262,117 @@ public sealed interface Request {
       for (dev.quoin.kv.Batch.Write write : batch.writes()) {
         bytes += write.key().length();
         bytes += write instanceof dev.quoin.kv.Batch.Put put ? put.value().length() : 0;
+      }
+      return bytes;
+    }
+  }
+
+  /**
+   * Executes independent puts and deletes in one shard as one write, with one sequence number. The
+   * response is {@link Response.Many}, in the order of the writes. A {@link Response.Failed} in it
+   * means that no attempt of this request has applied that write, or ever will.
+   *
+   * <p>The node answers {@link #LEFT_OUT} for a write that is invalid, over its quota or locked, or
+   * that repeats a key, and for all writes if their keys are in several shards. The client then
+   * sends that write by itself. A request without writes only asks whether the node and its cluster
+   * support this type.
+   *
+   * @param keyspace the name of the keyspace
+   * @param writes the writes, each of which {@link #mayHave} accepts
+   * @param excluded the positions of the writes that the node must leave out because the user may
+   *     not make them. The node sets this field, so transports do not carry it
+   */
+  record WriteAll(String keyspace, List<Request> writes, Set<Integer> excluded) implements Write {
+    /** The maximum number of writes that a node accepts. */
+    public static final int MAX_WRITES = 4096;
+
+    /** The maximum total size of the keys and values that a node accepts. */
+    public static final int MAX_BYTES = 1 << 20;
+
+    /** The response to a write that the client must send again by itself. */
+    public static final Response.Failed LEFT_OUT =
+        new Response.Failed(
+            ErrorCode.CONFLICT, Outcome.NOT_APPLIED, "the write was left out; send it by itself");
+
+    /** Copies the collections. Throws an IllegalArgumentException if a write is not allowed. */
+    public WriteAll {
+      writes = List.copyOf(writes);
+      excluded = Set.copyOf(excluded);
+      for (Request write : writes) {
+        if (!mayHave(write) || !keyspace.equals(write.keyspace())) {
+          throw new IllegalArgumentException(
+              "WriteAll can contain only unconditional puts and deletes of keyspace " + keyspace);
+        }
+      }
+    }
+
+    /** Creates a request that excludes no write. */
+    public WriteAll(String keyspace, List<Request> writes) {
+      this(keyspace, writes, Set.of());
+    }
+
+    /** Returns the request for the writes of a batch, which is how transports may encode them. */
+    public static WriteAll of(Request.Batch batch) {
+      String keyspace = batch.keyspace();
+      List<Request> writes = new ArrayList<>(batch.batch().writes().size());
+      for (dev.quoin.kv.Batch.Write write : batch.batch().writes()) {
+        writes.add(
+            write instanceof dev.quoin.kv.Batch.Put put
+                ? new Put(keyspace, put.key(), put.value(), PutOptions.ALWAYS.expires(put.expiry()))
+                : new Delete(keyspace, write.key(), DeleteOptions.ALWAYS));
+      }
+      return new WriteAll(keyspace, writes);
+    }
+
+    /** Returns a batch of the same writes. This is the inverse of {@link #of}. */
+    public Request.Batch toBatch() {
+      dev.quoin.kv.Batch.Builder batch = dev.quoin.kv.Batch.builder();
+      for (Request write : writes) {
+        if (write instanceof Put put) {
+          batch.put(put.key(), put.value(), put.options().expiry());
+        } else {
+          batch.delete(((Delete) write).key());
+        }
+      }
+      return new Request.Batch(keyspace, batch.build());
+    }
+
+    /** Returns whether a request is a put or delete without a condition or an acknowledgement. */
+    public static boolean mayHave(Request request) {
+      if (request instanceof Put put) {
+        PutOptions options = put.options();
+        return !options.mustBeAbsent()
+            && options.expectedVersion() == null
+            && options.acknowledgement() == null;
+      }
+      return request instanceof Delete delete && delete.options().equals(DeleteOptions.ALWAYS);
+    }
+
+    /** Returns whether the write at a position is {@linkplain #excluded excluded}. */
+    public boolean isExcluded(int position) {
+      return !excluded.isEmpty() && excluded.contains(position);
+    }
+
+    @Override
+    public boolean makesKeyspace() {
+      for (int i = 0; i < writes.size(); i++) {
+        if (writes.get(i).makesKeyspace() && !isExcluded(i)) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    @Override
+    public @Nullable Bytes key() {
+      return writes.isEmpty() ? null : writes.get(0).key();
+    }
+
+    @Override
+    public long bytes() {
+      long bytes = 0;
+      for (Request write : writes) {
+        bytes += write.bytes();
       }
       return bytes;
     }
@@ -610,15 +725,8 @@ public sealed interface Request {
     }
 
     private static boolean isAllowed(Request part) {
-      return switch (RequestType.of(part)) {
-        case GET, UPDATE -> true;
-        case PUT -> {
-          PutOptions options = ((Put) part).options();
-          yield options.equals(PutOptions.ALWAYS.expires(options.expiry()));
-        }
-        case DELETE -> ((Delete) part).options().equals(DeleteOptions.ALWAYS);
-        default -> false;
-      };
+      RequestType type = RequestType.of(part);
+      return type == RequestType.GET || type == RequestType.UPDATE || WriteAll.mayHave(part);
     }
 
     /** Returns the parts of both branches. */

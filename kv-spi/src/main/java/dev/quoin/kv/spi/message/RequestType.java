@@ -64,7 +64,8 @@ public enum RequestType {
       Request.CloseSnapshot.class, Scope.STORE, Access.ANY_USER, Cost.LONG, Feature.SNAPSHOTS),
   LOAD(Request.Load.class, Scope.KEY, Access.READ, Cost.SHORT, Feature.NEAR_CACHES),
   REVALIDATE(
-      Request.Revalidate.class, Scope.STORE, Access.READ_SOME, Cost.LONG, Feature.NEAR_CACHES);
+      Request.Revalidate.class, Scope.STORE, Access.READ_SOME, Cost.LONG, Feature.NEAR_CACHES),
+  WRITE_ALL(Request.WriteAll.class, Scope.PARTS, Access.OF_PARTS, Cost.SHORT, Feature.WRITE_ALL);
 
   /** The data that a request addresses. */
   public enum Scope {
@@ -163,6 +164,11 @@ public enum RequestType {
     return scope != Scope.NODE && scope != Scope.STORE;
   }
 
+  /** Returns whether the request only carries other requests, which succeed or fail separately. */
+  public boolean hasIndependentParts() {
+    return this == MANY || this == WRITE_ALL;
+  }
+
   /** Returns whether the request may take too long to run on an event loop. */
   public boolean takesLong() {
     return cost != Cost.SHORT;
@@ -189,6 +195,7 @@ public enum RequestType {
   public static List<Request> parts(Request request) {
     return switch (of(request)) {
       case MANY -> ((Request.Many) request).requests();
+      case WRITE_ALL -> ((Request.WriteAll) request).writes();
       case TRANSACT -> ((Request.Transact) request).parts();
       case READ_SNAPSHOT -> List.of(((Request.ReadSnapshot) request).read());
       default -> List.of();

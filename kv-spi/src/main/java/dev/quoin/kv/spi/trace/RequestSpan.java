@@ -34,7 +34,7 @@ public final class RequestSpan {
 
   private static int size(Request request) {
     RequestType type = RequestType.of(request);
-    return type == RequestType.MANY
+    return type.hasIndependentParts()
         ? RequestType.parts(request).size()
         : type.scope() == RequestType.Scope.KEYS ? RequestType.keys(request).size() : 1;
   }

@@ -1,11 +1,9 @@
 package dev.quoin.kv.consensus.cluster.requests;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
-import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.transaction.TransactionCoordinator;
 import dev.quoin.kv.consensus.transaction.TransactionPlan;
 import dev.quoin.kv.core.RequestService;
@@ -17,7 +15,6 @@ import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -50,6 +47,7 @@ public final class ClusterRequests implements RequestService {
   private final ClusterWatches watches;
   private final CatalogBarrier barrier;
   private final UnknownKeyspaces unknown;
+  private final KeyWrites writes;
   private final ClusterSnapshots snapshots;
 
   /** The value limit of new keyspaces, and the count at which writes stop creating them. */
@@ -87,6 +85,7 @@ public final class ClusterRequests implements RequestService {
     this.transactions = new TransactionCoordinator(cluster, clock);
     this.barrier = new CatalogBarrier(cluster);
     this.unknown = new UnknownKeyspaces(cluster, catalog, barrier, keyspaces.maxCount());
+    this.writes = new KeyWrites(shards, unknown);
     this.snapshots = new ClusterSnapshots(cluster, shards, barrier, clock, executor);
     this.watches = new ClusterWatches(shards, unknown, barrier, clock);
   }
@@ -106,7 +105,7 @@ public final class ClusterRequests implements RequestService {
   }
 
   /** Passes the outcome of a whole request to its caller. */
-  private record Reply(RoutingContext routing, Caller caller) implements DirectWrite.Receiver {
+  private record Reply(RoutingContext routing, Caller caller) implements Receiver {
     @Override
     public void answer(Answer answer) {
       caller.answer(routing.envelope(answer));
@@ -118,44 +117,40 @@ public final class ClusterRequests implements RequestService {
     }
   }
 
-  private void start(RoutingContext routing, Request request, DirectWrite.Receiver receiver) {
+  /**
+   * Starts a request, or a part of a {@link Request.Many}, if the cluster has its features. Only
+   * the current catalog can deny that, because a client remembers the answer and, for leases, falls
+   * back to smaller fencing tokens.
+   */
+  private void start(RoutingContext routing, Request request, Receiver receiver) {
     RequestType type = RequestType.of(request);
-    boolean isPutOrDelete = type == RequestType.PUT || type == RequestType.DELETE;
     if (type == RequestType.MANY) {
       Burst.run(() -> many(routing, (Request.Many) request, receiver));
-    } else if (!isPutOrDelete || !writeDirectly(routing, request, receiver)) {
-      route(routing, request, receiver);
+    } else if (!type.accessesEntries() || shards.missingFeature(request) == null) {
+      dispatch(routing, request, receiver);
+    } else {
+      receiver.after(
+          barrier.pass(routing.deadlineNanos()),
+          current -> {
+            shards.checkFeatures(request);
+            dispatch(routing.withMap(shards.map()), request, receiver);
+          });
     }
   }
 
-  private boolean writeDirectly(
-      RoutingContext routing, Request write, DirectWrite.Receiver receiver) {
-    KeyspaceRoute keyspace = routing.map().keyspaces().get(write.keyspace());
-    if (keyspace == null || cutovers.redirect(routing, write) != null) {
-      return false;
-    }
-    Bytes key = Objects.requireNonNull(write.key());
-    Shard shard = shards.directTarget(routing, routing.map().shard(keyspace, key));
-    if (shard == null) {
-      return false;
-    }
-    Operation operation = Operation.step(keyspace, write);
-    shards.checkFeatures(write);
-    shards.checkQuota(keyspace, write, operation);
-    DirectWrite direct = new DirectWrite(this, routing, shard.group(), write, receiver);
-    return shard.trySubmit(routing.submission(operation), routing.deadlineNanos(), direct);
-  }
-
-  /** The general path, on which a request waits, is forwarded or redirected, and crosses splits. */
-  void route(RoutingContext routing, Request request, DirectWrite.Receiver receiver) {
+  private void dispatch(RoutingContext routing, Request request, Receiver receiver) {
     try {
-      receiver.await(
-          cutovers.isBehind(routing, request)
-              ? barrier
-                  .pass(routing.deadlineNanos())
-                  .thenCompose(
-                      current -> answerAcrossSplits(routing.withMap(shards.map()), request))
-              : answerAcrossSplits(routing, request));
+      switch (RequestType.of(request)) {
+        case PUT, UPDATE, DELETE, BATCH, WRITE_ALL -> writes.start(routing, request, receiver);
+        default ->
+            receiver.await(
+                cutovers.isBehind(routing, request)
+                    ? barrier
+                        .pass(routing.deadlineNanos())
+                        .thenCompose(
+                            current -> answerAcrossSplits(routing.withMap(shards.map()), request))
+                    : answerAcrossSplits(routing, request));
+      }
     } catch (KvException e) {
       receiver.fail(e);
     }
@@ -217,8 +212,6 @@ public final class ClusterRequests implements RequestService {
     return switch (type) {
       case REVALIDATE -> watches.revalidate(routing, (Request.Revalidate) request);
       case GET, GET_EXPIRY, LOAD -> readKey(routing, request);
-      case PUT, UPDATE, DELETE, BATCH -> writeKeys(routing, request);
-
       case TRANSACT -> transact(routing, (Request.Transact) request);
       case WATCH -> watches.watch(routing, (Request.Watch) request);
       case GET_ALL -> multiShard.getAll(routing, (Request.GetAll) request);
@@ -247,7 +240,18 @@ public final class ClusterRequests implements RequestService {
       case CLOSE_SNAPSHOT -> completed(snapshots.close(routing, (Request.CloseSnapshot) request));
       case GET_SHARD_MAP -> completed(catalog.map(routing, (Request.GetShardMap) request));
       case LIST_KEYSPACES -> completed(CatalogOperations.keyspaces(routing));
-      case MANY, PING, DESCRIBE, LIST_REPLICAS, SCAN, GET_OVERVIEW, EXPORT ->
+      case PUT,
+          UPDATE,
+          DELETE,
+          BATCH,
+          WRITE_ALL,
+          MANY,
+          PING,
+          DESCRIBE,
+          LIST_REPLICAS,
+          SCAN,
+          GET_OVERVIEW,
+          EXPORT ->
           throw new IllegalStateException(type.label() + " must be handled before this point");
     };
   }
@@ -286,7 +290,7 @@ public final class ClusterRequests implements RequestService {
   private CompletableFuture<Answer> readKey(RoutingContext routing, Request read) {
     KeyspaceRoute keyspace = routing.keyspace(String.valueOf(read.keyspace()));
     Query query = Query.of(keyspace, read);
-    shards.checkFeatures(read);
+
     if (query instanceof Query.Load) {
       shards.checkOrdered(keyspace, "near caches");
     }
@@ -295,18 +299,6 @@ public final class ClusterRequests implements RequestService {
         routing.map().shard(keyspace, Objects.requireNonNull(read.key())),
         query,
         shards.consistency(keyspace, read.consistency()));
-  }
-
-  /** Executes a write whose keys share one route, and therefore one shard. */
-  private CompletableFuture<Answer> writeKeys(RoutingContext routing, Request write) {
-    KeyspaceRoute keyspace = routing.keyspace(String.valueOf(write.keyspace()));
-    Operation operation = Operation.of(keyspace, write, RangeDeletions.REMOVED_PER_STEP);
-    shards.checkFeatures(write);
-    shards.checkQuota(keyspace, write, operation);
-    // An empty batch also returns a version, which comes from the shard of the empty key.
-    Bytes key = write.key();
-    return shards.writeOne(
-        routing, routing.map().shard(keyspace, key == null ? Bytes.EMPTY : key), write, operation);
   }
 
   private static CompletableFuture<Answer> completed(Response response) {
@@ -327,19 +319,11 @@ public final class ClusterRequests implements RequestService {
   }
 
   private CompletableFuture<Answer> commit(RoutingContext routing, Request.Transact request) {
-    if (!request.needsLeases()) {
-      return submit(routing, request);
-    }
-    Request.Transact transact = new LeaseMargin(cluster.time().maxSpreadMillis()).addTo(request);
-    // A client that gets UNSUPPORTED falls back to counter-based fencing tokens, which are smaller.
-    // A stale copy of the catalog must not cause that.
-    return !shards.hasLevel(Feature.LEASES.level())
-        ? barrier.pass(routing.deadlineNanos()).thenCompose(current -> submit(routing, transact))
-        : submit(routing, transact);
-  }
+    Request.Transact transact =
+        request.needsLeases()
+            ? new LeaseMargin(cluster.time().maxSpreadMillis()).addTo(request)
+            : request;
 
-  private CompletableFuture<Answer> submit(RoutingContext routing, Request.Transact transact) {
-    shards.checkFeatures(transact);
     TransactionPlan.keyspaces(transact)
         .forEach(name -> shards.checkOrdered(routing.keyspace(name), "transactions"));
     if (!cluster.catalog().quotas().isEmpty()) {
@@ -364,7 +348,7 @@ public final class ClusterRequests implements RequestService {
   }
 
   /** Executes all parts concurrently. Each write gets its own session sequence number. */
-  private void many(RoutingContext routing, Request.Many many, DirectWrite.Receiver receiver) {
+  private void many(RoutingContext routing, Request.Many many, Receiver receiver) {
     List<Request> parts = many.requests();
     if (parts.isEmpty()) {
       receiver.answer(Answer.of(new Response.Many(List.of())));
@@ -375,14 +359,10 @@ public final class ClusterRequests implements RequestService {
     ManyAnswers answers = new ManyAnswers(parts.size(), cluster.workingMemory(), receiver);
     for (int i = 0; i < parts.size(); i++) {
       Request part = parts.get(i);
-      try {
-        start(
-            inSession && part.isWrite() ? routing.withSequence(sequence++) : routing,
-            part,
-            answers.part(i));
-      } catch (KvException e) {
-        answers.part(i).fail(e);
-      }
+      start(
+          inSession && part.isWrite() ? routing.withSequence(sequence++) : routing,
+          part,
+          answers.part(i));
     }
   }
 }

@@ -15,11 +15,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ManyAnswers {
   private final Answer[] answers;
   private final AtomicInteger missing;
-  private final DirectWrite.Receiver whole;
+  private final Receiver whole;
   private final ResponseBudget budget;
 
   /** Creates a collector for at least one part, which reports to {@code whole}. */
-  ManyAnswers(int parts, WorkingMemory memory, DirectWrite.Receiver whole) {
+  ManyAnswers(int parts, WorkingMemory memory, Receiver whole) {
     this.budget = new ResponseBudget(memory);
     this.answers = new Answer[parts];
     this.missing = new AtomicInteger(parts);
@@ -27,8 +27,8 @@ final class ManyAnswers {
   }
 
   /** Returns the receiver of one part. A {@link KvException} fails only that part. */
-  DirectWrite.Receiver part(int position) {
-    return new DirectWrite.Receiver() {
+  Receiver part(int position) {
+    return new Receiver() {
       @Override
       public void answer(Answer answer) {
         Response kept = budget.take(answer.response());

@@ -100,19 +100,28 @@ final class Shards {
     return cluster.catalog().featureLevel() >= feature.level();
   }
 
-  /** Throws UNSUPPORTED if the request needs a higher feature level than the cluster has. */
-  void checkFeatures(Request request) {
+  /** Returns a feature that a request needs and the cluster's level does not include, or null. */
+  @Nullable Feature missingFeature(Request request) {
     int level = cluster.catalog().featureLevel();
     if (level == Feature.LATEST_LEVEL) {
-      return;
+      return null;
     }
     for (Feature feature : GATED) {
       if (level < feature.level() && feature.isNeededBy(request)) {
-        throw KvException.notApplied(
-            ErrorCode.UNSUPPORTED,
-            "%s need feature level %s, but the cluster has level %s; run \"kv upgrade finish\" once all nodes have this release"
-                .formatted(feature.description(), feature.level(), level));
+        return feature;
       }
+    }
+    return null;
+  }
+
+  /** Throws UNSUPPORTED if the request needs a higher feature level than the cluster has. */
+  void checkFeatures(Request request) {
+    Feature missing = missingFeature(request);
+    if (missing != null) {
+      throw KvException.notApplied(
+          ErrorCode.UNSUPPORTED,
+          "%s need feature level %s, but the cluster has level %s; run \"kv upgrade finish\" once all nodes have this release"
+              .formatted(missing.description(), missing.level(), cluster.catalog().featureLevel()));
     }
   }
 
@@ -120,26 +129,31 @@ final class Shards {
    * Counts a write toward its keyspace's quota. Throws NO_SPACE if it adds data to a full keyspace.
    */
   void checkQuota(KeyspaceRoute keyspace, Request request, Command write) {
-    Map<Integer, CatalogState.Quota> quotas = cluster.catalog().quotas();
-    CatalogState.Quota quota = quotas.isEmpty() ? null : quotas.get(keyspace.number());
-    if (quota == null || !write.addsData() || write instanceof ExpireOperation) {
-      return;
-    }
-    if (quota.isExceeded()) {
+    CatalogState.Quota exceeded = countTowardQuota(keyspace, request, write);
+    if (exceeded != null) {
       throw KvException.notApplied(
           ErrorCode.NO_SPACE,
           "keyspace %s has reached its quota of %s bytes; delete entries, or raise the quota with \"kv keyspace quota\""
-              .formatted(keyspace.name(), quota.bytes()));
+              .formatted(keyspace.name(), exceeded.bytes()));
+    }
+  }
+
+  /** Like {@link #checkQuota}, but returns the exceeded quota, or null if the write is admitted. */
+  CatalogState.@Nullable Quota countTowardQuota(
+      KeyspaceRoute keyspace, Request request, Command write) {
+    Map<Integer, CatalogState.Quota> quotas = cluster.catalog().quotas();
+    CatalogState.Quota quota = quotas.isEmpty() ? null : quotas.get(keyspace.number());
+    if (quota == null || !write.addsData() || write instanceof ExpireOperation) {
+      return null;
+    } else if (quota.isExceeded()) {
+      return quota;
     }
     cluster.countWrite(keyspace.number(), request.bytes());
+    return null;
   }
 
   boolean exists(long group) {
     return cluster.catalog().groups().containsKey(group);
-  }
-
-  boolean hasLevel(int level) {
-    return cluster.catalog().featureLevel() >= level;
   }
 
   /** Executes a command that makes up the whole request. May redirect the client to the leader. */
@@ -151,7 +165,7 @@ final class Shards {
         : write(routing, shard, request, command);
   }
 
-  /** Returns the shard if a {@link DirectWrite} may use it, or else null. */
+  /** Returns the shard if a write may go straight into its next log entry, or else null. */
   @Nullable Shard directTarget(RoutingContext routing, ShardMap.Shard location) {
     RequestContext context = routing.context();
     Shard shard = cluster.shard(location.group());

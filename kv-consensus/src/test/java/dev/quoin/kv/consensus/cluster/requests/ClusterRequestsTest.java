@@ -448,4 +448,11 @@ class ClusterRequestsTest {
     assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, new Request.OpenSession(7)))
         .hasMessage("the leader changed");
   }
+
+  @Test
+  void writeAllWaitsForItsFeatureLevelEvenWithoutWrites() {
+    Request probe = new Request.WriteAll("default", List.of());
+    assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, probe).code())
+        .isEqualTo(ErrorCode.UNSUPPORTED);
+  }
 }

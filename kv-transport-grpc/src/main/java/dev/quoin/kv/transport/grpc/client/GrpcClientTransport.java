@@ -45,6 +45,11 @@ public final class GrpcClientTransport implements ClientTransport {
   }
 
   @Override
+  public boolean carriesWriteAll() {
+    return true;
+  }
+
+  @Override
   public String name() {
     return GrpcTransport.NAME;
   }

@@ -142,9 +142,9 @@ final class Responses {
   }
 
   /** Needs the request, because a failed condition can belong to either a put or a delete. */
-  static ManyResponse many(Request.Many request, Response response) {
+  static ManyResponse many(List<Request> requests, Response response) {
     List<Response> parts = expect(Response.Many.class, response).responses();
-    List<Request> requests = request.requests();
+
     if (parts.size() != requests.size()) {
       throw new IllegalArgumentException(
           "responses: " + parts.size() + " (expected: " + requests.size() + ", one per request)");

@@ -35,6 +35,11 @@ public final class NettyClient implements ClientTransport {
   }
 
   @Override
+  public boolean carriesWriteAll() {
+    return true;
+  }
+
+  @Override
   public String name() {
     return name;
   }

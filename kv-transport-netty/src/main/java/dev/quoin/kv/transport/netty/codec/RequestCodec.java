@@ -40,6 +40,7 @@ import java.util.Objects;
  * 23                watches: see {@code WatchCodec}
  * 30 to 32          snapshots: see {@code SnapshotCodec}
  * 33, 34            near caches: see {@code NearCacheCodec}
+ * 35 write all      as for batch
  * </pre>
  *
  * {@code ValueCodec} defines the encoding of options and ranges.
@@ -58,6 +59,7 @@ public final class RequestCodec {
   private static final int SCAN = 11;
   private static final int COUNT = 12;
   private static final int MANY = 13;
+  private static final int WRITE_ALL = 35;
 
   private static final int BATCH_PUT = 1;
   private static final int BATCH_DELETE = 2;
@@ -113,6 +115,7 @@ public final class RequestCodec {
       case SCAN -> SCAN;
       case COUNT -> COUNT;
       case MANY -> MANY;
+      case WRITE_ALL -> WRITE_ALL;
       case GET_EXPIRY -> UpdateCodec.GET_EXPIRY;
       case UPDATE -> UpdateCodec.UPDATE;
       case TRANSACT -> TransactionCodec.TRANSACT;
@@ -175,6 +178,11 @@ public final class RequestCodec {
       case DELETE -> ValueCodec.write(out, ((Request.Delete) request).options());
       case UPDATE -> UpdateCodec.write(out, ((Request.Update) request).edit());
       case BATCH -> writeBatch(out, (Request.Batch) request);
+      case WRITE_ALL -> {
+        Request.WriteAll all = (Request.WriteAll) request;
+        out.name(all.keyspace());
+        writeBatch(out, all.toBatch());
+      }
       case SCAN -> writeScan(out, (Request.Scan) request);
       case MANY -> writeParts(out, ((Request.Many) request).requests());
       case TRANSACT -> TransactionCodec.write(out, (Request.Transact) request);
@@ -239,6 +247,7 @@ public final class RequestCodec {
       case GET_ALL -> readGetAll(in);
       case DELETE_RANGE -> new Request.DeleteRange(in.name(), ValueCodec.range(in));
       case BATCH -> readBatch(in);
+      case WRITE_ALL -> Request.WriteAll.of(readBatch(in));
       case SCAN -> readScan(in);
       case COUNT -> new Request.Count(in.name(), ValueCodec.range(in));
       case MANY -> new Request.Many(readParts(in));
@@ -279,7 +288,7 @@ public final class RequestCodec {
     return new Request.GetAll(keyspace, keys, ValueCodec.readOptions(in));
   }
 
-  private static Request readBatch(FrameReader in) {
+  private static Request.Batch readBatch(FrameReader in) {
     String keyspace = in.name();
     int count = in.keyCount(MIN_WRITE_BYTES, "number of writes");
     Batch.Builder batch = Batch.builder();

@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty.codec;
 
 import static dev.quoin.kv.Bytes.utf8;
 
+import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.KeyRange;
@@ -68,6 +69,8 @@ final class ClusterSamples {
     all.put("close-snapshot", new Request.CloseSnapshot(snapshot));
     all.put("load", new Request.Load("users", snapshot));
     all.put("revalidate", new Request.Revalidate("users", List.of(KeyRange.all()), snapshot));
+    Batch writes = Batch.builder().put(snapshot, snapshot).delete(snapshot).build();
+    all.put("write-all", Request.WriteAll.of(new Request.Batch("users", writes)));
     return all;
   }
 

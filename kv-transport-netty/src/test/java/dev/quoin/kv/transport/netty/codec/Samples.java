@@ -87,7 +87,11 @@ final class Samples {
         "welcome-capacities",
         new Welcome(
             0, Hello.VERSION, elastic | Feature.CAPACITIES.bit(), 20 << 20, "cluster-7", "", ""));
-    all.put("welcome-snapshots-and-near-caches", Welcome.of(20 << 20, "cluster-7"));
+    all.put(
+        "welcome-snapshots-and-near-caches",
+        new Welcome(
+            0, Hello.VERSION, 2 * Feature.NEAR_CACHES.bit() - 1, 20 << 20, "cluster-7", "", ""));
+    all.put("welcome-write-all", Welcome.of(20 << 20, "cluster-7"));
     all.put(
         "welcome-refusal",
         Welcome.refusal(KvException.notApplied(ErrorCode.OVERLOADED, "too many connections")));

@@ -320,6 +320,11 @@ final class PacketLoss {
     }
 
     @Override
+    public boolean carriesWriteAll() {
+      return transport.carriesWriteAll();
+    }
+
+    @Override
     public CompletableFuture<Connection> connect(Endpoint endpoint, Duration timeout) {
       return transport.connect(
           new Endpoint(Namespaces.inSecondSubnet(endpoint.host()), endpoint.port()), timeout);

@@ -29,6 +29,11 @@ final class LoopbackClient implements ClientTransport {
   }
 
   @Override
+  public boolean carriesWriteAll() {
+    return true;
+  }
+
+  @Override
   public String name() {
     return LoopbackTransport.NAME;
   }

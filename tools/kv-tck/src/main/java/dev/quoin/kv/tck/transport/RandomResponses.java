@@ -81,7 +81,7 @@ final class RandomResponses {
       case WATCH -> new Response.Changes(1 + chance(9), records.list(this::changes));
       case GET_SHARD_MAP -> coin() ? Response.Done.INSTANCE : new Response.Mapped(clusters.map());
       case LIST_REPLICAS -> new Response.Replicas(records.list(clusters::replica));
-      case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT, LOAD, REVALIDATE ->
+      case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT, LOAD, REVALIDATE, WRITE_ALL ->
           throw new IllegalArgumentException("the kit does not send " + request);
       case GET_CAPACITY -> new Response.Bounded(Capacity.ofEntries(1 + chance(9)));
       case PING,

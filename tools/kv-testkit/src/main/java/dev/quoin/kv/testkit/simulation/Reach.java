@@ -38,6 +38,7 @@ final class Reach {
     inSession("Put", "Written", "ConditionFailed", "Locked");
     inSession("Delete", "Deleted", "ConditionFailed", "Locked");
     inSession("Batch", "Written", "Locked");
+    inSession("WriteAll", "Transacted");
     inSession("DeleteRange", "Deleted", "Locked");
     inSession("Increment", "Updated", "Refused", "Locked");
     inSession("Append", "Updated", "Refused", "Locked");

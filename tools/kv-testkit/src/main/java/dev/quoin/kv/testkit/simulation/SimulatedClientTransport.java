@@ -38,6 +38,11 @@ final class SimulatedClientTransport implements ClientTransport {
   }
 
   @Override
+  public boolean carriesWriteAll() {
+    return delegate.carriesWriteAll();
+  }
+
+  @Override
   public String name() {
     return delegate.name();
   }

@@ -509,6 +509,11 @@ public final class VirtualCluster implements AutoCloseable {
     }
 
     @Override
+    public boolean carriesWriteAll() {
+      return delegate.carriesWriteAll();
+    }
+
+    @Override
     public CompletableFuture<Connection> connect(Endpoint endpoint, Duration timeout) {
       return reaches.test(endpoint)
           ? delegate.connect(endpoint, timeout)
