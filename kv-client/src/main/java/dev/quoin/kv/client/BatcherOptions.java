@@ -5,20 +5,24 @@ import java.time.Duration;
 /**
  * Options for batching the gets, puts and deletes of concurrent callers. Immutable.
  *
- * <p>Once {@code sends} batches are in flight to a node, further calls to that node are queued and
- * then sent as one request. Each call still gets its own result. Batching helps when many threads
- * make small calls. With the default {@code linger}, it does not delay a call to an idle node.
+ * <p>Once {@code sends} requests are in flight to a shard, further gets wait for a response, and
+ * then go as one read. Unconditional puts and deletes likewise go as one write, in nodes that
+ * support it. Each call keeps its own result, error and metrics. A call may fail up to a
+ * sixty-fourth of its timeout early, because a batch has one deadline. With the default {@code
+ * linger}, a call to an idle shard is sent at once. Traced calls and calls to eventual pools are
+ * not batched.
  *
- * @param maxCalls the maximum number of calls in a batch; 128 by default
+ * @param maxCalls the maximum number of calls in a batch; 1 turns batching off; 512 by default
  * @param maxBytes the maximum total size of the keys and values in a batch; a larger call is sent
  *     by itself; 256 KiB by default
- * @param sends the maximum number of batches in flight to one node; 2 by default
+ * @param sends the number of requests in flight at which calls wait, for each shard, keyspace and
+ *     kind of call. All waiting calls are sent when fewer are in flight; 1 by default
  * @param linger how long to wait for more calls before sending a batch that is not full; zero by
  *     default
  */
 public record BatcherOptions(int maxCalls, int maxBytes, int sends, Duration linger) {
   private static final BatcherOptions DEFAULTS =
-      new BatcherOptions(128, 256 << 10, 2, Duration.ZERO);
+      new BatcherOptions(512, 256 << 10, 1, Duration.ZERO);
 
   /**
    * Validates the options.
@@ -37,7 +41,12 @@ public record BatcherOptions(int maxCalls, int maxBytes, int sends, Duration lin
     return DEFAULTS;
   }
 
-  /** Returns a copy with the given maximum number of batches in flight to one node. */
+  /** Returns options with which every call is sent by itself. */
+  public static BatcherOptions never() {
+    return new BatcherOptions(1, DEFAULTS.maxBytes, DEFAULTS.sends, Duration.ZERO);
+  }
+
+  /** Returns a copy with the given number of requests in flight at which calls wait. */
   public BatcherOptions sends(int inFlight) {
     return new BatcherOptions(maxCalls, maxBytes, inFlight, linger);
   }

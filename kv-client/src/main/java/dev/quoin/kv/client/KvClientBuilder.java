@@ -2,6 +2,7 @@ package dev.quoin.kv.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.batching.Batcher;
 import dev.quoin.kv.client.call.Bulkhead;
 import dev.quoin.kv.client.call.CallTimer;
 import dev.quoin.kv.client.call.CallTracer;
@@ -36,6 +37,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -184,7 +186,11 @@ public final class KvClientBuilder {
     return this;
   }
 
-  /** Enables batching of small calls from concurrent callers. Disabled by default. */
+  /**
+   * Sets how concurrent gets, puts and deletes are batched; {@link BatcherOptions#never} turns that
+   * off. Unless this method is called, the client uses the default options for a cluster, and does
+   * not batch for a standalone node, which can execute single calls on more threads.
+   */
   public KvClientBuilder batching(BatcherOptions options) {
     batching = Objects.requireNonNull(options, "batching");
     return this;
@@ -305,15 +311,19 @@ public final class KvClientBuilder {
                     effective,
                     pool,
                     breakers,
-                    batching,
                     platform,
                     tokens,
                     listener,
                     hasAlternative,
                     retry.attempts() > 1));
     Router router = new Router(nodes, effective.name(), tokens, platform);
+    AcceptedCalls accepted = new AcceptedCalls("client", Bulkhead.queuesAll(bulkhead), platform);
     Bulkhead admission =
-        new Bulkhead(chain(router, listener), bulkhead, router::lacksLeader, platform);
+        new Bulkhead(
+            chain(router, effective, accepted.callbacks(), listener),
+            bulkhead,
+            router::lacksLeader,
+            platform);
     Interceptor guarded =
         new FailFast(admission, router, Arguments.nanos(retry.longestPause()), platform.clock());
     Interceptor timed =
@@ -326,7 +336,7 @@ public final class KvClientBuilder {
             new SharedWatches(firstUse, platform),
             platform.clock(),
             new CallTracer(tracer == Tracer.NONE ? platform.tracer() : tracer),
-            new AcceptedCalls("client", Bulkhead.queuesAll(bulkhead), platform),
+            accepted,
             listener);
     KvClient client =
         new KvClient(this, effective, calls, firstUse, admission, nodes, breakers, listener);
@@ -335,7 +345,8 @@ public final class KvClientBuilder {
   }
 
   /** Builds the interceptor chain between the bulkhead and the router. */
-  private Interceptor chain(Router router, ClientListener listener) {
+  private Interceptor chain(
+      Router router, ClientTransport effective, Executor callbacks, ClientListener listener) {
     boolean hedging = endpoints.size() > 1 || pool.maxConnections() > 1;
     Interceptor chain =
         hedgeAfter != null && hedging
@@ -347,7 +358,19 @@ public final class KvClientBuilder {
         sessions
             ? new Sessions(retrying, retrying::callEach, router::sessionKey, platform, listener)
             : retrying;
-    return new EventualCalls(strict, retrying, router, platform);
+    BatcherOptions batches = batching == null ? BatcherOptions.defaults() : batching;
+    Interceptor batched =
+        batches.maxCalls() == 1
+            ? strict
+            : new Batcher(
+                strict,
+                router,
+                batches,
+                batching != null,
+                effective.carriesWriteAll(),
+                callbacks,
+                platform);
+    return new EventualCalls(batched, retrying, router, platform);
   }
 
   /** The options that only the {@code kv} command needs. */

@@ -8,10 +8,10 @@
  * <ol>
  *   <li>{@code keyspace} turns an operation into a request;
  *   <li>{@code call} traces and times it, and limits the number of concurrent calls;
+ *   <li>{@code batching} combines the gets, puts and deletes that wait for one shard;
  *   <li>{@code session} gives a write a sequence number, so that it is applied only once;
  *   <li>{@code retry} retries failed calls and hedges slow reads;
  *   <li>{@code routing} chooses a node from the shard map;
- *   <li>{@code batching} combines small calls to that node;
  *   <li>{@code pool} checks the node's circuit breaker and picks a connection.
  * </ol>
  *

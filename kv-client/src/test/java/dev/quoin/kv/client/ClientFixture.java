@@ -74,9 +74,12 @@ public final class ClientFixture {
   }
 
   static Response answerTo(Request request) {
-    if (request instanceof Request.Many many) {
-      return new Response.Many(many.requests().stream().map(ClientFixture::answerTo).toList());
+    if (request instanceof Request.WriteAll all) {
+      return new Response.Many(all.writes().stream().map(ClientFixture::answerTo).toList());
+    } else if (request instanceof Request.GetAll) {
+      return new Response.Entries(List.of());
     }
+
     return request.isWrite() ? WRITTEN : Response.Found.NOTHING;
   }
 

@@ -12,8 +12,8 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,38 +115,16 @@ class ClusterChaosTest {
       groups.values().forEach(group -> group.executeOnLeader(context, request));
       return Response.Done.INSTANCE;
     }
-    return request instanceof Request.Many many
-        ? executeMany(name, context, many)
-        : executeOne(name, context, request);
-  }
-
-  private Response executeMany(String name, RequestContext context, Request.Many many) {
-    List<Response> answers = new ArrayList<>();
-    ReadToken seen = ReadToken.NOTHING;
-    long sequence = context.sequence();
-    for (Request part : many.requests()) {
-      RequestContext partContext =
-          part.isWrite()
-              ? context.withSession(context.session(), sequence++, context.acknowledged())
-              : context;
-      Response answer = executeOne(name, partContext, part);
-      if (answer instanceof Response.Seen withToken) {
-        seen = seen.merge(ReadToken.decode(withToken.token()));
-        answer = withToken.response();
-      }
-      answers.add(answer);
-    }
-    Response all = new Response.Many(answers);
-    return context.readToken() == null ? all : new Response.Seen(all, seen.encode());
+    return executeOne(name, context, request);
   }
 
   private Response executeOne(String name, RequestContext context, Request request) {
-    Bytes key = request instanceof Request.Put put ? put.key() : ((Request.Get) request).key();
-    long number = cluster.groupOf(key);
+    long number = cluster.groupOf(RequestType.keys(request).get(0));
+
     FakeGroup group = groups.get(number);
     String leader = cluster.leaders.get(number);
-    if (request instanceof Request.Get get && get.options().equals(SEQUENTIAL)) {
-      return group.readFromReplica(context, get, random);
+    if (request.consistency() == Consistency.SEQUENTIAL) {
+      return group.readFromReplica(context, request, random);
     } else if (context.mapEpoch() > 0 && !name.equals(leader)) {
       return new Response.Moved(number, leader, cluster.epoch);
     }
@@ -206,9 +184,8 @@ class ClusterChaosTest {
       cluster.node(name).behaviour = call -> handleWithFaults(name, call);
     }
     cluster.builder.retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(400)));
-    if (batching) {
-      cluster.builder.batching(BatcherOptions.defaults());
-    }
+    cluster.builder.batching(
+        batching ? BatcherOptions.defaults().sends(1) : BatcherOptions.never());
     List<Counter> counters = new ArrayList<>();
     for (int i = 0; i < COUNTERS; i++) {
       counters.add(new Counter(i));
@@ -231,13 +208,5 @@ class ClusterChaosTest {
   @Test
   void batchedIncrementsApplyOnceAndReadsAreMonotonicUnderClusterFaults() {
     ClientFixture.forRandomSeeds(ROUNDS, seed -> round(seed, true));
-  }
-
-  /** Regression: writes of two sessions that followed a read were batched as one session. */
-  @Test
-  void clientNeverCombinesWritesFromDifferentSessionsInOneBatch() {
-    round(-7306405726471634529L, true);
-    round(3421008014222220891L, true);
-    round(7848872660330290082L, true);
   }
 }

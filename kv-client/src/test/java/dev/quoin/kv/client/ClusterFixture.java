@@ -14,6 +14,7 @@ import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -114,9 +115,15 @@ public final class ClusterFixture {
 
   /** Returns a key of a group. */
   public Bytes key(long group) {
+    return key(group, 0);
+  }
+
+  /** Returns the key of a group that follows {@code skipped} others. */
+  public Bytes key(long group, int skipped) {
     return IntStream.iterate(0, i -> i + 1)
         .mapToObj(i -> Bytes.utf8("key" + i))
         .filter(key -> groupOf(key) == group)
+        .skip(skipped)
         .findFirst()
         .orElseThrow();
   }
@@ -138,10 +145,15 @@ public final class ClusterFixture {
   }
 
   private Response answerTo(String name, long clientEpoch, Request request) {
-    if (request instanceof Request.Many many) {
-      return new Response.Many(
-          many.requests().stream().map(part -> answerTo(name, clientEpoch, part)).toList());
+    if (request instanceof Request.GetAll) {
+      return new Response.Entries(List.of());
+    } else if (request instanceof Request.WriteAll all) {
+      Response first = answerTo(name, clientEpoch, all.writes().get(0));
+      return first instanceof Response.Moved
+          ? first
+          : new Response.Many(Collections.nCopies(all.writes().size(), first));
     }
+
     Bytes key = request instanceof Request.Put put ? put.key() : null;
     if (key == null) {
       return Response.Found.NOTHING;

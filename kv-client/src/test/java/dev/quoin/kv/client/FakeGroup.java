@@ -4,10 +4,13 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
@@ -36,13 +39,20 @@ final class FakeGroup {
   }
 
   /** Reads from a replica at a random index that is at least the token's. */
-  Response readFromReplica(RequestContext context, Request.Get get, SplittableRandom random) {
+  Response readFromReplica(RequestContext context, Request read, SplittableRandom random) {
     long minIndex = ReadToken.decode(context.readToken()).index(number);
     long index = random.nextLong(minIndex, latest + 1);
-    Map.Entry<Long, Entry> found =
-        history.getOrDefault(get.key(), new TreeMap<>()).floorEntry(index);
+    List<Entry> found =
+        RequestType.keys(read).stream()
+            .map(key -> history.getOrDefault(key, new TreeMap<>()).floorEntry(index))
+            .filter(Objects::nonNull)
+            .map(Map.Entry::getValue)
+            .toList();
     Response response =
-        found == null ? Response.Found.NOTHING : new Response.Found(found.getValue());
+        read instanceof Request.GetAll
+            ? new Response.Entries(found)
+            : new Response.Found(found.isEmpty() ? null : found.get(0));
+
     return index == 0 ? response : seen(response, index);
   }
 

@@ -11,6 +11,7 @@ import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.core.session.SessionWindow;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -22,7 +23,6 @@ import dev.quoin.kv.tck.reference.ReferenceEngine;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** A standalone node: the real store, on the reference engine and an in-memory file system. */
@@ -70,7 +70,7 @@ public final class MemoryNode implements RequestHandler, AutoCloseable {
 
   /** Executes any request but a watch. Returns a {@link Response.Failed} if it fails. */
   public Response execute(RequestContext context, Request request) {
-    track(context, request instanceof Request.Many many ? many.requests() : List.of(request));
+    track(context, request);
     try {
       return service.execute(context, request);
     } catch (KvException e) {
@@ -79,14 +79,14 @@ public final class MemoryNode implements RequestHandler, AutoCloseable {
   }
 
   /** Records the batch size, and asserts that the client stays within the session window. */
-  private synchronized void track(RequestContext context, List<Request> parts) {
-    largestBatch = Math.max(largestBatch, parts.size());
-    long writes = parts.stream().filter(Request::isWrite).count();
-    if (writes > 0 && context.session() != RequestContext.NO_SESSION) {
+  private synchronized void track(RequestContext context, Request request) {
+    largestBatch = Math.max(largestBatch, RequestKeys.count(request));
+    if (request.isWrite() && context.session() != RequestContext.NO_SESSION) {
+
       long acknowledged =
           acknowledgedBySession.merge(context.session(), context.acknowledged(), Math::max);
-      assertThat(context.sequence() + writes - 1)
-          .as("last sequence number of the request")
+      assertThat(context.sequence())
+          .as("sequence number of the request")
           .isLessThanOrEqualTo(acknowledged + SessionWindow.SIZE);
     }
   }

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 public final class ScriptedTransport implements ClientTransport {
   final VirtualTime time;
   private final Map<String, ScriptedNode> nodes = new TreeMap<>();
+  public boolean carriesWriteAll = true;
   boolean closed;
 
   ScriptedTransport(VirtualTime time) {
@@ -24,6 +25,11 @@ public final class ScriptedTransport implements ClientTransport {
   /** Returns the node at an endpoint. A new node accepts connections and leaves calls pending. */
   public ScriptedNode node(String endpoint) {
     return nodes.computeIfAbsent(endpoint, name -> new ScriptedNode(time, Endpoint.parse(name)));
+  }
+
+  @Override
+  public boolean carriesWriteAll() {
+    return carriesWriteAll;
   }
 
   @Override

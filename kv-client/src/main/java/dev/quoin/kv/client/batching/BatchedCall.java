@@ -1,94 +1,136 @@
 package dev.quoin.kv.client.batching;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
-import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
-import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A call that is queued in a {@link Batcher} or was sent as part of a batch. Cancelling it does not
- * affect the rest of the batch; its own response is discarded.
+ * A call that waits in a {@link Lane}, is part of a {@link CallBatch}, or has left either to be
+ * sent by itself. The first result wins. Thread-safe.
  */
 final class BatchedCall implements Pending, Reply {
   final RequestContext context;
   final Request request;
-  final long bytes;
-  private final Batcher batcher;
   private final Reply reply;
-  private final AtomicBoolean ended = new AtomicBoolean();
-  private final StagedCall resend = new StagedCall();
 
-  BatchedCall(Batcher batcher, RequestContext context, Request request, Reply reply, long bytes) {
-    this.batcher = batcher;
+  @GuardedBy("this")
+  private boolean isWaiting = true;
+
+  @GuardedBy("this")
+  private boolean isCancelled;
+
+  @GuardedBy("this")
+  private boolean hasEnded;
+
+  @GuardedBy("this")
+  private @Nullable CallBatch batch;
+
+  /** Cancels the request that has only this call. */
+  @GuardedBy("this")
+  private @Nullable Pending own;
+
+  BatchedCall(RequestContext context, Request request, Reply reply) {
     this.context = context;
     this.request = request;
     this.reply = reply;
-    this.bytes = bytes;
   }
 
-  /**
-   * Returns whether both calls may go into one request. Two writes must belong to the same session.
-   * The remaining times may differ by at most a factor of two, because the request gets the
-   * earliest deadline. Either both calls are routed by a shard map or neither is.
-   */
-  boolean canBatchWith(BatchedCall other, long nowNanos) {
-    boolean sameSession =
-        !request.isWrite()
-            || !other.request.isWrite()
-            || context.session() == other.context.session();
-    long remaining = context.remainingNanos(nowNanos);
-    long otherRemaining = other.context.remainingNanos(nowNanos);
-    boolean sameRouting = (context.mapEpoch() == 0) == (other.context.mapEpoch() == 0);
-    return sameSession
-        && sameRouting
-        && Math.min(remaining, otherRemaining) >= Math.max(remaining, otherRemaining) / 2;
+  /** Makes this call part of a batch. Returns false if it has been cancelled instead. */
+  synchronized boolean join(CallBatch joined) {
+    if (isCancelled) {
+      return false;
+    }
+    isWaiting = false;
+    batch = joined;
+    return true;
   }
 
-  /** Resends this call by itself after its batch failed. */
-  void sendAlone(Interceptor next, KvException batchFailure) {
-    Reply result = request.isWrite() ? after(batchFailure.outcome()) : this;
-    resend.attach(resend.nextStage(), next.call(context, request, result));
+  /** Sends this call by itself and returns true, unless it has ended or been cancelled. */
+  boolean sendAlone(Interceptor next) {
+    boolean isSent;
+    synchronized (this) {
+      isSent = !isCancelled && !hasEnded;
+      if (isSent) {
+        isWaiting = false;
+        batch = null;
+      }
+    }
+    if (!isSent) {
+      // A write gets here only if no request has applied it.
+      if (end()) {
+        reply.failed(cancellation(Outcome.NOT_APPLIED));
+      }
+      return false;
+    }
+    Pending sent = next.call(context, request, this);
+    synchronized (this) {
+      own = sent;
+      if (!isCancelled) {
+        return true;
+      }
+    }
+    sent.cancel();
+    return true;
+  }
+
+  @Override
+  public void cancel() {
+    boolean wasWaiting;
+    CallBatch sharedWith;
+    Pending sent;
+    synchronized (this) {
+      if (isCancelled) {
+        return;
+      }
+      isCancelled = true;
+      wasWaiting = isWaiting;
+      sharedWith = batch;
+      sent = own;
+    }
+    if (wasWaiting) {
+      failed(cancellation(Outcome.NOT_APPLIED));
+    } else if (sent != null) {
+      sent.cancel();
+    } else if (sharedWith != null && !sharedWith.cancelIfLast()) {
+      failed(cancellation(Outcomes.ifUnknown(request.isWrite())));
+    }
+  }
+
+  private static KvException cancellation(Outcome outcome) {
+    return new KvException(ErrorCode.CANCELLED, outcome, "the call was cancelled");
+  }
+
+  @Override
+  public void attemptFailed(KvException failure) {
+    reply.attemptFailed(failure);
   }
 
   @Override
   public void answered(Response response) {
-    if (ended.compareAndSet(false, true)) {
-      if (response instanceof Response.Failed failed) {
-        reply.failed(failed.toException());
-      } else {
-        reply.answered(response);
-      }
+    if (end()) {
+      reply.answered(response);
     }
   }
 
   @Override
   public void failed(KvException failure) {
-    if (ended.compareAndSet(false, true)) {
+    if (end()) {
       reply.failed(failure);
     }
   }
 
-  /** Fails this call because its deadline passed in the queue. */
-  void expire() {
-    failed(
-        KvException.notApplied(
-            ErrorCode.DEADLINE_EXCEEDED,
-            "the deadline passed while the call was waiting to be batched"));
-  }
-
-  @Override
-  public void cancel() {
-    boolean unsent = batcher.withdraw(this);
-    Outcome outcome = unsent ? Outcome.NOT_APPLIED : Outcomes.ifUnknown(request.isWrite());
-    failed(new KvException(ErrorCode.CANCELLED, outcome, "the call was cancelled"));
-    resend.cancel();
+  private synchronized boolean end() {
+    boolean isFirst = !hasEnded;
+    hasEnded = true;
+    return isFirst;
   }
 }

@@ -1,119 +1,189 @@
 package dev.quoin.kv.client.batching;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.call.Interceptor;
-import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
-import dev.quoin.kv.client.session.ReadTokens;
+import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
-/** Calls sent as one request. Distributes the response or failure to the individual calls. */
-final class CallBatch implements Reply {
-  private final Batcher batcher;
-  private final List<BatchedCall> calls;
-  private Interceptor next = (context, request, reply) -> Pending.ENDED;
+/**
+ * Calls that are sent as one request, which gets the earliest of their deadlines. One thread fills
+ * and sends the batch; afterwards it is thread-safe.
+ *
+ * <p>A call that the batch has certainly not executed is sent again by itself, so that it gets its
+ * own error or waits for its own lock. A write that is in doubt never is: it would get a new
+ * sequence number, and could be applied twice.
+ */
+final class CallBatch extends StagedCall implements Reply {
+  /** Deadlines may differ by this part of the remaining time, and at most by the next constant. */
+  private static final int SPREAD_DIVISOR = 64;
 
-  CallBatch(Batcher batcher, List<BatchedCall> calls) {
-    this.batcher = batcher;
-    this.calls = calls;
+  private static final long MAX_SPREAD_NANOS = Duration.ofMillis(100).toNanos();
+
+  private final Batching batching;
+  private final Interceptor next;
+  private final int maxCalls;
+  private final long maxSpreadNanos;
+  private final List<BatchedCall> calls = new ArrayList<>();
+  private final List<Request> requests = new ArrayList<>();
+
+  /** The written keys. The writes of a batch share a version, so each key may occur only once. */
+  private final Set<Bytes> written = new HashSet<>();
+
+  /** The number of calls that are not cancelled. Never positive before the batch is sent. */
+  private final AtomicInteger wanted = new AtomicInteger();
+
+  private final AtomicBoolean isDissolved = new AtomicBoolean();
+  private long earliestNanos;
+  private long latestNanos;
+  private long bytes;
+  private @Nullable Request combined;
+
+  /** Creates an empty batch that has room for {@code first}. */
+  CallBatch(Batching batching, Interceptor next, BatchedCall first, long nowNanos) {
+    this.batching = batching;
+    this.next = next;
+    this.maxCalls = batching.maxCalls();
+    this.maxSpreadNanos =
+        Math.min(MAX_SPREAD_NANOS, first.context.remainingNanos(nowNanos) / SPREAD_DIVISOR);
+    this.earliestNanos = first.context.deadlineNanos();
+    this.latestNanos = earliestNanos;
   }
 
-  /** Sends the batch. Must be called only once. */
-  void send(Interceptor chain) {
-    next = chain;
-    if (calls.size() == 1) {
-      BatchedCall only = calls.get(0);
-      chain.call(only.context, only.request, this);
-    } else {
-      chain.call(
-          context(), new Request.Many(calls.stream().map(call -> call.request).toList()), this);
+  /** Adds a call, or drops it if it has been cancelled. Returns false if it does not fit. */
+  boolean offer(BatchedCall call) {
+    long deadline = call.context.deadlineNanos();
+    long earliest = deadline - earliestNanos < 0 ? deadline : earliestNanos;
+    long latest = deadline - latestNanos > 0 ? deadline : latestNanos;
+    long total = bytes + call.request.bytes();
+    boolean fits =
+        calls.isEmpty()
+            || (calls.size() < maxCalls
+                && total <= batching.maxBytes()
+                && latest - earliest <= maxSpreadNanos);
+    if (!fits || (call.request.isWrite() && !written.add(call.request.key()))) {
+      return false;
     }
+    if (call.join(this)) {
+      calls.add(call);
+      requests.add(call.request);
+      earliestNanos = earliest;
+      latestNanos = latest;
+      bytes = total;
+    }
+    return true;
+  }
+
+  int size() {
+    return calls.size();
   }
 
   /**
-   * Merges the contexts of the calls: the earliest deadline, the oldest map epoch, the union of the
-   * read tokens, the first sequence number and the highest acknowledged one.
+   * Sends the batch through {@code chain}. Must be called only once.
+   *
+   * @return false if nothing was sent, because all calls have been cancelled
    */
-  private RequestContext context() {
-    long deadline = calls.get(0).context.deadlineNanos();
-    long epoch = calls.get(0).context.mapEpoch();
-    Bytes token = null;
-    for (BatchedCall call : calls) {
-      if (call.context.deadlineNanos() - deadline < 0) {
-        deadline = call.context.deadlineNanos();
-      }
-      epoch = Math.min(epoch, call.context.mapEpoch());
-      token = ReadTokens.join(token, call.context.readToken());
+  boolean send(Interceptor chain) {
+    if (calls.size() == 1) {
+      return calls.get(0).sendAlone(chain);
+    } else if (wanted.addAndGet(calls.size()) == 0) {
+      return false;
     }
-    RequestContext context = RequestContext.until(deadline).withRoute(epoch, token);
-    for (BatchedCall call : calls) {
-      if (call.request.isWrite()) {
-        long first = context.sequence() == 0 ? call.context.sequence() : context.sequence();
-        long acknowledged = Math.max(context.acknowledged(), call.context.acknowledged());
-        context = context.withSession(call.context.session(), first, acknowledged);
-      }
+    Request request = batching.combine(requests);
+    combined = request;
+    attach(nextStage(), chain.call(RequestContext.until(earliestNanos), request, this));
+    return true;
+  }
+
+  /**
+   * Records that a call was cancelled. If it was the last, cancels the request and returns true;
+   * the request's failure then ends that call with the exact outcome.
+   */
+  boolean cancelIfLast() {
+    boolean isLast = wanted.decrementAndGet() == 0;
+    if (isLast) {
+      cancel();
     }
-    return context;
+    return isLast;
+  }
+
+  /**
+   * Also sends each call of a batch of gets by itself, because one locked key holds up the whole
+   * read. The batch continues, in case the shard is only slow.
+   */
+  void hedgeGets() {
+    if (!requests.get(0).isWrite() && calls.size() > 1) {
+      dissolve();
+    }
+  }
+
+  private void dissolve() {
+    if (isDissolved.compareAndSet(false, true)) {
+      calls.forEach(call -> call.sendAlone(next));
+    }
+  }
+
+  @Override
+  public List<Request> calls(Request sent) {
+    return requests;
+  }
+
+  @Override
+  public void attemptFailed(KvException failure) {
+    calls.forEach(call -> call.attemptFailed(failure));
   }
 
   @Override
   public void answered(Response response) {
-    batcher.batchCompleted();
-    if (calls.size() == 1) {
-      calls.get(0).answered(response);
-    } else if (response instanceof Response.Many many && many.responses().size() == calls.size()) {
-      for (int i = 0; i < calls.size(); i++) {
-        calls.get(i).answered(many.responses().get(i));
+    List<Response> responses;
+    try {
+      responses = batching.separate(Objects.requireNonNull(combined), requests, response);
+    } catch (KvException malformed) {
+      calls.forEach(call -> call.failed(malformed));
+      return;
+    }
+    for (int i = 0; i < calls.size(); i++) {
+      BatchedCall call = calls.get(i);
+      if (!(responses.get(i) instanceof Response.Failed failed)) {
+        call.answered(responses.get(i));
+      } else if (failed.code().isRetryable()) {
+        call.sendAlone(next);
+      } else {
+        call.failed(failed.toException());
       }
-    } else {
-      failAll(
-          new KvException(
-              ErrorCode.INTERNAL,
-              Outcome.IN_DOUBT,
-              "the node responded to a batch of %s calls with %s instead of one response per call"
-                  .formatted(calls.size(), response)));
     }
   }
 
   @Override
   public void failed(KvException failure) {
-    batcher.batchCompleted();
-    if (calls.size() > 1 && failure.code() == ErrorCode.TOO_LARGE) {
-      calls.forEach(call -> sendAloneIfSafe(call, failure));
-    } else {
-      failAll(failure);
-    }
-  }
-
-  /**
-   * Resends a call of a batch whose request or response was too large, unless it is a write that
-   * could then be applied twice.
-   */
-  private void sendAloneIfSafe(BatchedCall call, KvException failure) {
-    boolean safe =
-        failure.outcome() == Outcome.NOT_APPLIED
-            || !call.request.isWrite()
-            || call.context.session() != RequestContext.NO_SESSION;
-    if (safe) {
-      call.sendAlone(next, failure);
-    } else {
-      call.failed(failure);
-    }
-  }
-
-  private void failAll(KvException failure) {
-    for (BatchedCall call : calls) {
-      boolean downgrade = !call.request.isWrite() && failure.outcome() != Outcome.NOT_APPLIED;
-      call.failed(
-          downgrade
-              ? KvException.notApplied(failure.code(), failure.getMessage() + "", failure)
-              : failure);
+    batching.failed(failure);
+    boolean hadNoEffect = failure.outcome() == Outcome.NOT_APPLIED || !requests.get(0).isWrite();
+    // The retries are used up for all calls alike, but any other failure may be due to one of them.
+    if (hadNoEffect && !failure.code().isRetryable()) {
+      dissolve();
+    } else if (!isDissolved.get()) {
+      // Each caller gets an exception of its own, to which it may add suppressed ones.
+      calls.forEach(
+          call ->
+              call.failed(
+                  new KvException(
+                      failure.code(),
+                      failure.outcome(),
+                      String.valueOf(failure.getMessage()),
+                      failure)));
     }
   }
 }

@@ -1,7 +1,9 @@
 package dev.quoin.kv.client.call;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import java.util.List;
 
 /** A reply that forwards failed attempts and the result, but not {@link #sent}, to a delegate. */
 public abstract class ForwardingReply implements Reply {
@@ -9,6 +11,11 @@ public abstract class ForwardingReply implements Reply {
 
   protected ForwardingReply(Reply delegate) {
     this.delegate = delegate;
+  }
+
+  @Override
+  public List<Request> calls(Request sent) {
+    return delegate.calls(sent);
   }
 
   @Override

@@ -3,7 +3,9 @@ package dev.quoin.kv.client.call;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -16,6 +18,13 @@ public interface Reply {
 
   /** Called when an attempt has failed and the call will be retried. */
   default void attemptFailed(KvException failure) {}
+
+  /**
+   * Returns the requests of the calls that {@code sent} stands for: itself, or those of a batch.
+   */
+  default List<Request> calls(Request sent) {
+    return List.of(sent);
+  }
 
   /** Completes the call with a response. */
   void answered(Response response);

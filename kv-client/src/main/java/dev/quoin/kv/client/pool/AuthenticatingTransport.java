@@ -19,6 +19,11 @@ public record AuthenticatingTransport(
     ClientTransport delegate, Supplier<Credentials> credentials, Scheduler scheduler)
     implements ClientTransport {
   @Override
+  public boolean carriesWriteAll() {
+    return delegate.carriesWriteAll();
+  }
+
+  @Override
   public String name() {
     return delegate.name();
   }

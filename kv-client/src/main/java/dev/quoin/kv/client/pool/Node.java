@@ -2,12 +2,10 @@ package dev.quoin.kv.client.pool;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.client.BatcherOptions;
 import dev.quoin.kv.client.BreakerState;
 import dev.quoin.kv.client.ClientListener;
 import dev.quoin.kv.client.NodeStatus;
 import dev.quoin.kv.client.PoolOptions;
-import dev.quoin.kv.client.batching.Batcher;
 import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Outage;
@@ -25,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** One node. A call passes through the optional batcher, the circuit breaker and the pool. */
+/** One node. A call passes through the circuit breaker and the pool. */
 public final class Node implements Interceptor {
   private static final int HEALTHY = 0;
   private static final int AVOIDED = 1;
@@ -45,7 +43,7 @@ public final class Node implements Interceptor {
   private final NodeBreaker breaker;
   private final Pool pool;
   private final ReadTokens tokens;
-  private final Interceptor head;
+
   private final Clock clock;
   private final int probes;
   private final AtomicLong overloads = new AtomicLong();
@@ -55,7 +53,6 @@ public final class Node implements Interceptor {
   /**
    * Creates a node without connecting to it.
    *
-   * @param batching the batching options, or null to disable batching
    * @param tokens records the log positions reported in responses
    * @param hasAlternative whether any node is worth trying
    * @param retries whether the client retries failed calls
@@ -65,7 +62,6 @@ public final class Node implements Interceptor {
       ClientTransport transport,
       PoolOptions pool,
       Breakers breakers,
-      @Nullable BatcherOptions batching,
       Platform platform,
       ReadTokens tokens,
       ClientListener listener,
@@ -81,21 +77,17 @@ public final class Node implements Interceptor {
     this.clock = platform.clock();
     this.suspectUntilNanos = clock.nanos();
     this.avoidedUntilNanos = suspectUntilNanos;
-    this.head = batching == null ? this::send : new Batcher(this::send, batching, platform);
   }
 
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
-    return head.call(context, request, reply);
-  }
 
-  private Pending send(RequestContext context, Request request, Reply reply) {
     Reply unpacked = context.readToken() == null ? reply : tokens.unwrapping(request, reply);
-    return callUnbatched(context, request, new AvoidingReply(unpacked));
+    return callPlain(context, request, new AvoidingReply(unpacked));
   }
 
   /** Sends a call that has no read token at once, and reports {@link Reply#sent}. */
-  public Pending callUnbatched(RequestContext context, Request request, Reply reply) {
+  public Pending callPlain(RequestContext context, Request request, Reply reply) {
     if (breaker.advance() != BreakerState.CLOSED) {
       pool.probe();
       if (isRejecting()) {

@@ -49,14 +49,14 @@ public final class Hedge implements Interceptor {
         if (index == 0) {
           return router.callAt(first, context, request, attempt);
         }
-        listener.hedged(Verbs.of(request));
+        reply.calls(request).forEach(call -> listener.hedged(Verbs.of(call)));
         return router.callAt(router.choose(request, first), context, request, attempt);
       }
 
       @Override
       protected void won(int index) {
         if (index > 0) {
-          listener.hedgeWon(Verbs.of(request));
+          reply.calls(request).forEach(call -> listener.hedgeWon(Verbs.of(call)));
         }
       }
     }.start();

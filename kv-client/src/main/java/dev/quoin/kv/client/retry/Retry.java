@@ -24,6 +24,7 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -139,6 +140,11 @@ public final class Retry implements Interceptor {
     }
 
     @Override
+    public List<Request> calls(Request sent) {
+      return reply.calls(sent);
+    }
+
+    @Override
     public void sent() {
       reply.sent();
     }
@@ -165,7 +171,7 @@ public final class Retry implements Interceptor {
         end(recentFailures.explain(failure));
         return;
       }
-      listener.retried(Verbs.of(request), failure.code());
+      reply.calls(request).forEach(call -> listener.retried(Verbs.of(call), failure.code()));
       recentFailures.add(failure);
       reply.attemptFailed(failure);
       pause(pause);

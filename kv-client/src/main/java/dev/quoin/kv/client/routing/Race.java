@@ -79,7 +79,7 @@ public abstract class Race implements Pending {
         if (isPreviousSlow) {
           nodes.get(index - 1).avoid();
         }
-        return nodes.get(index).callUnbatched(context, request, attempt);
+        return nodes.get(index).callPlain(context, request, attempt);
       }
 
       @Override

@@ -162,6 +162,19 @@ public final class Router implements Interceptor, FailFast.Targets {
     return leader == null ? this : leader;
   }
 
+  /**
+   * Returns an object that stands for the Raft group of a request, or null if there is none or the
+   * request would have to wait for its leader.
+   */
+  public @Nullable Object servingRaftGroup(Request request) {
+    RoutingTable table = maps.table();
+    ReplicaGroup group =
+        table == null || table.isEventual(String.valueOf(request.keyspace()))
+            ? null
+            : table.groupOf(request);
+    return group != null && (isForAnyReplica(request) || group.leader() != null) ? group : null;
+  }
+
   /** Returns whether a request needs the leader of a group that stays without one. */
   public boolean lacksLeader(Request request) {
     ReplicaGroup group = groupOf(request);

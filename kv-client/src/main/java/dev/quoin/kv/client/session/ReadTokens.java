@@ -141,21 +141,6 @@ public final class ReadTokens {
     return request.consistency() == Consistency.SEQUENTIAL;
   }
 
-  /** Merges the tokens of two requests in the same batch. */
-  public static @Nullable Bytes join(@Nullable Bytes one, @Nullable Bytes other) {
-    if (one == null || one.equals(NOTHING)) {
-      return other == null ? one : other;
-    }
-    if (other == null || other.equals(NOTHING)) {
-      return one;
-    }
-    ReadToken first = ReadToken.decode(one);
-    ReadToken second = ReadToken.decode(other);
-    ReadToken both = first.merge(second);
-    return (first.history() == second.history() ? both : both.withHistory(UNKNOWN_HISTORY))
-        .encode();
-  }
-
   /** Returns a reply that records a response's read token and forwards the inner response. */
   public Reply unwrapping(Request request, Reply reply) {
     Positions atStart = positions();
@@ -178,7 +163,7 @@ public final class ReadTokens {
                   e));
           return;
         }
-        if (accept(token) && atStart.complete() != null && readsOnlySequentially(request)) {
+        if (accept(token) && atStart.complete() != null && isSequential(request)) {
           atStart.complete().addAll(token.seen().keySet());
         }
         reply.answered(envelope.response());
@@ -207,11 +192,5 @@ public final class ReadTokens {
               }
             });
     return true;
-  }
-
-  private static boolean readsOnlySequentially(Request request) {
-    return request instanceof Request.Many many
-        ? many.requests().stream().allMatch(ReadTokens::isSequential)
-        : isSequential(request);
   }
 }

@@ -16,6 +16,7 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -208,6 +209,11 @@ final class Session implements Interceptor {
       this.context = context;
       this.request = request;
       this.reply = reply;
+    }
+
+    @Override
+    public List<Request> calls(Request sent) {
+      return reply.calls(sent);
     }
 
     @Override

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
  * even if it is resent. A session is opened by its first write. It is replaced when it expires, or
  * when it has been idle for so long that it may have expired.
  *
- * <p>In a cluster there is one session per leader node. This keeps the sequence numbers in a batch
- * consecutive, and keeps a shard without a leader from blocking the writes to other leaders.
+ * <p>In a cluster there is one session per leader node. This keeps a shard without a leader from
+ * blocking the writes to other leaders.
  *
  * <p>Writes that span shards have a session of their own, and so do the writes to a shard that has
  * had no reachable leader for 500 ms. A session is replaced after 10 minutes without writes,

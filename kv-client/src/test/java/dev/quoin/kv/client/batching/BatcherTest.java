@@ -7,26 +7,40 @@ import static dev.quoin.kv.client.ClientFixture.assertAnswered;
 import static dev.quoin.kv.client.ClientFixture.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Consistency;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.client.BatcherOptions;
 import dev.quoin.kv.client.ClientFixture;
+import dev.quoin.kv.client.ClusterFixture;
 import dev.quoin.kv.client.RetryOptions;
 import dev.quoin.kv.client.ScriptedCall;
 import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BatcherTest {
+  private static final Response LEFT_OUT = Request.WriteAll.LEFT_OUT;
+
   private final ClientFixture fixture = new ClientFixture();
   private final List<CompletableFuture<?>> calls = new ArrayList<>();
 
@@ -35,245 +49,377 @@ class BatcherTest {
     fixture.builder.batching(BatcherOptions.defaults().sends(1));
   }
 
+  /** Returns the key of the call with this number. */
+  private static Bytes key(int call) {
+    return Bytes.utf8("k" + call);
+  }
+
   private void puts(int count) {
     for (int i = 0; i < count; i++) {
-      calls.add(fixture.keyspace().put(KEY, VALUE));
+      calls.add(fixture.keyspace().put(key(calls.size()), VALUE));
     }
   }
 
   private void gets(int count) {
     for (int i = 0; i < count; i++) {
-      calls.add(fixture.keyspace().get(KEY));
+      calls.add(fixture.keyspace().get(key(calls.size())));
     }
   }
 
-  /** Opens the session and leaves one call in flight. */
-  private ScriptedCall oneInFlight() {
-    puts(1);
+  /** Leaves call 0 in flight, after the client has connected and opened its session. */
+  private ScriptedCall oneInFlight(IntConsumer kind) {
+    ClientFixture.ignore(fixture.keyspace().put(KEY, VALUE));
     fixture.advanceMillis(10);
+    ClientFixture.answer(fixture.node.take());
+    kind.accept(1);
+    return next();
+  }
+
+  private ScriptedCall next() {
+    fixture.advanceMillis(2);
     return fixture.node.take();
   }
 
-  private static List<Request> parts(ScriptedCall call) {
-    return ((Request.Many) call.request).requests();
+  /** Returns the request that the calls 1 to {@code count} have become. */
+  private ScriptedCall batchOf(int count, IntConsumer kind) {
+    ScriptedCall first = oneInFlight(kind);
+    kind.accept(count);
+    return after(first);
   }
 
-  @Test
-  void singleCallIsSentUnbatched() {
-    gets(1);
-    fixture.advanceMillis(10);
-    assertThat(fixture.node.calls.get(0).request).isInstanceOf(Request.Get.class);
-    gets(1);
-    fixture.advanceMillis(10);
-    assertThat(fixture.node.calls).as("the second call waits for the first").hasSize(1);
-  }
-
-  @Test
-  void callsQueuedBehindAnInFlightCallAreSentAsOneBatch() {
-    ScriptedCall first = oneInFlight();
-    puts(3);
-    gets(2);
-    puts(1);
-    fixture.advanceMillis(10);
+  private ScriptedCall after(ScriptedCall first) {
+    fixture.advanceMillis(2);
     assertThat(fixture.node.calls).isEmpty();
-    first.answer(WRITTEN);
-    fixture.advanceMillis(10);
-    ScriptedCall batch = fixture.node.take();
-    assertThat(parts(batch)).hasSize(6);
-    assertThat(batch.context.session()).isEqualTo(first.context.session());
-    assertThat(batch.context.sequence()).isEqualTo(2);
-    assertThat(batch.context.acknowledged()).isEqualTo(0);
-    ClientFixture.answer(batch);
-    calls.forEach(ClientFixture::assertAnswered);
+    ClientFixture.answer(first);
+    return next();
+  }
+
+  private static List<Bytes> keys(ScriptedCall call) {
+    return call.request instanceof Request.WriteAll all
+        ? all.writes().stream().map(Request::key).toList()
+        : RequestType.keys(call.request);
+  }
+
+  private List<List<Bytes>> sentKeys() {
+    fixture.advanceMillis(2);
+    return fixture.node.calls.stream().map(BatcherTest::keys).toList();
   }
 
   @Test
-  void batchedCallsCompleteAndRetryIndividually() {
-    ScriptedCall first = oneInFlight();
-    puts(3);
+  void idleClientSendsAtOnce() {
+    assertThat(oneInFlight(this::gets).request).isInstanceOf(Request.Get.class);
+    puts(1);
+    assertThat(next().request)
+        .as("a write does not wait for a get")
+        .isInstanceOf(Request.Put.class);
+  }
+
+  @Test
+  void waitingGetsAreOneReadAndEachGetsItsOwnEntry() {
+    ScriptedCall first = oneInFlight(this::gets);
+    gets(2);
+    calls.add(fixture.keyspace().get(key(2)));
+    ScriptedCall batch = after(first);
+    assertThat(keys(batch)).containsExactly(key(1), key(2), key(2));
+    Entry entry = new Entry(key(2), VALUE, new Version(3, 0));
+    batch.answer(new Response.Entries(List.of(entry)));
+    assertThat(calls.stream().skip(1).<Object>map(call -> call.getNow(null)))
+        .containsExactly(Optional.empty(), Optional.of(entry), Optional.of(entry));
+  }
+
+  @Test
+  void getsOfDifferentConsistenciesOrKeyspacesAreNotCombined() {
+    ScriptedCall first = oneInFlight(this::gets);
+    gets(1);
+    calls.add(fixture.keyspace().get(KEY, ReadOptions.of(Consistency.EVENTUAL)));
+    assertThat(next().request.consistency()).isEqualTo(Consistency.EVENTUAL);
+    calls.add(fixture.client().keyspace("other").async().get(KEY));
+    assertThat(next().request.keyspace()).isEqualTo("other");
+    assertThat(keys(after(first))).containsExactly(key(1));
+  }
+
+  @Test
+  void waitingWritesShareOneSequenceNumberAndKeepTheirOwnResults() {
+    ScriptedCall first = oneInFlight(this::puts);
+    puts(1);
+    calls.add(fixture.keyspace().delete(key(2)));
+    calls.add(fixture.keyspace().delete(key(3)));
+    puts(2);
+    ScriptedCall batch = after(first);
+    assertThat(batch.context.sequence()).isEqualTo(first.context.sequence() + 1);
+    Response forbidden = new Response.Failed(ErrorCode.FORBIDDEN, Outcome.NOT_APPLIED, "no");
+    batch.answer(
+        new Response.Many(
+            List.of(
+                WRITTEN, new Response.Counted(1), new Response.Counted(0), forbidden, LEFT_OUT)));
+    assertThat(calls.subList(1, 4).stream().<Object>map(call -> call.getNow(null)))
+        .containsExactly(new Version(1, 0), true, false);
+    assertFailed(calls.get(4), ErrorCode.FORBIDDEN, Outcome.NOT_APPLIED);
+
+    ScriptedCall alone = next();
+    assertThat(alone.request).isEqualTo(new Request.Put("users", key(5), VALUE, PutOptions.ALWAYS));
+    assertThat(alone.context.sequence()).isEqualTo(batch.context.sequence() + 1);
+    alone.answer(WRITTEN);
+    assertAnswered(calls.get(5));
+  }
+
+  @Test
+  void conditionalAndLargeWritesDoNotWait() {
+    oneInFlight(this::puts);
+    calls.add(fixture.keyspace().putIfAbsent(key(1), VALUE));
+    calls.add(fixture.keyspace().put(key(2), UnsafeBytes.wrap(new byte[300 << 10])));
+    assertThat(sentKeys()).containsExactly(List.of(key(1)), List.of(key(2)));
+  }
+
+  @Test
+  void twoWritesOfOneKeyGoIntoDifferentBatches() {
+    ScriptedCall first = oneInFlight(this::puts);
+    puts(2);
+    calls.add(fixture.keyspace().delete(key(1)));
+    calls.add(fixture.keyspace().put(key(2), VALUE));
+    puts(1);
+    fixture.advanceMillis(2);
     first.answer(WRITTEN);
-    fixture.advanceMillis(10);
-    fixture
-        .node
-        .take()
-        .answer(
-            new Response.Many(
-                List.of(
-                    WRITTEN,
-                    new Response.Failed(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED, "overloaded"),
-                    new Response.Failed(ErrorCode.NO_SPACE, Outcome.NOT_APPLIED, "full"))));
-    assertAnswered(calls.get(1));
-    assertThat(calls.get(2)).isNotDone();
-    assertFailed(calls.get(3), ErrorCode.NO_SPACE, Outcome.NOT_APPLIED);
-    fixture.advanceMillis(100);
-    ScriptedCall retry = fixture.node.take();
-    assertThat(retry.request).isInstanceOf(Request.Put.class);
-    assertThat(retry.context.sequence()).isEqualTo(3);
-    retry.answer(WRITTEN);
+    assertThat(sentKeys())
+        .containsExactly(List.of(key(1), key(2), key(5)), List.of(key(1), key(2)));
+  }
+
+  @Test
+  void allWaitingCallsAreSentInBatchesWithinTheLimits() {
+    fixture.builder.batching(new BatcherOptions(3, 1 << 10, 1, Duration.ZERO));
+    ScriptedCall first = oneInFlight(this::puts);
+    puts(6);
+    calls.add(fixture.keyspace().put(key(7), UnsafeBytes.wrap(new byte[600])));
+    calls.add(fixture.keyspace().put(key(8), UnsafeBytes.wrap(new byte[600])));
+    fixture.advanceMillis(2);
+    first.answer(WRITTEN);
+    assertThat(sentKeys().stream().map(List::size)).containsExactly(3, 3, 1, 1);
+  }
+
+  @Test
+  void batchInDoubtIsResentUnchangedAndEachCallCountsARetry() {
+    ScriptedCall batch = batchOf(3, this::puts);
+    batch.fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
+    fixture.answerAllCalls();
+    puts(1);
+    fixture.advanceMillis(1_000);
+    calls.forEach(ClientFixture::assertAnswered);
+    assertThat(fixture.node.calls)
+        .filteredOn(call -> call.request instanceof Request.WriteAll)
+        .singleElement()
+        .satisfies(
+            again -> {
+              assertThat(again.request).isEqualTo(batch.request);
+              assertThat(again.context.sequence()).isEqualTo(batch.context.sequence());
+            });
+    assertThat(fixture.listener.count("retried PUT UNAVAILABLE")).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TOO_LARGE", "NO_SPACE", "UNSUPPORTED", "FORBIDDEN", "SESSION_EXPIRED"})
+  void batchThatFailsAfterAnAttemptInDoubtIsNeverFormedAnew(ErrorCode code) {
+    batchOf(2, this::puts).fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
+    fixture.advanceMillis(200);
+    fixture.node.take().fail(code, Outcome.NOT_APPLIED);
+    assertThat(sentKeys()).isEmpty();
+    assertFailed(calls.get(1), code, Outcome.IN_DOUBT);
+    assertFailed(calls.get(2), code, Outcome.IN_DOUBT);
+  }
+
+  @Test
+  void batchInDoubtIsNotResentWithoutSessions() {
+    fixture.builder.sessions(false);
+    batchOf(2, this::puts).fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
+    assertFailed(calls.get(2), ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
+    assertThat(sentKeys()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void rejectedBatchIsSentAsSingleCallsThatFailByThemselves(boolean isWrite) {
+    batchOf(2, isWrite ? this::puts : this::gets).fail(ErrorCode.FORBIDDEN, Outcome.NOT_APPLIED);
+    next().fail(ErrorCode.FORBIDDEN, Outcome.NOT_APPLIED);
+    ClientFixture.answer(next());
+    assertFailed(calls.get(1), ErrorCode.FORBIDDEN, Outcome.NOT_APPLIED);
     assertAnswered(calls.get(2));
   }
 
   @Test
-  void failedBatchLeavesWritesInDoubtAndReadsNotApplied() {
+  void batchGetsNoMoreAttemptsThanASingleCall() {
     fixture.builder.retry(RetryOptions.never());
-    ScriptedCall first = oneInFlight();
+    batchOf(2, this::gets).fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
+    assertFailed(calls.get(2), ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
+    assertThat(sentKeys()).isEmpty();
+  }
+
+  @Test
+  void largeValuesMakeTheBatchesOfGetsSmaller() {
+    ScriptedCall first = oneInFlight(this::gets);
+    gets(4);
+    Bytes large = UnsafeBytes.wrap(new byte[100 << 10]);
+    first.answer(new Response.Found(new Entry(key(0), large, new Version(1, 0))));
+    assertThat(sentKeys().stream().map(List::size)).containsExactly(2, 2);
+  }
+
+  @Test
+  void stalledReadIsRepeatedAsSingleGets() {
+    batchOf(2, this::gets);
+    fixture.advanceMillis(30);
+    assertThat(sentKeys()).containsExactly(List.of(key(1)), List.of(key(2)));
+    ClientFixture.answer(fixture.node.calls.get(1));
+    assertThat(calls.get(1)).isNotDone();
+    assertAnswered(calls.get(2));
+  }
+
+  @Test
+  void stalledWriteDoesNotHoldUpLaterCallsAndIsNotRepeated() {
+    batchOf(2, this::puts);
     puts(2);
-    gets(1);
-    first.answer(WRITTEN);
-    fixture.advanceMillis(10);
-    fixture.node.take().fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    assertFailed(calls.get(1), ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    assertFailed(calls.get(2), ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    assertFailed(calls.get(3), ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
+    fixture.advanceMillis(500);
+    assertThat(sentKeys()).containsExactly(List.of(key(3), key(4)));
   }
 
   @Test
-  void inDoubtBatchedWritesAreRetriedWithTheirSequenceNumbers() {
-    ScriptedCall first = oneInFlight();
-    puts(3);
-    first.answer(WRITTEN);
-    fixture.advanceMillis(10);
-    ScriptedCall batch = fixture.node.take();
-    fixture.answerAllCalls();
-    batch.fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    fixture.advanceMillis(1_000);
-    assertThat(calls).allMatch(CompletableFuture::isDone);
-    calls.forEach(ClientFixture::assertAnswered);
-    List<Long> sequences = new ArrayList<>();
-    for (ScriptedCall call : fixture.node.calls) {
-      int parts = call.request instanceof Request.Many many ? many.requests().size() : 1;
-      for (int i = 0; i < parts; i++) {
-        sequences.add(call.context.sequence() + i);
-      }
+  void nextCallsOfTheCallersOfABatchShareARequestAgain() {
+    AsyncKeyspace async = fixture.client().keyspace("users").async();
+    ScriptedCall first = oneInFlight(this::gets);
+    for (int i = 1; i <= 3; i++) {
+      Bytes key = key(i);
+      calls.add(async.get(key).thenCompose(found -> async.get(key)));
     }
-    assertThat(sequences).containsExactlyInAnyOrder(2L, 3L, 4L);
+    ClientFixture.answer(after(first));
+    assertThat(sentKeys()).containsExactly(List.of(key(1), key(2), key(3)));
   }
 
   @Test
-  void tooLargeBatchIsResentAsSingleCalls() {
-    ScriptedCall first = oneInFlight();
-    gets(3);
-    first.answer(WRITTEN);
-    fixture.advanceMillis(10);
-    ScriptedCall batch = fixture.node.take();
-    fixture.answerAllCalls();
-    batch.fail(ErrorCode.TOO_LARGE, Outcome.NOT_APPLIED);
-    fixture.advanceMillis(10);
-    calls.forEach(ClientFixture::assertAnswered);
-    assertThat(fixture.node.calls).hasSize(3);
-  }
-
-  @Test
-  void inDoubtWritesResentFromAnOversizedBatchFailAsInDoubtIfTheSessionExpires() {
-    ScriptedCall first = oneInFlight();
-    puts(2);
-    first.answer(WRITTEN);
-    fixture.advanceMillis(10);
-    fixture.node.take().fail(ErrorCode.TOO_LARGE, Outcome.IN_DOUBT);
-    fixture.advanceMillis(10);
-    while (!fixture.node.calls.isEmpty()) {
-      fixture.node.take().fail(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
-      fixture.advanceMillis(100);
+  void slowLinkIsNotMistakenForAStall() {
+    fixture.node.behaviour =
+        call -> fixture.time.schedule(() -> ClientFixture.answer(call), Duration.ofMillis(150));
+    for (int round = 0; round < 20; round++) {
+      fixture.node.calls.clear();
+      gets(10);
+      fixture.advanceMillis(1_000);
     }
-    for (CompletableFuture<?> call : calls.subList(calls.size() - 2, calls.size())) {
-      ClientFixture.assertFailed(call, ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
-    }
-    assertThat(fixture.node.sessions).hasSize(1);
+    assertThat(sentKeys().stream().map(List::size)).containsExactly(1, 9);
   }
 
   @Test
-  void writesWithNonConsecutiveSequenceNumbersAreNotBatched() {
-    ScriptedCall first = oneInFlight();
-    puts(1);
-    calls.add(fixture.keyspace().count(KeyRange.all()));
-    Bytes large = UnsafeBytes.wrap(new byte[300 << 10]);
-    calls.add(fixture.keyspace().put(KEY, large));
-    puts(1);
-    fixture.advanceMillis(10);
-    assertThat(fixture.node.calls).hasSize(2);
-    first.answer(WRITTEN);
-    fixture.advanceMillis(10);
-    ScriptedCall second = fixture.node.calls.get(2);
-    assertThat(second.request).isInstanceOf(Request.Put.class);
-    assertThat(second.context.sequence()).isEqualTo(2);
-    second.answer(WRITTEN);
-    fixture.advanceMillis(10);
-    ScriptedCall third = fixture.node.calls.get(3);
-    assertThat(third.context.sequence()).isEqualTo(4);
-  }
-
-  @Test
-  void cancellingOneBatchedCallDoesNotAffectTheOthers() {
-    ScriptedCall first = oneInFlight();
+  void cancellingOneCallDoesNotAffectTheOthers() {
+    ScriptedCall first = oneInFlight(this::puts);
     puts(3);
     ((CallFuture<?>) calls.get(1)).abort();
     assertFailed(calls.get(1), ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
-    first.answer(WRITTEN);
-    fixture.advanceMillis(10);
-    ScriptedCall batch = fixture.node.take();
-    assertThat(parts(batch)).hasSize(2);
-    assertThat(batch.context.sequence()).isEqualTo(3);
+    ScriptedCall batch = after(first);
+    assertThat(keys(batch)).containsExactly(key(2), key(3));
     ((CallFuture<?>) calls.get(2)).abort();
     assertFailed(calls.get(2), ErrorCode.CANCELLED, Outcome.IN_DOUBT);
-    ClientFixture.answer(batch);
+    assertThat(batch.cancelled).isFalse();
+    batch.answer(new Response.Many(List.of(LEFT_OUT, WRITTEN)));
     assertAnswered(calls.get(3));
+    assertThat(sentKeys()).as("a cancelled call is not sent again").isEmpty();
   }
 
   @Test
-  void callWithAMuchShorterTimeoutIsNotBatchedWithOthers() {
-    ScriptedCall first = oneInFlight();
-    gets(2);
-    CompletableFuture<?> shortTimeout = fixture.withTimeout(Duration.ofMillis(100)).get(KEY);
-    first.answer(WRITTEN);
-    fixture.advanceMillis(10);
-    ScriptedCall longTimeout = fixture.node.take();
-    assertThat(parts(longTimeout)).hasSize(2);
-    ClientFixture.answer(longTimeout);
-    fixture.advanceMillis(10);
-    fixture.node.take().answer(Response.Found.NOTHING);
-    assertAnswered(shortTimeout);
+  void cancellingAllCallsCancelsTheirRequest() {
+    ScriptedCall batch = batchOf(2, this::gets);
+    calls.forEach(call -> ((CallFuture<?>) call).abort());
+    assertThat(batch.cancelled).isTrue();
+    assertFailed(calls.get(1), ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
+    assertFailed(calls.get(2), ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
+    assertThat(sentKeys()).isEmpty();
   }
 
   @Test
-  void callsQueuedForABatchFailAtTheirDeadlines() {
-    ScriptedCall first = oneInFlight();
-    List<CompletableFuture<?>> reads = new ArrayList<>();
-    for (int millis = 500; millis >= 100; millis -= 100) {
-      reads.add(0, fixture.withTimeout(Duration.ofMillis(millis)).get(KEY));
+  void eachCallKeepsItsOwnDeadline() {
+    oneInFlight(this::puts);
+    puts(2);
+    for (int millis : new int[] {8, 100, 200}) {
+      calls.add(fixture.withTimeout(Duration.ofMillis(millis)).put(key(calls.size()), VALUE));
     }
-    for (int i = 0; i < reads.size(); i++) {
-      assertThat(reads.get(i)).isNotDone();
-      fixture.advanceMillis(100);
-      assertFailed(reads.get(i), ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
-    }
-    first.answer(WRITTEN);
-    fixture.advanceMillis(10);
-    assertThat(fixture.node.calls).isEmpty();
+    fixture.advanceMillis(7);
+    assertThat(calls).noneMatch(CompletableFuture::isDone);
+    fixture.advanceMillis(1);
+    assertFailed(calls.get(3), ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT);
+    fixture.advanceMillis(92);
+    assertThat(calls).filteredOn(CompletableFuture::isDone).isEqualTo(calls.subList(3, 5));
+    fixture.advanceMillis(100);
+    assertThat(calls).filteredOn(CompletableFuture::isDone).isEqualTo(calls.subList(3, 6));
+    assertThat(sentKeys()).contains(List.of(key(1), key(2)));
   }
 
   @Test
   void callsWithinTheLingerTimeAreSentAsOneBatch() {
     fixture.builder.batching(BatcherOptions.defaults().linger(Duration.ofMillis(5)));
     gets(1);
+    fixture.advanceMillis(10);
+    ClientFixture.answer(fixture.node.take());
+    gets(1);
     fixture.advanceMillis(3);
     gets(2);
     assertThat(fixture.node.calls).isEmpty();
-    fixture.answerAllCalls();
-    fixture.advanceMillis(10);
-    calls.forEach(ClientFixture::assertAnswered);
-    assertThat(fixture.node.calls).hasSize(1);
-    assertThat(parts(fixture.node.calls.get(0))).hasSize(3);
+    fixture.advanceMillis(2);
+    assertThat(sentKeys()).containsExactly(List.of(key(1), key(2), key(3)));
   }
 
   @Test
-  void batchResponseWithTooFewResultsFailsEveryCallWithAnInternalError() {
-    ScriptedCall first = oneInFlight();
-    puts(1);
-    gets(1);
-    first.answer(WRITTEN);
-    fixture.advanceMillis(10);
-    fixture.node.take().answer(new Response.Many(List.of(WRITTEN)));
+  void responseWithTooFewResultsFailsEveryCall() {
+    batchOf(2, this::puts).answer(new Response.Many(List.of(WRITTEN)));
     assertFailed(calls.get(1), ErrorCode.INTERNAL, Outcome.IN_DOUBT);
-    assertFailed(calls.get(2), ErrorCode.INTERNAL, Outcome.NOT_APPLIED);
+    assertFailed(calls.get(2), ErrorCode.INTERNAL, Outcome.IN_DOUBT);
+  }
+
+  @Test
+  void olderNodeGetsSingleWritesUntilItIsUpgraded() {
+    fixture.node.writesAll = false;
+    ScriptedCall first = oneInFlight(this::puts);
+    puts(2);
+    fixture.advanceMillis(2);
+    first.answer(WRITTEN);
+    puts(1);
+    assertThat(sentKeys()).containsExactly(List.of(key(1)), List.of(key(2)), List.of(key(3)));
+    fixture.node.calls.forEach(ClientFixture::answer);
+    fixture.node.calls.clear();
+
+    fixture.node.writesAll = true;
+    fixture.advanceMillis(10_000);
+    puts(3);
+    assertThat(keys(after(next()))).containsExactly(key(5), key(6));
+  }
+
+  @Test
+  void transportThatPredatesWriteAllNeverGetsIt() {
+    fixture.transport.carriesWriteAll = false;
+    oneInFlight(this::puts);
+    puts(2);
+    assertThat(sentKeys()).containsExactly(List.of(key(1)), List.of(key(2)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void clusterIsBatchedUnlessThatIsTurnedOff(boolean isOff) {
+    ClusterFixture cluster = new ClusterFixture();
+    if (isOff) {
+      cluster.builder.batching(BatcherOptions.never());
+    }
+    cluster.started();
+    for (int i = 0; i < 10; i++) {
+      calls.add(cluster.keyspace().get(cluster.key(1)));
+    }
+    cluster.advanceMillis(10);
+    calls.forEach(ClientFixture::assertAnswered);
+    assertThat(cluster.node("n1").calls)
+        .hasSize(isOff ? 10 : BatcherOptions.defaults().sends() + 1);
+  }
+
+  @Test
+  void standaloneNodeIsNotBatchedByDefault() {
+    ClientFixture plain = new ClientFixture();
+    for (int round = 1; round <= 2; round++) {
+      for (int i = 0; i < 10; i++) {
+        ClientFixture.ignore(plain.keyspace().get(KEY));
+      }
+      plain.advanceMillis(10);
+      assertThat(plain.node.calls).hasSize(10 * round);
+    }
   }
 }

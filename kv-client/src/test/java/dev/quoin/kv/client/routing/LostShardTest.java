@@ -32,7 +32,7 @@ class LostShardTest {
       cluster.node(name).behaviour =
           call -> {
             List<Request> parts =
-                call.request instanceof Request.Many many ? many.requests() : List.of(call.request);
+                call.request instanceof Request.WriteAll all ? all.writes() : List.of(call.request);
             if (parts.stream().noneMatch(part -> lost.equals(part.key()))) {
               cluster.answer(name, call);
             }

@@ -6,6 +6,7 @@ import static dev.quoin.kv.client.ClientFixture.failure;
 import static dev.quoin.kv.client.ClusterFixture.VALUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
@@ -318,6 +319,7 @@ class RouterTest {
 
   @Test
   void eventuallyConsistentReadsAreSpreadEvenlyOverReplicas() {
+    cluster.builder.batching(BatcherOptions.never());
     cluster.started();
     for (int i = 0; i < 30; i++) {
       ClientFixture.ignore(
@@ -340,13 +342,13 @@ class RouterTest {
   }
 
   @Test
-  void batchedWritesAreGroupedByLeaderAndFollowRedirects() {
+  void batchedWritesAreGroupedByShardAndFollowRedirects() {
     cluster.builder.batching(BatcherOptions.defaults().linger(Duration.ofMillis(5)));
     cluster.started();
     cluster.leaders.put(2L, "n3");
     List<CompletableFuture<?>> writes = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
-      writes.add(put(1 + i % 3));
+      writes.add(cluster.keyspace().put(cluster.key(1 + i % 3, i / 3), Bytes.EMPTY));
     }
     cluster.advanceMillis(40);
     writes.forEach(ClientFixture::assertAnswered);
@@ -354,7 +356,7 @@ class RouterTest {
     assertThat(cluster.node("n2").calls).as("n2 redirects to n3").hasSize(1);
     assertThat(cluster.node("n3").calls)
         .hasSize(2)
-        .allMatch(call -> ((Request.Many) call.request).requests().size() == 10)
+        .allMatch(call -> ((Request.WriteAll) call.request).writes().size() == 10)
         .allMatch(call -> call.context.mapEpoch() == 7);
   }
 

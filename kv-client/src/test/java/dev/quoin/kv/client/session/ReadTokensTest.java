@@ -139,19 +139,6 @@ class ReadTokensTest {
   }
 
   @Test
-  void mergingTwoReadTokensKeepsTheHighestLogIndexOfEachShard() {
-    Bytes one = new ReadToken(Map.of(1L, 5L)).encode();
-    Bytes other = new ReadToken(Map.of(1L, 3L, 2L, 9L)).encode();
-    assertThat(ReadTokens.join(null, null)).isNull();
-    assertThat(ReadTokens.join(null, one)).isEqualTo(one);
-    assertThat(ReadTokens.join(one, null)).isEqualTo(one);
-    assertThat(ReadTokens.join(ReadTokens.NOTHING, one)).isEqualTo(one);
-    assertThat(ReadTokens.join(one, ReadTokens.NOTHING)).isEqualTo(one);
-    assertThat(ReadToken.decode(Objects.requireNonNull(ReadTokens.join(one, other))).seen())
-        .isEqualTo(Map.of(1L, 5L, 2L, 9L));
-  }
-
-  @Test
   void readTokenIncludesNewShardsThatTheCachedShardMapDoesNotListYet() {
     ReadTokens known = new ReadTokens();
     known.follow(5);
@@ -196,14 +183,5 @@ class ReadTokensTest {
     Request read = new Request.Get("k", Bytes.utf8("a"), SEQUENTIAL);
     assertThat(ReadToken.decode(known.of(read, List.of(2L))))
         .isEqualTo(ReadToken.NOTHING.withHistory(ReadTokens.UNKNOWN_HISTORY));
-  }
-
-  @Test
-  void mergedTokensOfTwoHistoriesNameNeither() {
-    Bytes one = new ReadToken(Map.of(1L, 500L)).withHistory(5).encode();
-    Bytes other = new ReadToken(Map.of(1L, 3L)).withHistory(6).encode();
-    assertThat(ReadToken.decode(Objects.requireNonNull(ReadTokens.join(one, other))).history())
-        .isEqualTo(ReadTokens.UNKNOWN_HISTORY);
-    assertThat(ReadTokens.join(one, one)).isEqualTo(one);
   }
 }

@@ -71,6 +71,7 @@ final class SimulationMutants {
     all.put("conditions are ignored", requests(base, SimulationMutants::unconditional));
     all.put("sessions are ignored", base.door(SimulationMutants::withoutSessions));
 
+    all.put("a batch of writes in doubt is formed anew", base.door(SimulationMutants::regrouping));
     all.put("retries get new sequence numbers", base.door(SimulationMutants::withoutSequence));
     all.put("a watch leaves out one change in a hundred", base.door(withoutOneChangeIn(100)));
     all.put(
@@ -292,6 +293,14 @@ final class SimulationMutants {
             request.isWrite() ? context.withSession(RequestContext.NO_SESSION, 0, 0) : context,
             request,
             responder);
+  }
+
+  /** No session recognizes a batch that has been formed anew. Single writes keep theirs. */
+  private static RequestHandler regrouping(RequestHandler handler) {
+    RequestHandler forgetful = withoutSessions(handler);
+    return (context, request, responder) ->
+        (request instanceof Request.WriteAll ? forgetful : handler)
+            .handle(context, request, responder);
   }
 
   private static UnaryOperator<RequestHandler> withoutOneChangeIn(int count) {

@@ -42,6 +42,7 @@ final class Programs {
           kind(6, in -> new RangeSteps(in).scan()),
           kind(3, in -> new RangeSteps(in).iterate()),
           kind(8, in -> new RangeSteps(in).batch()),
+          kind(6, BurstSteps::next),
           kind(3, ViewSteps::page),
           kind(2, ViewSteps::pageInTransaction, TRANSACTIONS),
           kind(5, ViewSteps::read, Capability.SNAPSHOTS, UPDATES),

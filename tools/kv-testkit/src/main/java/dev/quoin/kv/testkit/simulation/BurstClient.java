@@ -15,9 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Increments a few counters with many calls in flight, which the client batches. One round sends
- * more calls than a session's window holds. No two increments of a counter may return the same
- * value.
+ * Increments a few counters with many calls in flight. One round sends more calls than a session's
+ * window holds. No two increments of a counter may return the same value.
  */
 final class BurstClient extends ClientLoop {
   private static final String KEYSPACE = "bursts";

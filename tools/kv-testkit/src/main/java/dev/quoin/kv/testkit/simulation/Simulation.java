@@ -376,6 +376,7 @@ public final class Simulation {
       }
       if (scenario.has(Workload.BURSTS)) {
         loops.add(new BurstClient(cluster, scenario));
+        loops.add(new CrowdClient(cluster, scenario));
       }
       if (scenario.has(Workload.LEASES)) {
         loops.add(new LeaseClient(cluster, scenario));

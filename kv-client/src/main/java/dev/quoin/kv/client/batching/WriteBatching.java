@@ -1,0 +1,53 @@
+package dev.quoin.kv.client.batching;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.client.BatcherOptions;
+import dev.quoin.kv.client.call.Calls;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import java.util.List;
+
+/** Sends puts and deletes as one {@link Request.WriteAll}, once the nodes support it. */
+record WriteBatching(BatcherOptions options, WriteAllSupport support) implements Batching {
+  @Override
+  public void prepare(BatchedCall first) {
+    support.askIfUnknown(String.valueOf(first.request.keyspace()));
+  }
+
+  @Override
+  public int maxCalls() {
+    return support.isConfirmed() ? Math.min(options.maxCalls(), Request.WriteAll.MAX_WRITES) : 1;
+  }
+
+  @Override
+  public long maxBytes() {
+    return Math.min(options.maxBytes(), Request.WriteAll.MAX_BYTES);
+  }
+
+  @Override
+  public Request combine(List<Request> writes) {
+    return new Request.WriteAll(String.valueOf(writes.get(0).keyspace()), writes);
+  }
+
+  @Override
+  public List<Response> separate(Request combined, List<Request> writes, Response response) {
+    List<Response> responses = Calls.as(Response.Many.class, response, combined).responses();
+    if (responses.size() != writes.size()) {
+      throw new KvException(
+          ErrorCode.INTERNAL,
+          Outcome.IN_DOUBT,
+          "the node responded to a batch of %s writes with %s results"
+              .formatted(writes.size(), responses.size()));
+    }
+    return responses;
+  }
+
+  @Override
+  public void failed(KvException failure) {
+    if (failure.code() == ErrorCode.UNSUPPORTED) {
+      support.recordMissing();
+    }
+  }
+}
