@@ -38,6 +38,9 @@ public final class ClusterCommand extends BenchCommand {
               + " 'key:'.")
   List<String> etcd = List.of();
 
+  @Option(names = "--grpc", description = "Also measures Quoin through its gRPC listeners.")
+  boolean grpc;
+
   @Option(
       names = "--workloads",
       split = ",",

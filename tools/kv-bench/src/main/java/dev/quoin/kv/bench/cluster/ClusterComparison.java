@@ -91,12 +91,18 @@ final class ClusterComparison {
     Runner runner = new Runner(new Payload(options.keys, options.valueBytes, options.seed));
     try (ProtocolTarget echo = ProtocolTarget.echo("64m", directory.resolve("echo.log"));
         QuoinStore quoinStore = new QuoinStore(endpoints, options.clientThreads, runner.payload());
+        @Nullable QuoinStore grpc =
+            options.grpc ? quoinStore.overGrpc(options.clientThreads) : null;
         @Nullable EtcdStore etcd =
             options.etcd.isEmpty()
                 ? null
                 : new EtcdStore(options.etcd, options.etcdConnections, runner.payload())) {
       List<Store> stores = new ArrayList<>(List.of(quoinStore));
       header.put(QuoinStore.NAME, quoinStore.describe());
+      if (grpc != null) {
+        header.put(QuoinStore.GRPC_NAME, grpc.describe());
+        stores.add(grpc);
+      }
       if (etcd != null) {
         header.put(EtcdStore.NAME, etcd.describe());
         stores.add(etcd);

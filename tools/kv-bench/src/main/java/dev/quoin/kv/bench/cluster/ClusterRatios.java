@@ -20,6 +20,12 @@ final class ClusterRatios {
     List<Ratio> ratios = new ArrayList<>();
     for (Workload workload : Workload.STORE_WORKLOADS) {
       Result quoin = median(rounds, workload, QuoinStore.NAME);
+      Result grpc = median(rounds, workload, QuoinStore.GRPC_NAME);
+      if (quoin.ran() && grpc.ran() && workload != Workload.OFFERED) {
+        ratios.add(
+            Ratio.of(
+                options.describe(workload) + ": quoin-grpc / quoin", Metric.RATE, grpc, quoin));
+      }
       Result etcd = median(rounds, workload, EtcdStore.NAME);
       if (quoin.ran() && etcd.ran()) {
         String load = options.describe(workload);
