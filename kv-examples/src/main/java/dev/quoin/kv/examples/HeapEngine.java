@@ -2,8 +2,8 @@ package dev.quoin.kv.examples;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.runtime.CloseGate;
 import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
@@ -14,9 +14,11 @@ import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -27,215 +29,253 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A minimal custom storage engine, which keeps sorted maps on the heap and persists nothing. It
- * suits tests and small caches. Test a persistent engine by extending {@code StorageEngineTck} and
- * {@code CrashTck} from kv-tck, which cover the whole contract.
+ * passes all tests of {@code StorageEngineTck} except those tagged {@code durability}. For
+ * simplicity, reads wait for writes, and snapshots and cursors copy their entries.
  */
 public final class HeapEngine implements StorageEngine {
-  private final Map<String, HeapTable> tables = new TreeMap<>();
-  private boolean closed;
+  static final String NAME = "heap";
 
-  private record HeapTable(String name, NavigableMap<Bytes, Bytes> entries) implements Table {}
+  private static final EngineLimits LIMITS =
+      new EngineLimits(
+          4096, EngineLimits.GUARANTEED_VALUE_BYTES, EngineLimits.GUARANTEED_BATCH_BYTES);
+
+  private final Map<String, HeapTable> tables = new TreeMap<>();
+  private final CloseGate gate = new CloseGate("the engine");
+  private final Runnable onClose;
+
+  /** Creates an empty engine without a directory. */
+  public HeapEngine() {
+    this(() -> {});
+  }
+
+  HeapEngine(Runnable onClose) {
+    this.onClose = onClose;
+  }
+
+  private final class HeapTable implements Table {
+    final HeapEngine owner = HeapEngine.this;
+    final NavigableMap<Bytes, Bytes> entries = new TreeMap<>();
+    private final String name;
+
+    HeapTable(String name) {
+      this.name = name;
+    }
+
+    @Override
+    public String name() {
+      return name;
+    }
+  }
+
+  private static void require(boolean condition, ErrorCode code, String message) {
+    if (!condition) {
+      throw KvException.notApplied(code, message);
+    }
+  }
+
+  /** Checks that the engine is open and the handle is valid, and returns the table's entries. */
+  private synchronized NavigableMap<Bytes, Bytes> entries(Table table) {
+    gate.checkOpen();
+    if (!(table instanceof HeapTable own) || own.owner != this) {
+      throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, "the table is of another engine");
+    }
+    require(own.equals(tables.get(own.name())), ErrorCode.NOT_FOUND, "the table was dropped");
+    return own.entries;
+  }
 
   @Override
   public String name() {
-    return "heap";
-  }
-
-  private synchronized NavigableMap<Bytes, Bytes> open(Table table) {
-    if (closed) {
-      throw KvException.notApplied(ErrorCode.CLOSED, "the engine is closed");
-    }
-    return ((HeapTable) table).entries();
+    return NAME;
   }
 
   @Override
   public synchronized Table table(String name) {
-    return tables.computeIfAbsent(name, absent -> new HeapTable(absent, new TreeMap<>()));
+    gate.checkOpen();
+    require(
+        name.matches("[A-Za-z0-9._-]{1,64}"),
+        ErrorCode.INVALID_ARGUMENT,
+        "invalid table name: " + name);
+    return tables.computeIfAbsent(name, HeapTable::new);
   }
 
   @Override
   public synchronized Set<String> tableNames() {
+    gate.checkOpen();
     return new TreeSet<>(tables.keySet());
   }
 
   @Override
   public synchronized void dropTable(Table table) {
-    open(table).clear();
+    entries(table).clear();
     tables.remove(table.name());
   }
 
   @Override
   public synchronized @Nullable Bytes get(Table table, Bytes key) {
-    return open(table).get(key);
+    LIMITS.checkKey(key);
+    return entries(table).get(key);
   }
 
   @Override
   public synchronized void put(
       Table table, Bytes key, Bytes head, Bytes body, Durability durability) {
-    open(table).put(key, head.concat(body));
+    LIMITS.checkKey(key);
+    LIMITS.checkValue(head, body);
+    entries(table).put(key, head.concat(body));
   }
 
   @Override
   public synchronized void delete(Table table, Bytes key, Durability durability) {
-    open(table).remove(key);
+    LIMITS.checkKey(key);
+    entries(table).remove(key);
   }
 
-  /** A list of pending writes. It is atomic because it is applied under the engine's lock. */
+  /** A pending put, or a delete if the value is null. */
+  private record Write(Table table, Bytes key, @Nullable Bytes value) {}
+
   private final class HeapBatch implements WriteBatch {
-    private final List<Runnable> writes = new ArrayList<>();
+    final HeapEngine owner = HeapEngine.this;
+    private final List<Write> writes = new ArrayList<>();
     private long bytes;
+    private boolean closed;
+
+    List<Write> writes() {
+      require(!closed, ErrorCode.CLOSED, "the batch is closed");
+      return writes;
+    }
+
+    private void add(Write write, int valueBytes) {
+      entries(write.table());
+      LIMITS.checkKey(write.key());
+      long total = bytes() + write.key().length() + valueBytes;
+      LIMITS.checkBatch(total);
+      writes.add(write);
+      bytes = total;
+    }
 
     @Override
     public void put(Table table, Bytes key, Bytes head, Bytes body) {
-      writes.add(() -> HeapEngine.this.put(table, key, head, body, Durability.NONE));
-      bytes += key.length() + head.length() + body.length();
+      int length = LIMITS.checkValue(head, body);
+      add(new Write(table, key, head.concat(body)), length);
     }
 
     @Override
     public void delete(Table table, Bytes key) {
-      writes.add(() -> HeapEngine.this.delete(table, key, Durability.NONE));
-      bytes += key.length();
+      add(new Write(table, key, null), 0);
     }
 
     @Override
     public int count() {
-      return writes.size();
+      return writes().size();
     }
 
     @Override
     public long bytes() {
-      return bytes;
+      return writes().isEmpty() ? 0 : bytes;
     }
 
     @Override
     public void clear() {
-      writes.clear();
-      bytes = 0;
+      writes().clear();
     }
 
     @Override
     public void close() {
-      clear();
+      writes.clear();
+      closed = true;
     }
   }
 
   @Override
   public WriteBatch newBatch() {
+    gate.checkOpen();
     return new HeapBatch();
   }
 
+  /** Atomic, because it holds the lock and checks every table before it changes any. */
   @Override
   public synchronized void write(WriteBatch batch, Durability durability) {
-    ((HeapBatch) batch).writes.forEach(Runnable::run);
+    gate.checkOpen();
+    if (!(batch instanceof HeapBatch own) || own.owner != this) {
+      throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, "the batch is of another engine");
+    }
+    own.writes().forEach(write -> entries(write.table()));
+    for (Write write : own.writes()) {
+      Bytes value = write.value();
+      if (value == null) {
+        entries(write.table()).remove(write.key());
+      } else {
+        entries(write.table()).put(write.key(), value);
+      }
+    }
   }
 
-  /** Copies the range, so that later writes do not affect the cursor. */
   @Override
   public synchronized Cursor scan(Table table, ScanRange range) {
-    return new HeapCursor(part(open(table), range));
-  }
-
-  private static List<Map.Entry<Bytes, Bytes>> part(
-      NavigableMap<Bytes, Bytes> all, ScanRange range) {
-    KeyRange keys = range.keys();
-    NavigableMap<Bytes, Bytes> part = all;
-    if (keys.isEmpty()) {
-      return List.of();
-    }
-    if (keys.from() != null) {
-      part = part.tailMap(keys.from(), true);
-    }
-    if (keys.to() != null) {
-      part = part.headMap(keys.to(), false);
-    }
-    List<Map.Entry<Bytes, Bytes>> copy = new ArrayList<>();
-    for (Map.Entry<Bytes, Bytes> entry :
-        (range.reverse() ? part.descendingMap() : part).entrySet()) {
-      copy.add(Map.entry(entry.getKey(), range.keysOnly() ? Bytes.EMPTY : entry.getValue()));
-    }
-    return copy;
-  }
-
-  private static final class HeapCursor implements Cursor {
-    private final Iterator<Map.Entry<Bytes, Bytes>> rest;
-    private Map.@Nullable Entry<Bytes, Bytes> current;
-
-    HeapCursor(List<Map.Entry<Bytes, Bytes>> entries) {
-      this.rest = entries.iterator();
-    }
-
-    @Override
-    public boolean next() {
-      current = rest.hasNext() ? rest.next() : null;
-      return current != null;
-    }
-
-    private Map.Entry<Bytes, Bytes> current() {
-      if (current == null) {
-        throw new IllegalStateException("no current entry; call next() first");
-      }
-      return current;
-    }
-
-    @Override
-    public Bytes key() {
-      return current().getKey();
-    }
-
-    @Override
-    public Bytes value() {
-      return current().getValue();
-    }
-
-    @Override
-    public void close() {}
+    return new HeapCursor(entries(table), range, gate::checkOpen);
   }
 
   @Override
   public synchronized Snapshot snapshot() {
-    Map<String, NavigableMap<Bytes, Bytes>> copies = new TreeMap<>();
-    tables.forEach((name, table) -> copies.put(name, new TreeMap<>(table.entries())));
+    gate.checkOpen();
+    Map<Table, NavigableMap<Bytes, Bytes>> copies = new HashMap<>();
+    tables.values().forEach(table -> copies.put(table, new TreeMap<>(table.entries)));
     return new Snapshot() {
+      private volatile boolean closed;
+
       private NavigableMap<Bytes, Bytes> copy(Table table) {
-        return copies.getOrDefault(table.name(), new TreeMap<>());
+        require(!closed, ErrorCode.CLOSED, "the snapshot is closed");
+        entries(table);
+        return copies.getOrDefault(table, Collections.emptyNavigableMap());
       }
 
       @Override
       public @Nullable Bytes get(Table table, Bytes key) {
+        LIMITS.checkKey(key);
         return copy(table).get(key);
       }
 
       @Override
       public Cursor scan(Table table, ScanRange range) {
-        return new HeapCursor(part(copy(table), range));
+        return new HeapCursor(copy(table), range, () -> copy(table));
       }
 
       @Override
       public void close() {
-        copies.clear();
+        closed = true;
       }
     };
   }
 
   @Override
   public void checkpoint(Path target) {
-    throw KvException.notApplied(
-        ErrorCode.UNSUPPORTED, "the heap engine does not support checkpoints");
+    gate.checkOpen();
+    Path parent = target.toAbsolutePath().getParent();
+    require(
+        !Files.exists(target) && parent != null && Files.isDirectory(parent),
+        ErrorCode.INVALID_ARGUMENT,
+        target + " must be a new directory whose parent exists");
+    throw KvException.notApplied(ErrorCode.UNSUPPORTED, "the heap engine writes no files");
   }
 
   @Override
-  public void sync() {}
+  public void sync() {
+    gate.checkOpen();
+  }
 
   @Override
-  public void compact() {}
+  public void compact() {
+    gate.checkOpen();
+  }
 
   @Override
-  public void verify() {}
+  public void verify() {
+    gate.checkOpen();
+  }
 
   @Override
   public EngineLimits limits() {
-    return new EngineLimits(
-        4096, EngineLimits.GUARANTEED_VALUE_BYTES, EngineLimits.GUARANTEED_BATCH_BYTES);
+    return LIMITS;
   }
 
   @Override
@@ -243,14 +283,25 @@ public final class HeapEngine implements StorageEngine {
     return Set.of();
   }
 
+  /** Visits every entry. An engine for large stores would keep running totals. */
   @Override
   public synchronized EngineStatistics statistics() {
-    long entries = tables.values().stream().mapToLong(table -> table.entries().size()).sum();
-    return new EngineStatistics(entries, 0, 0, 0, 0, Map.of());
+    gate.checkOpen();
+    long entries = 0;
+    long bytes = 0;
+    for (HeapTable table : tables.values()) {
+      for (Map.Entry<Bytes, Bytes> entry : table.entries.entrySet()) {
+        entries++;
+        bytes += entry.getKey().length() + entry.getValue().length();
+      }
+    }
+    return new EngineStatistics(entries, bytes, 0, 0, 0, Map.of());
   }
 
   @Override
   public synchronized void close() {
-    closed = true;
+    if (gate.close()) {
+      onClose.run();
+    }
   }
 }

@@ -4,7 +4,10 @@ package dev.quoin.kv.spi.storage;
 public enum Capability {
   /** A checkpoint hard-links files instead of copying data, so it is cheap at any size. */
   LINKED_CHECKPOINT,
-  /** The engine checksums every record and never returns a value that fails its checksum. */
+  /**
+   * The engine checksums every record and never returns a value that fails its checksum. {@link
+   * StorageEngine#verify} finds all damage that a read finds.
+   */
   CHECKSUMS,
   /** An open snapshot does not prevent compaction from freeing disk space. */
   FREE_SNAPSHOTS,
@@ -20,7 +23,8 @@ public enum Capability {
 
   /**
    * The engine rejects {@code SYNC} writes and {@code sync}, and refuses to open after a power
-   * loss. Only an embedded or standalone store below {@code SYNC} can use it.
+   * loss. Only an embedded or standalone store below {@code SYNC} can use it. This is an optional
+   * mode: every engine must also have settings with which it syncs.
    */
   NO_SYNC
 }

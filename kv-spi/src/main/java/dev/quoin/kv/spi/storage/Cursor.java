@@ -7,7 +7,8 @@ import dev.quoin.kv.Bytes;
  *
  * <p>A cursor is not thread-safe, except that any thread may call {@link #close}. Engines fetch
  * entries in chunks, to avoid a native call or a close check for each entry. An open cursor may pin
- * old data, so close it promptly.
+ * old data, so close it promptly. Once its engine is closed, {@link #key} and {@link #value} either
+ * return the current entry, or fail with {@code CLOSED} or an {@link IllegalStateException}.
  */
 public interface Cursor extends AutoCloseable {
   /**

@@ -12,7 +12,7 @@ import dev.quoin.kv.KvException;
  * @param valueBytes the maximum value length, head and body together; at least {@link
  *     #GUARANTEED_VALUE_BYTES}
  * @param batchBytes the maximum total size of a batch's keys and values; at least {@link
- *     #GUARANTEED_BATCH_BYTES}
+ *     #GUARANTEED_BATCH_BYTES} and {@code valueBytes}
  */
 public record EngineLimits(int keyBytes, int valueBytes, long batchBytes) {
   /** The key length that every engine must support. It fits LMDB's limit with Quoin's prefix. */

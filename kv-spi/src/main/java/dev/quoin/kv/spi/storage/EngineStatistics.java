@@ -3,7 +3,9 @@ package dev.quoin.kv.spi.storage;
 import java.util.Map;
 
 /**
- * A point-in-time summary of an engine's size.
+ * A point-in-time summary of an engine's size. No component is negative. After a sync and a
+ * compaction, the estimates are at least half of the true value, and at most twice (entries) or
+ * four times (bytes) that.
  *
  * @param entries the number of entries in all tables, which may be an estimate
  * @param liveBytes the size of all live keys and values, which may be an estimate

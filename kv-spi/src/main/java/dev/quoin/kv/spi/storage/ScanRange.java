@@ -5,7 +5,7 @@ import dev.quoin.kv.KeyRange;
 /**
  * The range and direction of a {@link Cursor}.
  *
- * @param keys the keys to visit
+ * @param keys the keys to visit. The bounds may be empty, inverted or longer than any key.
  * @param reverse whether to visit them in descending order
  * @param keysOnly whether to skip reading values, leaving {@link Cursor#value} empty
  */

@@ -3,7 +3,8 @@ package dev.quoin.kv.spi.storage;
 /**
  * A consistent, read-only view of all tables of an engine, which never shows part of a batch.
  * Thread-safe. A snapshot may pin old data, so close it promptly. Once it is closed, reads from it
- * or its cursors fail with {@code CLOSED}.
+ * or its cursors fail with {@code CLOSED}. A table that was created after the snapshot either reads
+ * as empty or fails with {@code NOT_FOUND}.
  */
 public interface Snapshot extends StorageReader, AutoCloseable {
   /** Releases the snapshot. Idempotent, and safe after the engine is closed. */

@@ -10,22 +10,40 @@ import java.util.Set;
  * <p>All methods are thread-safe. A write is visible to every read that starts after the write
  * returns. A concurrent read sees either all or none of a batch. After {@link #close}, every call
  * on the engine, its snapshots and its cursors fails with {@code CLOSED}. A call that races with
- * closing must never access freed memory.
+ * closing either succeeds or fails with {@code CLOSED}, and must never access freed memory. Only
+ * {@link #name}, {@link #limits} and {@link #capabilities} may still answer.
  *
- * <p><b>Errors.</b> Failed operations throw {@link dev.quoin.kv.KvException}. Invalid arguments,
- * exceeded limits and {@code CLOSED} have the outcome {@code NOT_APPLIED}. A write that hits an I/O
- * error is {@code IN_DOUBT}, unless the engine knows that it had no effect. After a failed sync,
- * the state of the operating system's cache is unknown, so every later write must fail with {@code
- * IO_ERROR} until the engine is reopened. A failed sync must never be retried, even if the waiting
- * thread was interrupted.
+ * <p><b>Keys</b> sort as {@link Bytes#compareTo} does. Every read and write of an empty key is
+ * rejected with {@code INVALID_ARGUMENT}. An empty value is allowed. A get or delete of a key over
+ * the {@linkplain #limits limit} either treats it as absent or fails with {@code TOO_LARGE}.
+ *
+ * <p><b>Interrupts</b> are ignored: every call, including opening and closing, completes as it
+ * would otherwise and leaves the thread's interrupt status set. A {@code FileChannel} closes itself
+ * on an interrupt, whereas the files of {@link dev.quoin.kv.spi.runtime.FileStore} do not.
+ *
+ * <p><b>Crashes.</b> After a crash at any moment, also during opening, the engine opens with every
+ * write that its {@link Durability} protects, with all or none of each batch, and without reporting
+ * damage. A {@code BUFFERED} write survives a power loss only with all {@code BUFFERED} and {@code
+ * SYNC} writes that had returned before it began.
+ *
+ * <p><b>Resources.</b> Memory, threads and disk space follow the live data, not the number of past
+ * operations or reopens. At least 150 cursors and snapshots can be open at once. Background work
+ * resumes after an {@link Error}, such as an {@link OutOfMemoryError} that the application causes.
+ *
+ * <p><b>Errors.</b> Failed operations throw {@link dev.quoin.kv.KvException} with a message.
+ * Invalid arguments, exceeded limits and {@code CLOSED} have the outcome {@code NOT_APPLIED}. A
+ * write that hits an I/O error is {@code IN_DOUBT}, unless the engine knows that it had no effect.
+ * After a failed sync, the state of the operating system's cache is unknown, so every later write
+ * must fail with {@code IO_ERROR} until the engine is reopened. A failed sync must never be
+ * retried, even if the waiting thread was interrupted. The engine reports it once to {@link
+ * dev.quoin.kv.spi.event.StorageListener#deviceFailed}, with the directory as it was passed in. A
+ * healthy engine reports no failure or damage to its listener.
  *
  * <p><b>A full disk</b> is not a permanent failure. Writes fail with {@code NO_SPACE} while the
  * disk is full and succeed again within seconds after space is freed, without reopening the engine
  * and without a {@link dev.quoin.kv.spi.event.StorageListener#deviceFailed} event. The engine
  * reserves space so that reads, deletes of keys and tables, closing, and opening an existing
  * directory always work.
- *
- * <p>An empty key is rejected with {@code INVALID_ARGUMENT}. An empty value is allowed.
  */
 public interface StorageEngine extends StorageReader, AutoCloseable {
   /** Returns the name of this engine type, as given to {@code --engine}. */
@@ -34,7 +52,8 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
   /**
    * Returns the named table, creating it durably if it does not exist.
    *
-   * @param name 1 to 64 characters from {@code A-Z a-z 0-9 . _ -}
+   * @param name 1 to 64 characters from {@code A-Z a-z 0-9 . _ -}. Case matters, and {@code ..} is
+   *     valid, so a name is not safe as a file name.
    * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} if the name is invalid
    */
   Table table(String name);
@@ -43,8 +62,9 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
   Set<String> tableNames();
 
   /**
-   * Durably deletes a table and all its entries. Existing snapshots may or may not still see it. A
-   * table created later with the same name starts empty.
+   * Durably deletes a table and all its entries. Existing snapshots and cursors either still see
+   * all of it or fail with {@code NOT_FOUND}. A table created later with the same name starts
+   * empty.
    */
   void dropTable(Table table);
 
@@ -77,10 +97,11 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
 
   /**
    * Atomically applies a batch, blocking until it has the given durability. The batch is not
-   * modified and may be applied again. No other thread may use it during this call.
+   * modified, and may be extended or applied again. No other thread may use it during this call.
    *
-   * @throws dev.quoin.kv.KvException {@code TOO_LARGE}, {@code NO_SPACE}, {@code IO_ERROR} or
-   *     {@code CLOSED}
+   * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} if the batch belongs to another
+   *     engine, {@code NOT_FOUND} if one of its tables was dropped, {@code CLOSED} if the batch or
+   *     the engine is closed, {@code TOO_LARGE}, {@code NO_SPACE} or {@code IO_ERROR}
    */
   void write(WriteBatch batch, Durability durability);
 
@@ -104,10 +125,14 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
   /**
    * Durably writes a consistent copy of all tables to a new directory, which an engine of the same
    * type can open. The copy reflects some moment during this call, and reads and writes continue
-   * meanwhile. Files are hard-linked if the engine has {@link Capability#LINKED_CHECKPOINT}, and
-   * otherwise the data is copied. After a failure, the caller must delete the target.
+   * meanwhile. Neither engine sees the later writes of the other. Most of the data is hard-linked
+   * if the engine has {@link Capability#LINKED_CHECKPOINT}, and otherwise the data is copied. After
+   * a failure other than {@code INVALID_ARGUMENT}, the caller must delete the target.
    *
    * @param target a directory that does not exist yet, in a parent that does
+   * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} if the target exists, even as an
+   *     empty directory; that code or {@code IO_ERROR} if its parent does not. Both are {@code
+   *     NOT_APPLIED}, and change no file.
    */
   void checkpoint(Path target);
 
@@ -124,10 +149,10 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
    */
   void verify();
 
-  /** Returns the maximum key, value and batch sizes. */
+  /** Returns the maximum key, value and batch sizes, which depend only on the settings. */
   EngineLimits limits();
 
-  /** Returns the optional capabilities of this engine. */
+  /** Returns the optional capabilities of this engine, which depend only on the settings. */
   Set<Capability> capabilities();
 
   /** Returns current statistics. This must be cheap enough to call once a second. */
@@ -144,7 +169,11 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
 
   /**
    * Rejects new calls, waits for calls in progress, makes all writes durable and unlocks the
-   * directory. The sync may be skipped if all writes used {@link Durability#NONE}. Idempotent.
+   * directory. The sync may be skipped if all writes used {@link Durability#NONE}. Releases all
+   * files, without waiting for open snapshots, cursors or batches. Idempotent.
+   *
+   * @throws dev.quoin.kv.KvException with the outcome {@code IN_DOUBT} if writes may not be
+   *     durable; the directory is unlocked nevertheless
    */
   @Override
   void close();

@@ -23,10 +23,14 @@ public interface StorageEngineFactory {
   /**
    * Opens or creates an engine in {@code directory}. The caller must close it.
    *
+   * <p>The engine locks and marks the directory with {@link EngineDirectory}, under this factory's
+   * {@link #name}. It keeps its files directly in the directory, without subdirectories, and they
+   * must open at another path after a move or copy. A failed open is {@code NOT_APPLIED}, and
+   * leaves the directory unlocked and its data intact.
+   *
    * @param settings engine-specific settings by name; omitted settings keep their defaults
    * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} for an unknown setting or an invalid
-   *     value, {@code WRONG_ENGINE}, {@code FORMAT_TOO_NEW}, {@code IN_USE}, {@code DAMAGED} or
-   *     {@code IO_ERROR}
+   *     value, {@code DAMAGED}, {@code IO_ERROR}, or what {@link EngineDirectory#open} throws
    */
   StorageEngine open(
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings);

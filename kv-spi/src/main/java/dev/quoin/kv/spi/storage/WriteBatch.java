@@ -7,14 +7,18 @@ import dev.quoin.kv.Bytes;
  * atomically. If a key occurs more than once, its last write wins.
  *
  * <p>A batch is not thread-safe. It is designed for reuse through {@link #clear}, and keeps its
- * memory until it is closed. Closing the engine does not close its batches.
+ * memory until it is closed. Closing the engine does not close its batches. Once a batch is closed,
+ * adding to it, {@link #count}, {@link #bytes}, {@link #clear} and writing it fail with {@code
+ * CLOSED}.
  */
 public interface WriteBatch extends AutoCloseable {
   /**
    * Adds a put. The batch may either copy the key and value or keep references to them.
    *
    * @throws dev.quoin.kv.KvException {@code TOO_LARGE} if an engine limit is exceeded, or {@code
-   *     INVALID_ARGUMENT} if the table belongs to another engine; the batch is then unchanged
+   *     INVALID_ARGUMENT} if the key is empty or the table belongs to another engine; the batch is
+   *     then unchanged. A dropped table and the limit of the whole batch may be reported here or by
+   *     {@link StorageEngine#write}.
    */
   default void put(Table table, Bytes key, Bytes value) {
     put(table, key, Bytes.EMPTY, value);
@@ -23,7 +27,7 @@ public interface WriteBatch extends AutoCloseable {
   /** Adds a put whose value consists of {@code head} followed by {@code body}. */
   void put(Table table, Bytes key, Bytes head, Bytes body);
 
-  /** Adds a delete, which has no effect if the key is absent. */
+  /** Adds a delete, which has no effect if the key is absent. It fails as a put does. */
   void delete(Table table, Bytes key);
 
   /**
@@ -40,16 +44,19 @@ public interface WriteBatch extends AutoCloseable {
    */
   default void markAsExpiryChange() {}
 
-  /** Returns the number of writes in this batch. */
+  /** Returns the number of writes in this batch, including repeated writes of a key. */
   int count();
 
-  /** Returns the approximate number of bytes that the engine will write for this batch. */
+  /**
+   * Returns the approximate number of bytes that the engine will write for this batch. Each write
+   * adds the size of its key and value, and an overhead of less than 900 bytes.
+   */
   long bytes();
 
   /** Removes all writes, so that the batch can be reused. */
   void clear();
 
-  /** Releases the batch's memory. Idempotent; the batch cannot be used afterwards. */
+  /** Releases the batch's memory. Idempotent, and safe after the engine is closed. */
   @Override
   void close();
 }

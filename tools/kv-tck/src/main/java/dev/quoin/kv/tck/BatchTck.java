@@ -16,6 +16,7 @@ import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests filling, writing and reusing write batches. */
@@ -61,14 +62,17 @@ abstract class BatchTck extends StorageSuite {
     batch.delete(other, key(5));
     batch.put(other, key(3), value(3));
     write();
-    for (int opening = 0; opening < 2; opening++) {
-      assertThat(Samples.keys(engine, table, ScanRange.all())).containsExactly(key(1), key(5));
-      assertThat(Samples.keys(engine, other, ScanRange.all())).containsExactly(key(1), key(3));
-      assertThat(engine.get(table, key(1))).isEqualTo(value(1));
-      assertThat(engine.get(other, key(1))).isEqualTo(value(2));
-      reopen();
-      other = engine.table("other");
-    }
+    assertThat(Samples.keys(engine, table, ScanRange.all())).containsExactly(key(1), key(5));
+    assertThat(Samples.keys(engine, other, ScanRange.all())).containsExactly(key(1), key(3));
+    assertThat(engine.get(table, key(1))).isEqualTo(value(1));
+    assertThat(engine.get(other, key(1))).isEqualTo(value(2));
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void aBatchForSeveralTablesSurvivesAReopen() {
+    aBatchWritesToSeveralTables();
+    assertReopenChangesNothing();
   }
 
   @Test
@@ -94,15 +98,19 @@ abstract class BatchTck extends StorageSuite {
     batch.delete(table, key(4));
     batch.put(table, key(4), value(6));
     write();
-    for (int opening = 0; opening < 2; opening++) {
-      assertThat(engine.get(table, key(1))).as("value after put, put").isEqualTo(value(2));
-      assertThat(engine.get(table, key(2))).as("value after put, delete").isNull();
-      assertThat(engine.get(table, key(3))).as("value after delete, put").isEqualTo(value(3));
-      assertThat(engine.get(table, key(4))).as("value after put, delete, put").isEqualTo(value(6));
-      assertThat(Samples.keys(engine, table, ScanRange.all()))
-          .containsExactly(key(1), key(3), key(4));
-      reopen();
-    }
+    assertThat(engine.get(table, key(1))).as("value after put, put").isEqualTo(value(2));
+    assertThat(engine.get(table, key(2))).as("value after put, delete").isNull();
+    assertThat(engine.get(table, key(3))).as("value after delete, put").isEqualTo(value(3));
+    assertThat(engine.get(table, key(4))).as("value after put, delete, put").isEqualTo(value(6));
+    assertThat(Samples.keys(engine, table, ScanRange.all()))
+        .containsExactly(key(1), key(3), key(4));
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void theLastWriteOfAKeyInABatchWinsAfterAReopen() {
+    theLastWriteOfAKeyInABatchWins();
+    assertReopenChangesNothing();
   }
 
   @Test
@@ -247,13 +255,16 @@ abstract class BatchTck extends StorageSuite {
       batch.put(i % 2 == 0 ? table : other, key(i), value(i));
     }
     write();
-    for (int opening = 0; opening < 2; opening++) {
-      assertThat(Samples.pairs(engine, table)).hasSize(2500);
-      assertThat(Samples.pairs(engine, other)).hasSize(2500);
-      reopen();
-      other = engine.table("other");
-    }
+    assertThat(Samples.pairs(engine, table)).hasSize(2500);
+    assertThat(Samples.pairs(engine, other)).hasSize(2500);
     assertThat(engine.get(other, key(4999))).isEqualTo(value(4999));
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void aLargeBatchSurvivesAReopen() {
+    aLargeBatchIsWrittenCompletely();
+    assertReopenChangesNothing();
   }
 
   @Test

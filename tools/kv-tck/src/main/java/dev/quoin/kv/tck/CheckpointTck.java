@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests checkpoints: complete point-in-time copies that are independent of the source engine. */
@@ -34,6 +35,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void aCheckpointContainsAllEarlierWrites() {
     Table other = engine.table("other");
     engine.table("empty");
@@ -59,12 +61,14 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void aCheckpointOfAnEmptyEngineIsAnEmptyEngine() {
     open(scratch.resolve("empty")).checkpoint(target());
     assertThat(open(target()).tableNames()).isEmpty();
   }
 
   @Test
+  @Tag(DURABILITY)
   void aCheckpointIsIndependentOfItsSource() {
     putAll(0, 200, i -> noise(i, 500));
     engine.checkpoint(target());
@@ -94,6 +98,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void aCheckpointSurvivesTheDeletionOfItsSource() throws IOException {
     putAll(0, 100);
     engine.checkpoint(target());
@@ -111,6 +116,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void checkpointOfAnEngineOpenedFromACheckpointContainsAllEntries() {
     putAll(0, 100);
     engine.checkpoint(target());
@@ -123,6 +129,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void successiveCheckpointsEachHoldTheDataFromWhenTheyWereTaken() {
     for (int i = 0; i < 4; i++) {
       put(key(i), value(i));
@@ -137,6 +144,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void checkpointIncludesWritesThatAreNewerThanAnOpenSnapshot() {
     putAll(0, 50);
     try (Snapshot snapshot = engine.snapshot()) {
@@ -174,6 +182,7 @@ abstract class CheckpointTck extends StorageSuite {
 
   /** A writer increments two counters in one batch, so they must be equal in every checkpoint. */
   @Test
+  @Tag(DURABILITY)
   void aCheckpointDuringWritesIsConsistent() {
     Table other = engine.table("other");
     AtomicBoolean done = new AtomicBoolean();
@@ -218,6 +227,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void checkpointHardLinksMostOfItsDataIfTheEngineSupportsHardLinks() throws IOException {
     assumeTrue(
         engine.capabilities().contains(Capability.LINKED_CHECKPOINT),

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests closing an engine while other threads call each of its methods. */
@@ -29,13 +31,23 @@ abstract class ClosingRaceTck extends StorageSuite {
 
   @Test
   void callsRacingWithCloseSucceedOrFailWithAClosedError() {
+    race(CALLS);
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void checkpointsRacingWithCloseSucceedOrFailWithAClosedError() {
+    race(Stream.concat(CALLS.stream(), Stream.of(CHECKPOINT)).toList());
+  }
+
+  private void race(List<NamedCall> calls) {
     for (int round = 0; round < Seeds.rounds(ROUNDS); round++) {
       int number = round;
       AtomicBoolean closed = new AtomicBoolean();
       SplittableRandom seed = new SplittableRandom(number);
-      CountDownLatch started = new CountDownLatch(CALLS.size());
+      CountDownLatch started = new CountDownLatch(calls.size());
       Workers workers = new Workers();
-      for (NamedCall call : CALLS) {
+      for (NamedCall call : calls) {
         SplittableRandom random = seed.split();
         workers.start(() -> repeat(call, number, random, started, closed));
       }
@@ -141,11 +153,13 @@ abstract class ClosingRaceTck extends StorageSuite {
           new NamedCall("sync", (suite, engine, table, n, iteration) -> engine.sync()),
           new NamedCall("statistics", (suite, engine, table, n, iteration) -> engine.statistics()),
           new NamedCall("compact", (suite, engine, table, n, iteration) -> engine.compact()),
-          new NamedCall("verify", (suite, engine, table, n, iteration) -> engine.verify()),
-          new NamedCall(
-              "checkpoint",
-              (suite, engine, table, n, iteration) ->
-                  engine.checkpoint(suite.scratch.resolve("checkpoint-" + iteration))));
+          new NamedCall("verify", (suite, engine, table, n, iteration) -> engine.verify()));
+
+  private static final NamedCall CHECKPOINT =
+      new NamedCall(
+          "checkpoint",
+          (suite, engine, table, n, iteration) ->
+              engine.checkpoint(suite.scratch.resolve("checkpoint-" + iteration)));
 
   private static void put(StorageEngine engine, Table table, int n, Durability durability) {
     engine.put(table, key(n), key(n), durability);

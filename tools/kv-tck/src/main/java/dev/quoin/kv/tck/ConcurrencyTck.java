@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the visibility and atomicity of writes across threads. */
@@ -83,10 +84,17 @@ abstract class ConcurrencyTck extends StorageSuite {
           }
         });
     workers.join();
-    reopen();
     for (int k = 0; k < KEYS; k++) {
       assertThat(number(engine.get(table, key(k)))).as("key %s", k).isPositive();
     }
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void concurrentWritesOfEveryDurabilitySurviveAReopen() {
+    readsSeeAcknowledgedWritesAndAreMonotonic();
+    engine.sync();
+    assertReopenChangesNothing();
   }
 
   private interface Reader {
@@ -196,8 +204,13 @@ abstract class ConcurrencyTck extends StorageSuite {
     assertThat(finalEntries).hasSize(4);
     assertThat(finalEntries)
         .allSatisfy(pair -> assertThat(number(pair.value())).isEqualTo(writes - 1));
-    reopen();
-    assertThat(Samples.pairs(engine, table)).as("after reopen").isEqualTo(finalEntries);
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void theWinnerOfConcurrentWritesSurvivesAReopen() {
+    keyWrittenConcurrentlyEndsWithTheLastValueOfOneOfTheWriters();
+    assertReopenChangesNothing();
   }
 
   /** Every batch sets all keys of two tables to one number, so no read may see two numbers. */
@@ -250,10 +263,15 @@ abstract class ConcurrencyTck extends StorageSuite {
           }
         });
     workers.join();
-    List<Samples.Pair> finalEntries = Samples.pairs(engine, table);
-    reopen();
     assertOneNumber(Samples.pairs(engine, table));
-    assertThat(Samples.pairs(engine, engine.table("other"))).isEqualTo(finalEntries);
+    assertThat(Samples.pairs(engine, other)).isEqualTo(Samples.pairs(engine, table));
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void concurrentBatchesSurviveAReopen() {
+    aBatchBecomesVisibleAtomically();
+    assertReopenChangesNothing();
   }
 
   private void writeNumber(Table other, int number) {
@@ -317,9 +335,13 @@ abstract class ConcurrencyTck extends StorageSuite {
           }
         });
     workers.join();
-    List<Samples.Pair> finalEntries = Samples.pairs(engine, table);
-    reopen();
-    assertThat(Samples.pairs(engine, table)).as("after reopen").isEqualTo(finalEntries);
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void writesDuringCompactionSurviveAReopen() {
+    scansAreOrderedAndCompleteDuringWritesAndCompaction();
+    assertReopenChangesNothing();
   }
 
   private void assertOrderedAndComplete(ScanRange range) {

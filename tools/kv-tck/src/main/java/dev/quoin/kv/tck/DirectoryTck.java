@@ -11,6 +11,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.EngineDirectory;
+import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 
@@ -45,6 +47,12 @@ abstract class DirectoryTck extends StorageSuite {
             : Files.createSymbolicLink(scratch.resolve("link"), home());
     assertRefused(ErrorCode.IN_USE, () -> open(alias));
     put(2);
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void entriesSurviveRefusedOpens() throws IOException {
+    aDirectoryCannotBeOpenedTwiceInOneProcess();
     reopen();
     assertThat(Samples.pairs(engine, table)).hasSize(2);
   }
@@ -67,6 +75,12 @@ abstract class DirectoryTck extends StorageSuite {
       child.kill();
     }
     engine = open(home());
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void entriesSurviveOpensByAnotherProcess() {
+    aDirectoryCannotBeOpenedByTwoProcesses();
     assertThat(Samples.pairs(engine, engine.table("t"))).hasSize(2);
   }
 
@@ -133,7 +147,17 @@ abstract class DirectoryTck extends StorageSuite {
   private void assertOpensWithMarker(byte[] marker) throws IOException {
     Files.write(markerFile(), marker);
     engine = open(home());
-    assertThat(engine.get(engine.table("t"), key(1))).isEqualTo(value(1));
+    table = engine.table("t");
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void entriesSurviveOpensThatTheMarkerFileRefuses() throws IOException {
+    put(2);
+    openFailsWithAWrongEngineErrorOnAnotherEnginesDirectory();
+    openFailsWithAFormatTooNewErrorWhenTheFormatIsNewer();
+    openFailsWithACorruptionErrorWhenTheMarkerFileIsCorrupt();
+    assertThat(Samples.keys(engine, table, ScanRange.all())).containsExactly(key(1), key(2));
   }
 
   @Test
@@ -146,6 +170,7 @@ abstract class DirectoryTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void aDirectoryWithoutItsMarkerFileIsRefusedAndUnchanged() throws IOException {
     put(1);
     engine.close();
@@ -153,6 +178,7 @@ abstract class DirectoryTck extends StorageSuite {
     Files.delete(markerFile());
     assertRefused(ErrorCode.INVALID_ARGUMENT, () -> open(home()));
     assertOpensWithMarker(marker);
+    assertThat(engine.get(table, key(1))).isEqualTo(value(1));
   }
 
   @Test
@@ -164,6 +190,12 @@ abstract class DirectoryTck extends StorageSuite {
     Files.writeString(home().resolve("half-made"), "x");
     engine = open(home());
     assertThat(engine.tableNames()).isEmpty();
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void aRecreatedEngineKeepsItsEntries() throws IOException {
+    aPartiallyCreatedEngineIsRecreated();
     reopen();
     put(2);
     reopen();
@@ -180,10 +212,17 @@ abstract class DirectoryTck extends StorageSuite {
     }
     Files.write(markerFile(), marker);
     engine = open(home());
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void tablesSurviveFailedOpens() throws IOException {
+    aFailedOpenReleasesTheDirectoryLock();
     assertThat(engine.tableNames()).containsExactly("t");
   }
 
   @Test
+  @Tag(DURABILITY)
   void aMovedOrCopiedEngineDirectoryOpensWithAllItsData() throws IOException {
     putAll(0, 100);
     engine.close();
@@ -225,6 +264,12 @@ abstract class DirectoryTck extends StorageSuite {
       reopen();
     }
     assertThat(counter.getOpenFileDescriptorCount() - before).as("leaked files").isLessThan(10);
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void entriesSurviveManyReopens() {
+    openingAndClosingManyTimesLeavesNoFileOpen();
     assertThat(Samples.pairs(engine, table)).hasSize(25);
   }
 }

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests syncing and durability across a clean close. {@link CrashTck} covers crashes. */
@@ -34,6 +35,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void bufferedAndSyncedWritesSurviveACleanClose() {
     for (Durability durability : List.of(Durability.BUFFERED, Durability.SYNC)) {
       for (int i = 0; i < 20; i++) {
@@ -72,6 +74,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void syncPersistsEarlierWritesThatRequestedNoDurability() {
     for (int i = 0; i < 100; i++) {
       engine.put(table, key(i), value(i), Durability.NONE);
@@ -85,6 +88,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void theLastWriteOfAKeyWinsAfterReopenWhenDurabilitiesDiffer() {
     engine.put(table, key(1), value(1), Durability.NONE);
     engine.put(table, key(1), value(2), Durability.BUFFERED);
@@ -112,6 +116,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void engineHoldsTheSameEntriesAfterEveryReopen() {
     for (int round = 0; round < 6; round++) {
       for (int i = 0; i < 100; i++) {
@@ -141,6 +146,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void manySmallWritesSurviveAReopen() {
     for (int i = 0; i < 1000; i++) {
       put(key(i), noise(i, 1000));
@@ -158,6 +164,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void syncedWritesOfManyThreadsSurviveAReopen() {
     syncFromManyThreads(4);
     reopen();
@@ -165,6 +172,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void engineNeedsFewerDiskSyncsThanWritesWhenSyncedWritesAreConcurrent() {
     put(1);
     long before = events.syncs();
@@ -180,6 +188,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void aFailedSyncIsReportedOnceAndFailsLaterWrites() throws Exception {
     FaultyFiles files = new FaultyFiles(Platform.system().files());
     EngineEvents reported = new EngineEvents();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that interrupts neither fail calls nor affect other threads, and stay set. */
@@ -54,21 +55,30 @@ abstract class InterruptTck extends StorageSuite {
           });
     }
     runInterrupted("sync", engine::sync);
-    for (int opening = 0; opening < 2; opening++) {
-      for (int n : new int[] {0, 2, 10, 12, 20, 22}) {
-        runInterrupted("get", () -> assertThat(engine.get(table, key(n))).isEqualTo(value(n)));
-      }
-      runInterrupted("scan", () -> assertThat(Samples.pairs(engine, table)).hasSize(6));
-      runInterrupted(
-          "snapshot",
-          () -> {
-            try (Snapshot snapshot = engine.snapshot()) {
-              assertThat(Samples.pairs(snapshot, table)).hasSize(6);
-              assertThat(snapshot.get(table, key(2))).isEqualTo(value(2));
-            }
-          });
-      reopen();
+    readInterrupted();
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void anInterruptedThreadReadsItsWritesAfterAReopen() {
+    anInterruptedThreadWritesAndReads();
+    reopen();
+    readInterrupted();
+  }
+
+  private void readInterrupted() {
+    for (int n : new int[] {0, 2, 10, 12, 20, 22}) {
+      runInterrupted("get", () -> assertThat(engine.get(table, key(n))).isEqualTo(value(n)));
     }
+    runInterrupted("scan", () -> assertThat(Samples.pairs(engine, table)).hasSize(6));
+    runInterrupted(
+        "snapshot",
+        () -> {
+          try (Snapshot snapshot = engine.snapshot()) {
+            assertThat(Samples.pairs(snapshot, table)).hasSize(6);
+            assertThat(snapshot.get(table, key(2))).isEqualTo(value(2));
+          }
+        });
   }
 
   @Test
@@ -78,15 +88,22 @@ abstract class InterruptTck extends StorageSuite {
     runInterrupted("compact", engine::compact);
     runInterrupted("verify", engine::verify);
     runInterrupted("statistics", () -> assertThat(engine.statistics().entries()).isNotNegative());
-    runInterrupted("checkpoint", () -> engine.checkpoint(scratch.resolve("checkpoint")));
+
     runInterrupted("dropTable", () -> engine.dropTable(engine.table("u")));
     runInterrupted("close", engine::close);
     runInterrupted("open", () -> engine = open(home()));
     table = engine.table("t");
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void anInterruptedThreadMaintainsAndCopiesTheFiles() {
+    engineMaintenanceOperationsSucceedOnAnInterruptedThread();
     assertThat(engine.tableNames()).containsExactly("t");
     assertThat(Samples.pairs(engine, table)).hasSize(100);
+    runInterrupted("checkpoint", () -> engine.checkpoint(scratch.resolve("checkpoint")));
     StorageEngine copy = open(scratch.resolve("checkpoint"));
-    assertThat(copy.tableNames()).containsExactly("t", "u");
+    assertThat(copy.tableNames()).containsExactly("t");
     assertThat(Samples.pairs(copy, copy.table("t"))).hasSize(100);
   }
 
@@ -144,7 +161,13 @@ abstract class InterruptTck extends StorageSuite {
     }
     workers.join();
     engine.sync();
-    reopen();
     assertThat(Samples.pairs(engine, table)).hasSize(3 * callsPerThread);
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void writesOfInterruptedThreadsSurviveAReopen() {
+    interruptsDuringCallsLoseNoData();
+    assertReopenChangesNothing();
   }
 }

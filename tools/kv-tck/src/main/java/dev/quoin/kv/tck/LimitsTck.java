@@ -15,6 +15,7 @@ import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the declared limits: the maximum works, and one byte more is rejected without effect. */
@@ -48,10 +49,17 @@ abstract class LimitsTck extends StorageSuite {
     put(longest, value(1));
     writeInBatch(batch -> batch.put(table, longest, value(2)));
     assertThat(engine.get(table, longest)).isEqualTo(value(2));
-    reopen();
     assertThat(Samples.pairs(engine, table)).containsExactly(new Samples.Pair(longest, value(2)));
     delete(longest);
     assertThat(engine.get(table, longest)).isNull();
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void aKeyOfMaximumLengthSurvivesAReopen() {
+    put(longestKey(), value(1));
+    writeInBatch(batch -> batch.put(table, longestKey(), value(2)));
+    assertReopenChangesNothing();
   }
 
   @Test
@@ -77,14 +85,20 @@ abstract class LimitsTck extends StorageSuite {
   }
 
   @Test
-  void largestKeyAndValueThatEveryEngineMustAcceptSurviveAReopen() {
+  void largestKeyAndValueThatEveryEngineMustAcceptAreStored() {
     Bytes key = noise(1, EngineLimits.GUARANTEED_KEY_BYTES);
     Bytes value = noise(2, EngineLimits.GUARANTEED_VALUE_BYTES);
     put(key, value);
     assertThat(engine.get(table, key)).isEqualTo(value);
-    reopen();
-    assertThat(engine.get(table, key)).isEqualTo(value);
+
     assertThat(Samples.pairs(engine, table)).containsExactly(new Samples.Pair(key, value));
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void largestKeyAndValueThatEveryEngineMustAcceptSurviveAReopen() {
+    largestKeyAndValueThatEveryEngineMustAcceptAreStored();
+    assertReopenChangesNothing();
   }
 
   @Test
@@ -114,11 +128,17 @@ abstract class LimitsTck extends StorageSuite {
   }
 
   @Test
-  void largestBatchThatEveryEngineMustAcceptSurvivesAReopen() {
+  void largestBatchThatEveryEngineMustAcceptIsWritten() {
     writeBatchOf(EngineLimits.GUARANTEED_BATCH_BYTES, 64 << 10);
-    reopen();
     assertThat(Samples.keys(engine, table, ScanRange.all().withoutValues())).hasSize(511);
     assertThat(engine.get(table, key(3))).isEqualTo(noise(3, (64 << 10) - key(3).length()));
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void largestBatchThatEveryEngineMustAcceptSurvivesAReopen() {
+    largestBatchThatEveryEngineMustAcceptIsWritten();
+    assertReopenChangesNothing();
   }
 
   /** Writes a batch of exactly {@code bytes}, in entries of {@code each} bytes and a longer one. */

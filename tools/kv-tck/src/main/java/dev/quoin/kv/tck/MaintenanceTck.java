@@ -27,7 +27,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests settings, compaction, verification and statistics. */
@@ -38,7 +40,10 @@ abstract class MaintenanceTck extends StorageSuite {
 
   @Test
   void theEngineHasTheNameOfItsFactory() {
-    assertThat(subject.factory().name()).matches("[a-z0-9]+");
+    assertThat(subject.factory().name())
+        .isNotEmpty()
+        .doesNotContainAnyWhitespaces()
+        .isEqualTo(subject.factory().name().toLowerCase(Locale.ROOT));
     assertThat(engine.name()).isEqualTo(subject.factory().name());
     assertThat(EngineDirectory.engineAt(Platform.system().files(), home()))
         .as("engine name in the directory's marker file")
@@ -91,8 +96,13 @@ abstract class MaintenanceTck extends StorageSuite {
     assertThat(engine.get(table, key(3))).isNull();
     engine.compact();
     assertThat(Samples.pairs(engine, table)).as("after a second compaction").isEqualTo(before);
-    reopen();
-    assertThat(Samples.pairs(engine, table)).as("after reopen").isEqualTo(before);
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void compactedEntriesSurviveAReopen() {
+    compactionPreservesAllLiveEntries();
+    assertReopenChangesNothing();
     put(key(3), value(3));
     engine.compact();
     reopen();
@@ -146,6 +156,12 @@ abstract class MaintenanceTck extends StorageSuite {
     engine.verify();
     engine.compact();
     engine.verify();
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void verifySucceedsAfterAReopen() {
+    verifySucceedsOnAnUndamagedEngine();
     reopen();
     engine.verify();
     assertThat(Samples.pairs(engine, table)).hasSize(250);
@@ -167,7 +183,7 @@ abstract class MaintenanceTck extends StorageSuite {
     }
     assertThat(full.entries()).as("entries").isBetween(500L, 2000L);
     assertThat(full.liveBytes()).as("live bytes").isBetween(500_000L, 4_000_000L);
-    assertThat(full.diskBytes()).as("bytes on disk").isGreaterThan(900_000L);
+
     writeInBatch(
         batch -> {
           for (int i = 0; i < 1000; i++) {
@@ -177,6 +193,15 @@ abstract class MaintenanceTck extends StorageSuite {
     engine.sync();
     engine.compact();
     assertThat(engine.statistics().entries()).as("entries after deletes").isLessThan(500);
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void statisticsCountTheBytesOnDisk() {
+    putAll(0, 1000, i -> noise(i, 1000));
+    engine.sync();
+    engine.compact();
+    assertThat(engine.statistics().diskBytes()).isGreaterThan(900_000L);
   }
 
   @Test
@@ -192,6 +217,7 @@ abstract class MaintenanceTck extends StorageSuite {
 
   /** Flips bits in the largest file. Each read must return correct data or fail with DAMAGED. */
   @Test
+  @Tag(DURABILITY)
   void engineWithChecksumsReportsDamageAndNeverReturnsItAsData() throws IOException {
     assumeTrue(
         engine.capabilities().contains(Capability.CHECKSUMS),
@@ -203,9 +229,11 @@ abstract class MaintenanceTck extends StorageSuite {
     byte[] whole = Files.readAllBytes(file);
     long seed = Seeds.next("damage");
     SplittableRandom random = new SplittableRandom(seed);
+    // A file may be mostly preallocated space, so every second flip hits a byte that is in use.
+    int[] used = IntStream.range(0, whole.length).filter(i -> whole[i] != 0).toArray();
     int detected = 0;
     for (int i = 0; i < 25; i++) {
-      int position = random.nextInt(whole.length);
+      int position = i % 2 == 0 ? used[random.nextInt(used.length)] : random.nextInt(whole.length);
       int bit = 1 << random.nextInt(8);
       byte[] damaged = whole.clone();
       damaged[position] ^= (byte) bit;

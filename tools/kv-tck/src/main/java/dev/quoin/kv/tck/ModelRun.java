@@ -63,12 +63,15 @@ final class ModelRun implements AutoCloseable {
     this.batch = engine.newBatch();
   }
 
-  void steps(int count) {
+  /** Runs random steps. With {@code usesFiles}, they include reopens and checkpoints. */
+  void steps(int count, boolean usesFiles) {
     try {
       for (int i = 0; i < count; i++) {
-        step();
+        step(usesFiles);
       }
-      reopen();
+      if (usesFiles) {
+        reopen();
+      }
       compareAll(engine, model);
       engine.verify();
     } catch (AssertionError | RuntimeException e) {
@@ -76,7 +79,7 @@ final class ModelRun implements AutoCloseable {
     }
   }
 
-  private void step() {
+  private void step(boolean usesFiles) {
     int dice = random.nextInt(1000);
     if (dice < 340) {
       put();
@@ -102,6 +105,8 @@ final class ModelRun implements AutoCloseable {
     } else if (dice < 991) {
       note("compact");
       engine.compact();
+    } else if (!usesFiles) {
+      compareAll(engine, model);
     } else if (dice < 995) {
       reopen();
     } else if (dice < 998) {

@@ -1,6 +1,7 @@
 package dev.quoin.kv.tck;
 
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares an engine with a model of sorted maps under random operations. */
@@ -13,7 +14,17 @@ abstract class ModelTck extends StorageSuite {
   }
 
   @Test
+  void randomOperationsOnAnOpenEngineMatchASortedMapModel() {
+    compare(STEPS / 2, false);
+  }
+
+  @Test
+  @Tag(DURABILITY)
   void randomOperationsMatchASortedMapModel() {
+    compare(STEPS, true);
+  }
+
+  private void compare(int steps, boolean usesFiles) {
     long seed = Seeds.next("model");
     int rounds = Seeds.rounds(ROUNDS);
     for (int round = 0; round < rounds; round++) {
@@ -23,7 +34,7 @@ abstract class ModelTck extends StorageSuite {
               events,
               scratch.resolve("model-" + round),
               new SplittableRandom(seed + round))) {
-        run.steps(STEPS);
+        run.steps(steps, usesFiles);
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError(
             "the engine differs from the model; repeat with -Dquoin.tck.seed="

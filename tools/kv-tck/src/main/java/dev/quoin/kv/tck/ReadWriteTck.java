@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests reading, writing, replacing and deleting single values. */
@@ -54,10 +55,16 @@ abstract class ReadWriteTck extends StorageSuite {
   }
 
   @Test
-  void engineStoresAnEmptyValueAndReturnsItAfterAReopen() {
+  void engineStoresAnEmptyValue() {
     put(key(1), Bytes.EMPTY);
     assertThat(engine.get(table, key(1))).isEqualTo(Bytes.EMPTY);
     assertThat(Samples.pairs(engine, table)).containsExactly(new Samples.Pair(key(1), Bytes.EMPTY));
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void engineStoresAnEmptyValueAndReturnsItAfterAReopen() {
+    engineStoresAnEmptyValue();
     reopen();
     assertThat(engine.get(table, key(1))).isEqualTo(Bytes.EMPTY);
   }
@@ -80,6 +87,12 @@ abstract class ReadWriteTck extends StorageSuite {
     delete(key(1));
     assertThat(engine.get(table, key(1))).isNull();
     assertThat(Samples.keys(engine, table, ScanRange.all())).containsExactly(key(0), key(2));
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void aDeleteSurvivesAReopen() {
+    aDeletedKeyHasNoValue();
     reopen();
     assertThat(engine.get(table, key(1))).as("after reopen").isNull();
     assertThat(engine.get(table, key(0))).as("key next to the deleted one").isEqualTo(value(0));
@@ -99,6 +112,12 @@ abstract class ReadWriteTck extends StorageSuite {
     delete(key(1));
     put(key(1), value(2));
     assertThat(engine.get(table, key(1))).isEqualTo(value(2));
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void aPutAfterADeleteSurvivesAReopen() {
+    aDeletedKeyCanBePutAgain();
     reopen();
     assertThat(engine.get(table, key(1))).isEqualTo(value(2));
   }
@@ -177,17 +196,21 @@ abstract class ReadWriteTck extends StorageSuite {
     Collections.shuffle(shuffled, new Random(1));
     shuffled.forEach(key -> put(key, key));
     assertThat(Samples.keys(engine, table, ScanRange.all())).containsExactlyElementsOf(expected);
-    reopen();
-    assertThat(Samples.keys(engine, table, ScanRange.all())).containsExactlyElementsOf(expected);
     expected.forEach(key -> assertThat(engine.get(table, key)).isEqualTo(key));
   }
 
   @Test
-  void keysOfEveryLengthUpTo480BytesSurviveAReopen() {
+  @Tag(DURABILITY)
+  void theOrderOfKeysSurvivesAReopen() {
+    keysAreOrderedAsUnsignedBytesShorterFirst();
+    assertReopenChangesNothing();
+  }
+
+  @Test
+  void keysOfEveryLengthUpTo480BytesAreStored() {
     for (int length = 1; length <= 480; length++) {
       put(noise(length, length), noise(-length, length));
     }
-    reopen();
     for (int length = 1; length <= 480; length++) {
       assertThat(engine.get(table, noise(length, length)))
           .as("key of %s bytes", length)
@@ -196,7 +219,14 @@ abstract class ReadWriteTck extends StorageSuite {
   }
 
   @Test
-  void valuesOfManySizesSurviveAReopen() {
+  @Tag(DURABILITY)
+  void keysOfEveryLengthUpTo480BytesSurviveAReopen() {
+    keysOfEveryLengthUpTo480BytesAreStored();
+    assertReopenChangesNothing();
+  }
+
+  @Test
+  void valuesOfManySizesAreStored() {
     int[] sizes = {1, 2, 127, 128, 255, 256, 4095, 4096, 4097, 16383, 65535, 65536, 1 << 20};
     for (int size : sizes) {
       put(key(size), noise(size, size));
@@ -206,12 +236,13 @@ abstract class ReadWriteTck extends StorageSuite {
           .as("value of %s bytes", size)
           .isEqualTo(noise(size, size));
     }
-    reopen();
-    for (int size : sizes) {
-      assertThat(engine.get(table, key(size)))
-          .as("value of %s bytes after reopen", size)
-          .isEqualTo(noise(size, size));
-    }
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void valuesOfManySizesSurviveAReopen() {
+    valuesOfManySizesAreStored();
+    assertReopenChangesNothing();
   }
 
   @Test

@@ -16,10 +16,15 @@ import org.junit.jupiter.api.Tag;
  * }
  * }</pre>
  *
- * <p>Each nested suite covers one topic, and each test is named after the rule that it checks.
- * Where the contract allows several behaviors, the kit accepts all of them. Randomized tests print
- * their seed; {@code -Dquoin.tck.seed=…} repeats a run, and {@code -Dquoin.tck.rounds=…} sets the
- * number of rounds.
+ * <p>Each nested suite covers one topic, and each test is named after the rule that it checks. The
+ * kit demands only what the Javadoc of kv-spi states, and where that allows several behaviors, it
+ * accepts all of them.
+ *
+ * <p>Tests that need the data to reach files, such as those of reopening and of checkpoints, have
+ * the tag {@code durability}. Exclude it while your engine does not persist anything yet.
+ *
+ * <p>Randomized tests print their seed; {@code -Dquoin.tck.seed=…} repeats a run, and {@code
+ * -Dquoin.tck.rounds=…} sets the number of rounds.
  */
 public abstract class StorageEngineTck {
   /** Constructor for subclasses. */

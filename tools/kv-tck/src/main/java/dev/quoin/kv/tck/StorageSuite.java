@@ -10,6 +10,8 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -24,6 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class StorageSuite {
+  /** The tag of the tests that an engine can pass only if it keeps its data in files. */
+  static final String DURABILITY = "durability";
+
   @TempDir Path scratch;
 
   final EngineUnderTest subject;
@@ -67,6 +72,27 @@ abstract class StorageSuite {
     engine.close();
     engine = open(home());
     table = engine.table("t");
+  }
+
+  /** Reopens {@link #engine}, and asserts that it has the same tables with the same entries. */
+  final void assertReopenChangesNothing() {
+    Map<String, List<Samples.Pair>> before = contents();
+    reopen();
+    assertThat(contents()).as("after reopen").isEqualTo(before);
+    before.forEach(
+        (name, pairs) ->
+            pairs.forEach(
+                pair ->
+                    assertThat(engine.get(engine.table(name), pair.key()))
+                        .isEqualTo(pair.value())));
+  }
+
+  private Map<String, List<Samples.Pair>> contents() {
+    Map<String, List<Samples.Pair>> contents = new TreeMap<>();
+    for (String name : engine.tableNames()) {
+      contents.put(name, Samples.pairs(engine, engine.table(name)));
+    }
+    return contents;
   }
 
   final void put(Bytes key, Bytes value) {

@@ -15,8 +15,10 @@ import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests creating, listing, isolating and dropping tables. */
@@ -56,26 +58,35 @@ abstract class TableTck extends StorageSuite {
     TreeSet<String> expected =
         new TreeSet<>(List.of("b", "a10", "B", "a1", "a", "_", "-x", "0", "t"));
     assertThat(engine.tableNames()).containsExactlyElementsOf(expected);
-    reopen();
-    assertThat(engine.tableNames()).as("after reopen").containsExactlyElementsOf(expected);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"default", ".", "..", "-", "0", "con", "QUOIN", "T", "a.b_c-d"})
-  void tablesWithUnusualButValidNamesSurviveAReopen(String name) {
-    useTable(name);
   }
 
   @Test
-  void aTableNameMayHave64Characters() {
-    useTable(LONGEST_NAME);
+  @Tag(DURABILITY)
+  void theOrderOfTableNamesSurvivesAReopen() {
+    tableNamesAreListedInSortedOrder();
+    List<String> before = List.copyOf(engine.tableNames());
+    reopen();
+    assertThat(engine.tableNames()).containsExactlyElementsOf(before);
   }
 
-  private void useTable(String name) {
+  static List<String> validNames() {
+    return List.of("default", ".", "..", "-", "0", "con", "QUOIN", "T", "a.b_c-d", LONGEST_NAME);
+  }
+
+  @ParameterizedTest
+  @MethodSource("validNames")
+  @Tag(DURABILITY)
+  void tablesWithUnusualButValidNamesSurviveAReopen(String name) {
+    tablesMayHaveUnusualButValidNames(name);
+    assertReopenChangesNothing();
+  }
+
+  @ParameterizedTest
+  @MethodSource("validNames")
+  void tablesMayHaveUnusualButValidNames(String name) {
     Table named = engine.table(name);
     put(1);
     engine.put(named, key(1), value(2), Durability.BUFFERED);
-    reopen();
     assertThat(engine.tableNames()).containsExactlyInAnyOrder("t", name);
     assertThat(engine.get(engine.table(name), key(1))).isEqualTo(value(2));
     assertThat(engine.get(table, key(1))).as("the other table").isEqualTo(value(1));
@@ -106,6 +117,7 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void manyTablesSurviveAReopen() {
     for (int i = 0; i < 40; i++) {
       engine.put(engine.table("table-" + i), key(i), value(i), Durability.BUFFERED);
@@ -119,6 +131,7 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
+  @Tag(DURABILITY)
   void anEmptyTableSurvivesAReopen() {
     engine.table("empty");
     reopen();
@@ -126,13 +139,19 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
-  void dropTableRemovesOnlyThatTableAndSurvivesAReopen() {
+  void dropTableRemovesOnlyThatTable() {
     putAll(0, 100);
     Table other = engine.table("other");
     engine.put(other, key(1), value(1), Durability.BUFFERED);
     engine.dropTable(table);
     assertThat(engine.tableNames()).containsExactly("other");
     assertThat(engine.get(other, key(1))).isEqualTo(value(1));
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void dropTableRemovesOnlyThatTableAndSurvivesAReopen() {
+    dropTableRemovesOnlyThatTable();
     engine.close();
     engine = open(home());
     assertThat(engine.tableNames()).as("after reopen").containsExactly("other");
@@ -147,6 +166,12 @@ abstract class TableTck extends StorageSuite {
     assertThat(Samples.pairs(engine, again)).isEmpty();
     assertThat(engine.get(again, key(1))).isNull();
     engine.put(again, key(1), value(7), Durability.BUFFERED);
+  }
+
+  @Test
+  @Tag(DURABILITY)
+  void aRecreatedTableHasOnlyItsOwnEntriesAfterAReopen() {
+    aRecreatedTableIsEmpty();
     reopen();
     assertThat(Samples.pairs(engine, table))
         .as("after reopen")

@@ -38,7 +38,7 @@ final class LifecycleMutants {
         Mutant.opening(
             "a directory is not locked",
             directories,
-            "aDirectoryCannotBeOpenedTwiceInOneProcess",
+            "entriesSurviveRefusedOpens",
             (directory, platform, listener, settings) ->
                 reference(directory, platform.withFiles(new Unlocked(platform.files())), listener)),
         Mutant.opening(
@@ -64,7 +64,7 @@ final class LifecycleMutants {
         Mutant.opening(
             "each open leaks a file descriptor",
             directories,
-            "openingAndClosingManyTimesLeavesNoFileOpen",
+            "entriesSurviveManyReopens",
             LifecycleMutants::leak),
         Mutant.opening(
             "settings are ignored",
@@ -79,12 +79,12 @@ final class LifecycleMutants {
         Mutant.of(
             "compaction drops a key",
             maintenance,
-            "compactionPreservesAllLiveEntries",
+            "compactedEntriesSurviveAReopen",
             LossyCompaction::new),
         Mutant.of(
             "a closed engine still reads",
             StorageEngineTck.Lifecycle.class,
-            "everyCallOnAClosedEngineIsRefused",
+            "callsOnAClosedEngineChangeNoData",
             ReadsAfterClose::new),
         Mutant.of(
             "a call racing with close throws IllegalStateException",
@@ -109,7 +109,7 @@ final class LifecycleMutants {
         Mutant.of(
             "a recreated table has its old entries",
             tables,
-            "aRecreatedTableIsEmpty",
+            "aRecreatedTableHasOnlyItsOwnEntriesAfterAReopen",
             KeepsDroppedEntries::new),
         Mutant.of(
             "invalid characters in table names are replaced",
@@ -124,12 +124,12 @@ final class LifecycleMutants {
         Mutant.of(
             "an interrupt fails a write",
             interrupts,
-            "anInterruptedThreadWritesAndReads",
+            "anInterruptedThreadReadsItsWritesAfterAReopen",
             engine -> new MishandledInterrupt(engine, true)),
         Mutant.of(
             "an interrupt is swallowed",
             interrupts,
-            "anInterruptedThreadWritesAndReads",
+            "anInterruptedThreadReadsItsWritesAfterAReopen",
             engine -> new MishandledInterrupt(engine, false)));
   }
 

@@ -30,7 +30,7 @@ final class ReadMutants {
         Mutant.of(
             "keys are ordered as signed bytes",
             values,
-            "keysAreOrderedAsUnsignedBytesShorterFirst",
+            "theOrderOfKeysSurvivesAReopen",
             engine -> new ChangedScans(engine, ReadMutants::signedOrder)),
         Mutant.of(
             "the upper bound is inclusive",

@@ -37,11 +37,11 @@ final class WriteMutants {
             values,
             "putStoresTheExactBytesOfKeysAndValuesPassedAsArraySlices",
             IgnoredOffset::new),
-        Mutant.of("a delete is lost", values, "aDeletedKeyHasNoValue", LostDelete::new),
+        Mutant.of("a delete is lost", values, "aDeleteSurvivesAReopen", LostDelete::new),
         Mutant.of(
             "a deleted key reappears after a reopen",
             values,
-            "aDeletedKeyHasNoValue",
+            "aDeleteSurvivesAReopen",
             UndoesDeletesOnClose::new),
         Mutant.of(
             "every tenth delete is lost",
@@ -56,17 +56,17 @@ final class WriteMutants {
         Mutant.of(
             "a batch is applied write by write",
             StorageEngineTck.Concurrency.class,
-            "aBatchBecomesVisibleAtomically",
+            "concurrentBatchesSurviveAReopen",
             SplitBatches::new),
         Mutant.of(
             "the first write of a key in a batch wins",
             batches,
-            "theLastWriteOfAKeyInABatchWins",
+            "theLastWriteOfAKeyInABatchWinsAfterAReopen",
             engine -> new ChangedBatches(engine, Collections::reverse)),
         Mutant.of(
             "the last write of a batch is lost",
             batches,
-            "aBatchWritesToSeveralTables",
+            "aBatchForSeveralTablesSurvivesAReopen",
             engine ->
                 new ChangedBatches(
                     engine, writes -> writes.subList(writes.size() - 1, writes.size()).clear())),
