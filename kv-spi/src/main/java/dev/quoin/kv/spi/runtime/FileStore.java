@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file system, which tests can replace to inject faults. Implementations must be thread-safe.
@@ -31,6 +32,14 @@ public interface FileStore {
 
   /** Returns whether a file or directory exists. */
   boolean exists(Path path);
+
+  /**
+   * Returns a value that differs for two files that had the same path, while the first is open.
+   * Returns null if the file does not exist or its identity is unknown, which is the default.
+   */
+  default @Nullable Object fileKey(Path file) {
+    return null;
+  }
 
   /** Returns the files and subdirectories of {@code directory}, sorted by name. */
   List<Path> list(Path directory) throws IOException;

@@ -3,6 +3,7 @@ package dev.quoin.kv.spi.runtime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file store that forwards calls to another file store. Subclasses override selected methods. It
@@ -25,6 +26,11 @@ public class ForwardingFiles implements FileStore {
   @Override
   public boolean exists(Path path) {
     return files.exists(path);
+  }
+
+  @Override
+  public @Nullable Object fileKey(Path file) {
+    return files.fileKey(file);
   }
 
   @Override

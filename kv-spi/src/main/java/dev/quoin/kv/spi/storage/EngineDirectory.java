@@ -35,7 +35,7 @@ public final class EngineDirectory implements AutoCloseable {
   /** The name of the lock file. */
   public static final String LOCK = "quoin.lock";
 
-  private static final String INITIALIZING = "QUOIN.making";
+  static final String INITIALIZING = "QUOIN.making";
 
   private static final Pattern MARK_PATTERN =
       Pattern.compile("(engine: ([^\n]+)\nformat: (\\d{1,9})\n)crc32c: ([0-9a-f]{8})\n");

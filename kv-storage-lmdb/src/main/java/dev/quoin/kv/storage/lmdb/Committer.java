@@ -8,6 +8,8 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.FailureLatch;
+import dev.quoin.kv.spi.storage.RemovalCheck;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,6 +43,7 @@ final class Committer {
   private final AtomicLong commits = new AtomicLong();
   private final AtomicLong writes = new AtomicLong();
   private final FailureLatch latch;
+  private final RemovalCheck removal;
   private final BackgroundTask backgroundSync;
   private final Runnable onFull;
 
@@ -54,6 +57,7 @@ final class Committer {
     this.space = space;
     this.clock = options.platform.clock();
     this.listener = options.listener;
+    this.removal = new RemovalCheck(options.platform, directory);
     this.latch = new FailureLatch("engine lmdb at " + directory);
     latch.onFailure(failure -> listener.deviceFailed(directory, failure));
     this.backgroundSync =
@@ -142,6 +146,16 @@ final class Committer {
     latch.check(Outcome.NOT_APPLIED);
   }
 
+  /** Runs for each commit, not each sync, because the engine may be set never to sync. */
+  private void checkDirectory() {
+    try {
+      removal.run();
+    } catch (IOException e) {
+      throw disableWrites(
+          KvException.notApplied(ErrorCode.IO_ERROR, "cannot commit: " + e.getMessage(), e));
+    }
+  }
+
   private void runExclusive(WriteRequest request, Runnable work) {
     try {
       checkHealthy();
@@ -175,6 +189,7 @@ final class Committer {
   /** Commits a group in one transaction. The caller must be the writer and outside the gate. */
   void commit(List<WriteRequest> group) {
     checkHealthy();
+    checkDirectory();
     space.check(group);
     boolean essential = true;
     for (WriteRequest request : group) {

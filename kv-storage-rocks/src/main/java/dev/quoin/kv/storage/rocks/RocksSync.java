@@ -6,6 +6,7 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.GroupSync;
+import dev.quoin.kv.spi.storage.RemovalCheck;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ final class RocksSync {
   private final @Nullable SyncMarker mark;
   private final BackgroundTask background;
   private final WriteHealth health;
+  private final RemovalCheck removal;
   private final Clock clock;
   private final StorageListener listener;
   private final AtomicLong written = new AtomicLong();
@@ -39,6 +41,7 @@ final class RocksSync {
     this.db = db;
     this.mark = mark;
     this.health = health;
+    this.removal = new RemovalCheck(options.platform(), options.directory());
     this.clock = options.platform().clock();
     this.listener = options.listener();
     this.background =
@@ -87,6 +90,9 @@ final class RocksSync {
     long start = clock.nanos();
     try {
       db.syncWal();
+      removal.run();
+    } catch (IOException e) {
+      throw health.directoryRemoved(e);
     } catch (RocksDBException e) {
       KvException failure = health.syncFailed(e);
       if (failure.code() == ErrorCode.NO_SPACE) {

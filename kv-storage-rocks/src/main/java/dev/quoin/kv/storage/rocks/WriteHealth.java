@@ -6,6 +6,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.FailureLatch;
 import dev.quoin.kv.spi.storage.EngineDirectory;
+import java.io.IOException;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -90,6 +91,15 @@ final class WriteHealth {
             isDamage ? ErrorCode.DAMAGED : ErrorCode.IO_ERROR,
             "cannot sync " + description + ": " + e.getMessage(),
             e);
+    latch.set(failure);
+    return failure;
+  }
+
+  /** Records that a sync reached only deleted files, and returns the exception. */
+  KvException directoryRemoved(IOException e) {
+    KvException failure =
+        KvException.inDoubt(
+            ErrorCode.IO_ERROR, "cannot sync " + description + ": " + e.getMessage(), e);
     latch.set(failure);
     return failure;
   }

@@ -14,6 +14,7 @@ import dev.quoin.kv.spi.runtime.FailStopFiles;
 import dev.quoin.kv.spi.runtime.GroupSync;
 import dev.quoin.kv.spi.runtime.MapFaults;
 import dev.quoin.kv.spi.storage.EngineDirectory;
+import dev.quoin.kv.spi.storage.RemovalCheck;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -327,6 +328,7 @@ public final class MmapLog implements PhysicalLog {
     private final Watermark watermark;
     private final StorageListener listener;
     private final Clock clock;
+    private final RemovalCheck removal;
 
     LiveFilesSync(
         LiveFiles live,
@@ -340,6 +342,7 @@ public final class MmapLog implements PhysicalLog {
       this.watermark = watermark;
       this.listener = options.listener();
       this.clock = options.platform().clock();
+      this.removal = new RemovalCheck(options.platform(), options.directory());
     }
 
     @Override
@@ -355,6 +358,7 @@ public final class MmapLog implements PhysicalLog {
             file.file.sync();
           }
         }
+        removal.run();
       } catch (IOException e) {
         throw failures.latch(e, Outcome.IN_DOUBT, "cannot sync the log up to position " + reached);
       }

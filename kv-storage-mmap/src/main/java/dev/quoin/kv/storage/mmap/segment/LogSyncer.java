@@ -8,6 +8,7 @@ import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.CloseGate;
 import dev.quoin.kv.spi.runtime.GroupSync;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.RemovalCheck;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +28,7 @@ public final class LogSyncer {
   private final GroupSync group;
 
   private final CloseGate gate;
+  private final RemovalCheck removal;
   private final BackgroundTask background;
 
   /**
@@ -46,6 +48,7 @@ public final class LogSyncer {
     this.roller = roller;
     this.writeLock = writeLock;
     this.gate = gate;
+    this.removal = new RemovalCheck(platform, roller.directory());
     this.clock = platform.clock();
     this.listener = listener;
     this.group = new GroupSync(log::appended, this::syncNow, 0);
@@ -114,7 +117,9 @@ public final class LogSyncer {
         segment.forceFull();
       }
       active.force();
+      removal.run();
     } catch (IOException e) {
+      log.syncFailed(e);
       listener.backgroundFailed(e);
       throw KvException.inDoubt(ErrorCode.IO_ERROR, "cannot sync the log: " + e, e);
     }

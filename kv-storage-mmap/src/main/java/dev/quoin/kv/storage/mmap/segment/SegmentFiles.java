@@ -20,7 +20,7 @@ public final class SegmentFiles {
   private static final String FREE = ".free";
 
   private final FileStore files;
-  private final Path directory;
+  final Path directory;
   private final DamageReports damages;
   private final SpareSegments spares;
   private final boolean mappedWrites;

@@ -7,6 +7,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.runtime.SpaceReserve;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -267,5 +268,9 @@ public final class SegmentRoller {
       sealLock.unlock();
       createLock.unlock();
     }
+  }
+
+  Path directory() {
+    return files.directory;
   }
 }
