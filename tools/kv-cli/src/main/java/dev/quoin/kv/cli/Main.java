@@ -1,5 +1,6 @@
 package dev.quoin.kv.cli;
 
+import dev.quoin.kv.cli.command.ClassPath;
 import dev.quoin.kv.cli.command.Failures;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
@@ -7,6 +8,7 @@ import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.ServiceConfigurationError;
 import picocli.CommandLine;
 import picocli.CommandLine.IDefaultValueProvider;
 
@@ -23,6 +25,7 @@ public final class Main {
     boolean isBatch = BatchArguments.isFromScript(arguments);
     Terminal terminal = isBatch ? Terminal.ofWindowsProcess() : Terminal.ofProcess();
     System.setErr(terminal.err());
+    ClassPath.warnOfMissingEntries(System.getenv("KV_CLASSPATH"), terminal);
     int code;
     try {
       code =
@@ -50,7 +53,7 @@ public final class Main {
     int code;
     try {
       code = line.execute(arguments);
-    } catch (LinkageError | OutOfMemoryError e) {
+    } catch (LinkageError | OutOfMemoryError | ServiceConfigurationError e) {
       code = Failures.report(e, terminal);
     }
     if (terminal.isOutputBroken() && !Terminal.isOutputPiped()) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -53,17 +54,36 @@ public final class Failures {
   /** Reports invalid command-line arguments and returns the exit code. */
   public static int usage(ParameterException failure, String[] arguments) {
     CommandLine command = failure.getCommandLine();
+    String misplaced = misplacedOption(failure);
     command
         .getErr()
         .println(
             withCommandName(
                 "kv: "
-                    + describeUsageError(failure)
-                    + suggestion(failure)
+                    + (misplaced != null
+                        ? "write the option " + misplaced + " after the command, not before it"
+                        : describeUsageError(failure) + suggestion(failure))
                     + "; see '"
                     + command.getCommandSpec().qualifiedName()
                     + " --help'"));
     return USAGE;
+  }
+
+  /** Returns the option of a subcommand that was written before that command's name, or null. */
+  private static @Nullable String misplacedOption(ParameterException failure) {
+    if (!(failure instanceof UnmatchedArgumentException unmatched)) {
+      return null;
+    }
+    String option = unmatched.getUnmatched().get(0).replaceFirst("=.*", "");
+    return subcommandHas(failure.getCommandLine(), option) ? option : null;
+  }
+
+  private static boolean subcommandHas(CommandLine command, String option) {
+    return command.getSubcommands().values().stream()
+        .anyMatch(
+            sub ->
+                sub.getCommandSpec().optionsMap().containsKey(option)
+                    || subcommandHas(sub, option));
   }
 
   private static String describeUsageError(ParameterException failure) {
@@ -115,7 +135,9 @@ public final class Failures {
             ? List.of(synonym)
             : Suggestions.closest(typed, known);
     return (near.isEmpty() ? "" : " (did you mean " + String.join(" or ", near) + "?)")
-        + (isOption ? "; if it is a key or value, write '--' before it" : "");
+        + (isOption && command.getSubcommands().isEmpty()
+            ? "; if it is a key or value, write '--' before it"
+            : "");
   }
 
   /** Reports a failure of a running command and returns the exit code. */
@@ -182,6 +204,10 @@ public final class Failures {
     if (failure instanceof OutOfMemoryError) {
       return "out of memory with a heap of %s MiB; increase the heap, for example with KV_JAVA_OPTS=-Xmx4g"
           .formatted(Runtime.getRuntime().maxMemory() >> 20);
+    }
+    String classPathFault = ClassPath.describe(failure);
+    if (classPathFault != null) {
+      return classPathFault;
     }
     if (failure instanceof LinkageError) {
       return ("cannot load a library: %s; if the temporary directory is mounted noexec, choose"

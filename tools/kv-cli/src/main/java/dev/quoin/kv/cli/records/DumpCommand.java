@@ -2,6 +2,8 @@ package dev.quoin.kv.cli.records;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.Progress;
 import dev.quoin.kv.cli.command.RangeOptions;
@@ -55,8 +57,8 @@ public final class DumpCommand extends StoreCommand {
       names = "--format",
       paramLabel = "FORMAT",
       description =
-          "File format: tsv or json (default: json for .json, .jsonl and .ndjson files, otherwise"
-              + " tsv).")
+          "File format: tsv, csv or json (default: json for .json, .jsonl and .ndjson files,"
+              + " otherwise tsv).")
   @Nullable RecordFormat recordFormat;
 
   @Option(
@@ -84,6 +86,35 @@ public final class DumpCommand extends StoreCommand {
 
   @Override
   protected int run(OpenStore opened, Keyspace keyspace) throws IOException {
+    long records = dump(opened, keyspace);
+    if (recordFormat == null && RecordFormat.isNamedCsv(file)) {
+      warn(file + " is tab-separated; to write commas, use --format csv");
+    }
+    if (records == 0) {
+      warnIfAbsent(opened.kv(), keyspace.name());
+    }
+    return 0;
+  }
+
+  /** A keyspace that does not exist reads as empty, which would hide a mistyped name. */
+  private void warnIfAbsent(Kv kv, String name) {
+    try {
+      Set<String> existing = kv.keyspaces();
+      boolean isNewStore = existing.isEmpty() && name.equals(Kv.DEFAULT_KEYSPACE);
+      if (!existing.contains(name) && !isNewStore) {
+        warn("keyspace " + name + " does not exist, so the dump is empty; see 'kv keyspace list'");
+      }
+    } catch (KvException e) {
+      warn("the dump is empty; cannot check that keyspace " + name + " exists: " + e.getMessage());
+    }
+  }
+
+  private void warn(String message) {
+    terminal().err().println("kv: warning: " + message);
+  }
+
+  /** Writes the file, and returns the number of records. */
+  private long dump(OpenStore opened, Keyspace keyspace) throws IOException {
     RecordFormat chosen = recordFormat != null ? recordFormat : RecordFormat.of(file);
     Progress progress = new Progress(terminal(), "dumped", 0);
     if (file.equals(STANDARD_OUTPUT)) {
@@ -91,7 +122,7 @@ public final class DumpCommand extends StoreCommand {
       if (!terminal().isOutputBroken()) {
         progress.end(records);
       }
-      return 0;
+      return records;
     }
     // Replace the target of a symbolic link rather than the link itself.
     Path target = Files.isSymbolicLink(file) ? file.toRealPath() : file;
@@ -102,7 +133,7 @@ public final class DumpCommand extends StoreCommand {
         records = copy(opened, keyspace, out, chosen, progress);
       }
       progress.end(records);
-      return 0;
+      return records;
     }
     Path partial = target.resolveSibling(target.getFileName() + ".partial");
     try {
@@ -116,10 +147,10 @@ public final class DumpCommand extends StoreCommand {
       }
       Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
       progress.end(records);
+      return records;
     } finally {
       Files.deleteIfExists(partial);
     }
-    return 0;
   }
 
   /**

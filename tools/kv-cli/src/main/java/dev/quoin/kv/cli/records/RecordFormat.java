@@ -15,13 +15,13 @@ enum RecordFormat {
   TSV,
   /** One JSON object per line, with the fields {@code key} and {@code value}. */
   JSON,
-  /** {@code key,value} as in RFC 4180. Can be loaded but not dumped. */
+  /** {@code key,value} as in RFC 4180. */
   CSV;
 
   /**
    * Detects the format of a file to load. A {@code .csv} file whose first non-empty line contains a
-   * tab is read as TSV, because {@code kv dump} writes TSV to files with that extension. The
-   * exception is a file with a tab-separated header, unless it starts with an empty line.
+   * tab is read as TSV, because {@code kv dump} writes TSV to such files by default. The exception
+   * is a file with a tab-separated header, unless it starts with an empty line.
    */
   static RecordFormat ofExisting(Path file) throws IOException {
     if (!isNamedCsv(file) || !Files.isRegularFile(file)) {

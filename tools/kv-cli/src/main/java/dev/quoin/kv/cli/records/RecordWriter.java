@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordWriter {
   private final OutputStream out;
   private final @Nullable JsonGenerator json;
+  private final boolean isCsv;
   private final boolean isNamedCsv;
   private boolean begun;
   private boolean carriageReturnMarked;
@@ -25,16 +26,18 @@ final class RecordWriter {
 
   /** Creates a writer. In a file that is named {@code .csv}, the reader looks for a header. */
   RecordWriter(OutputStream out, RecordFormat format, boolean isNamedCsv) throws IOException {
-    if (format == RecordFormat.CSV) {
-      throw new UsageException("--format: csv (expected: tsv or json; CSV can only be loaded)");
-    }
     this.out = out;
     this.isNamedCsv = isNamedCsv;
     this.json = format == RecordFormat.JSON ? JsonOutput.generator(out) : null;
+    this.isCsv = format == RecordFormat.CSV;
+    if (isCsv) {
+      // Without a header, the reader could mistake a record for one, or guess another separator.
+      raw(Bytes.utf8("key,value\n"));
+    }
   }
 
   /**
-   * Writes one record. The TSV format omits the expiry.
+   * Writes one record. Only JSON keeps the expiry.
    *
    * @throws UsageException if the format cannot represent the record, in which case nothing is
    *     written
@@ -51,6 +54,10 @@ final class RecordWriter {
       }
       json.writeEndObject();
       json.flush();
+    } else if (isCsv) {
+      csvField(key);
+      out.write(',');
+      csvField(value);
     } else {
       reject(key, key, '\t', "the key contains a tab");
       reject(key, key, '\n', "the key contains a line feed");
@@ -81,6 +88,30 @@ final class RecordWriter {
     }
     begun = true;
     carriageReturnMarked |= endsInCarriageReturn;
+  }
+
+  /** Writes a field as in RFC 4180. It is also quoted if a reader might trim or split it. */
+  private void csvField(Bytes field) throws IOException {
+    boolean isQuoted =
+        !field.isEmpty() && (field.byteAt(0) == ' ' || field.byteAt(field.length() - 1) == ' ');
+    for (int i = 0; i < field.length() && !isQuoted; i++) {
+      isQuoted = ",;\"\t\r\n".indexOf(field.byteAt(i)) >= 0;
+    }
+    if (!isQuoted) {
+      raw(field);
+      return;
+    }
+    out.write('"');
+    int start = 0;
+    for (int i = 0; i < field.length(); i++) {
+      if (field.byteAt(i) == '"') {
+        // The quote ends this part and starts the next, which doubles it.
+        raw(field.slice(start, i + 1));
+        start = i;
+      }
+    }
+    raw(field.slice(start, field.length()));
+    out.write('"');
   }
 
   private void raw(Bytes bytes) throws IOException {

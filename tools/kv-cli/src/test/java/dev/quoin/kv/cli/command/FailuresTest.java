@@ -6,13 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.ConnectException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.ServiceConfigurationError;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Each failure gives users one line of advice, and scripts an exit code. */
 class FailuresTest {
@@ -78,5 +82,40 @@ class FailuresTest {
             "kv: hint: truncated 7 unacknowledged bytes from log",
             "kv: hint: the index uses 1,500 of 2,000 available bytes; increase the heap with"
                 + " KV_JAVA_OPTS");
+  }
+
+  @Test
+  void missingClassIsBlamedOnTheClassPath() {
+    Throwable missing =
+        new NoClassDefFoundError("org/sqlite/JDBC")
+            .initCause(new ClassNotFoundException("org.sqlite.JDBC"));
+    for (Throwable failure :
+        new Throwable[] {
+          missing,
+          new ExceptionInInitializerError(missing),
+          new ServiceConfigurationError("x", missing)
+        }) {
+      assertReported(failure, 3, "class org.sqlite.JDBC is not on the class path", "KV_CLASSPATH");
+      assertThat(err.toString(UTF_8)).doesNotContain("noexec");
+    }
+    assertReported(new NoSuchMethodError("Driver.connect"), 3, "Driver.connect", "KV_CLASSPATH");
+    assertReported(
+        new ServiceConfigurationError("Provider Mine not found"), 3, "Mine", "KV_CLASSPATH");
+  }
+
+  @Test
+  void mistypedEntriesOfTheClassPathAreNamed(@TempDir Path directory) {
+    String typo = directory.resolve("engin.jar").toString();
+    String all = File.separator + "*";
+
+    ClassPath.warnOfMissingEntries(
+        String.join(
+            File.pathSeparator, directory.toString(), typo, "", directory + all, typo + all),
+        terminal);
+
+    assertThat(err.toString(UTF_8).lines())
+        .containsExactly(
+            "kv: warning: " + typo + " in KV_CLASSPATH does not exist",
+            "kv: warning: " + typo + all + " in KV_CLASSPATH does not exist");
   }
 }
