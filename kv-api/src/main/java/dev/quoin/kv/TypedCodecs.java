@@ -86,12 +86,19 @@ record TypedCodecs<K, V>(String keyspace, Codec<K> keys, Codec<V> values) {
 
   /** Rejects a keys-only scan, whose empty values the value codec could not decode. */
   Scan withValues(Scan scan) {
+    return withValues(scan, "remove keysOnly(), or scan without codecs");
+  }
+
+  /** Like {@link #withValues(Scan)}, for a view that has the method {@code keys}. */
+  Scan withValuesOrKeys(Scan scan) {
+    return withValues(scan, "use keys(scan) instead");
+  }
+
+  private Scan withValues(Scan scan, String advice) {
     if (scan.isKeysOnly()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "keyspace "
-              + keyspace
-              + ": cannot decode the entries of a keys-only scan; use keys(scan) instead");
+          "keyspace " + keyspace + ": cannot decode the entries of a keys-only scan; " + advice);
     }
     return scan;
   }

@@ -233,12 +233,12 @@ public final class TypedKeyspace<K, V> {
    *     #keys}
    */
   public TypedPage<K, V> scan(Scan scan) {
-    return codecs.page(keyspace.scan(codecs.withValues(scan)));
+    return codecs.page(keyspace.scan(codecs.withValuesOrKeys(scan)));
   }
 
   /** Reads a fixed number of entries, after those of an earlier page; see {@link Keyspace#page}. */
   public ResultPage<TypedEntry<K, V>> page(Scan scan, int size, @Nullable String token) {
-    return codecs.page(keyspace.page(codecs.withValues(scan), size, token));
+    return codecs.page(keyspace.page(codecs.withValuesOrKeys(scan), size, token));
   }
 
   /** Returns a stream of all entries in key order; see {@link #stream(Scan)}. */
@@ -257,7 +257,7 @@ public final class TypedKeyspace<K, V> {
    *     #keys}
    */
   public Stream<TypedEntry<K, V>> stream(Scan scan) {
-    return entries(codecs.withValues(scan)).map(codecs::entry);
+    return entries(codecs.withValuesOrKeys(scan)).map(codecs::entry);
   }
 
   /** Returns a stream of the keys of a scan, without fetching values; see {@link #stream(Scan)}. */

@@ -44,7 +44,7 @@ public final class TypedReadView<K, V> {
 
   /** Returns a lazy stream of the entries of a scan. */
   public Stream<TypedEntry<K, V>> stream(Scan scan) {
-    return view.stream(codecs.keyspace(), codecs.withValues(scan)).map(codecs::entry);
+    return view.stream(codecs.keyspace(), codecs.withValuesOrKeys(scan)).map(codecs::entry);
   }
 
   /** Returns a lazy stream of the keys of a scan, without fetching values. */
@@ -54,6 +54,6 @@ public final class TypedReadView<K, V> {
 
   /** Reads a fixed number of entries; see {@link Keyspace#page}. */
   public ResultPage<TypedEntry<K, V>> page(Scan scan, int size, @Nullable String token) {
-    return codecs.page(view.page(codecs.keyspace(), codecs.withValues(scan), size, token));
+    return codecs.page(view.page(codecs.keyspace(), codecs.withValuesOrKeys(scan), size, token));
   }
 }

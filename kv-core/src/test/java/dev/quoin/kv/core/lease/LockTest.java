@@ -141,6 +141,19 @@ class LockTest {
   }
 
   @Test
+  void timeoutOfASecondLockNamesTheOwnLeaseOnlyWhileItHoldsTheLock() {
+    Lease lease = fixture.lease();
+    Hold own = lease.lock("billing").tryLock().orElseThrow();
+    assertThatThrownBy(() -> lease.lock("billing").lock(Duration.ZERO))
+        .hasMessageContaining("lock billing, which this lease already holds");
+
+    own.close();
+    assertThat(fixture.lease().lock("billing").tryLock()).isPresent();
+    assertThatThrownBy(() -> lease.lock("billing").lock(Duration.ZERO))
+        .hasMessageContaining("lock billing, which was held by others");
+  }
+
+  @Test
   void timedOutWaiterLeavesTheLockQueue() throws Exception {
     Hold held = fixture.lease().lock("billing").tryLock().orElseThrow();
     Lease lease = fixture.lease();

@@ -63,6 +63,9 @@ public final class RunningLease implements Lease {
   private final Map<Object, Renewable> renewables = new ConcurrentHashMap<>();
   private final Map<Claim, Watch> waiters = new ConcurrentHashMap<>();
 
+  /** The description of the queue of each open hold, to explain a timeout. */
+  private final Map<Claim, String> holds = new ConcurrentHashMap<>();
+
   /** Why the lease ended, or null while it is active. */
   private final AtomicReference<@Nullable KvException> end = new AtomicReference<>();
 
@@ -134,7 +137,15 @@ public final class RunningLease implements Lease {
   }
 
   WaitDeadline newDeadline(Duration timeout, Duration grace) {
-    return new WaitDeadline(platform, pause, timeout, grace);
+    return new WaitDeadline(platform, pause, timeout, grace, holds::containsValue);
+  }
+
+  void holdOpened(Claim claim, String description) {
+    holds.put(claim, description);
+  }
+
+  void holdClosed(Claim claim) {
+    holds.remove(claim);
   }
 
   Duration renewalTimeout() {

@@ -193,6 +193,7 @@ final class TicketQueue {
         }
       }
       lease.checkValid();
+      lease.holdOpened(claim, description);
       return new TicketHold(lease, claim, keyspace.timeout());
     } catch (RuntimeException | Error e) {
       RunningLease.undo(() -> claim.release(Cleanups.BRIEF_WAIT));
@@ -249,6 +250,7 @@ final class TicketQueue {
 
     @Override
     public void close() {
+      lease.holdClosed(claim);
       claim.release(timeout);
     }
   }

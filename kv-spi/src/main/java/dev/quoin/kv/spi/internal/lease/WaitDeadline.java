@@ -8,6 +8,7 @@ import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The deadline and backoff of a caller that is waiting in a queue. Not thread-safe. */
@@ -29,7 +30,16 @@ final class WaitDeadline {
   private final long end;
   private final Duration grace;
 
-  WaitDeadline(Platform platform, Consumer<Duration> pause, Duration timeout, Duration grace) {
+  /** Whether the waiting lease itself holds what a description names. */
+  private final Predicate<String> isOwn;
+
+  WaitDeadline(
+      Platform platform,
+      Consumer<Duration> pause,
+      Duration timeout,
+      Duration grace,
+      Predicate<String> isOwn) {
+    this.isOwn = isOwn;
     this.grace = grace;
     this.platform = platform;
     this.pause = pause;
@@ -63,8 +73,13 @@ final class WaitDeadline {
     if (left <= 0) {
       throw KvException.notApplied(
           ErrorCode.DEADLINE_EXCEEDED,
-          "timed out after %s waiting for %s, which was held by others"
-              .formatted(timeout, description));
+          "timed out after %s waiting for %s, which %s"
+              .formatted(
+                  timeout,
+                  description,
+                  isOwn.test(description)
+                      ? "this lease already holds; it is not reentrant"
+                      : "was held by others"));
     }
     return Duration.ofNanos(left);
   }
