@@ -15,4 +15,6 @@ module dev.quoin.kv.core {
   exports dev.quoin.kv.core.history;
   exports dev.quoin.kv.core.session;
   exports dev.quoin.kv.core.state;
+
+  uses dev.quoin.kv.spi.storage.StorageEngineFactory;
 }

@@ -51,6 +51,11 @@ public interface AsyncKeyspace {
     return put(key, value, PutOptions.ALWAYS);
   }
 
+  /** Writes a value with the given expiry; see {@link Keyspace#put(Bytes, Bytes, Expiry)}. */
+  default CompletableFuture<Version> put(Bytes key, Bytes value, Expiry expiry) {
+    return put(key, value, PutOptions.ALWAYS.expires(expiry));
+  }
+
   /** Writes a value with the given options; see {@link Keyspace#put(Bytes, Bytes, PutOptions)}. */
   CompletableFuture<Version> put(Bytes key, Bytes value, PutOptions options);
 

@@ -63,6 +63,11 @@ public final class AsyncTypedKeyspace<K, V> {
     return put(key, value, PutOptions.ALWAYS);
   }
 
+  /** Writes a value with the given expiry; see {@link Keyspace#put(Bytes, Bytes, Expiry)}. */
+  public CompletableFuture<Version> put(K key, V value, Expiry expiry) {
+    return put(key, value, PutOptions.ALWAYS.expires(expiry));
+  }
+
   /** Writes a value with the given options; see {@link Keyspace#put(Bytes, Bytes, PutOptions)}. */
   public CompletableFuture<Version> put(K key, V value, PutOptions options) {
     return AsyncCalls.call(() -> keyspace.put(codecs.key(key), codecs.value(value), options));

@@ -89,6 +89,15 @@ public interface Keyspace {
   }
 
   /**
+   * Writes a value unconditionally, with the given expiry.
+   *
+   * @return the new version of the entry
+   */
+  default Version put(Bytes key, Bytes value, Expiry expiry) {
+    return put(key, value, PutOptions.ALWAYS.expires(expiry));
+  }
+
+  /**
    * Writes a value with the given condition, expiry and acknowledgement level.
    *
    * @return the new version of the entry

@@ -80,9 +80,14 @@ public final class TransactionRequest {
       return new Get(keyspace, key);
     }
 
-    /** Returns an operation that writes a value that never expires. See {@link Put} for expiry. */
+    /** Returns an operation that writes a value that never expires. */
     static Operation put(String keyspace, Bytes key, Bytes value) {
-      return new Put(keyspace, key, value, Expiry.NEVER);
+      return put(keyspace, key, value, Expiry.NEVER);
+    }
+
+    /** Returns an operation that writes a value with the given expiry. */
+    static Operation put(String keyspace, Bytes key, Bytes value, Expiry expiry) {
+      return new Put(keyspace, key, value, expiry);
     }
 
     /** Returns an operation that deletes an entry if it exists. */

@@ -98,6 +98,16 @@ public final class TupleCodec<T> implements Codec<T> {
         from.isEmpty() ? null : encodeLeading(from), to.isEmpty() ? null : encodeLeading(to));
   }
 
+  /**
+   * Like {@link #range}, but also includes the keys that start with {@code to}. For example, {@code
+   * rangeClosed(List.of("oslo", 2), List.of("oslo"))} runs from that key to the end of its prefix.
+   *
+   * @throws IllegalArgumentException if there are too many values, or one has the wrong type
+   */
+  public KeyRange rangeClosed(List<?> from, List<?> to) {
+    return new KeyRange(prefix(from.toArray()).from(), prefix(to.toArray()).to());
+  }
+
   private Bytes encodeLeading(List<?> values) {
     TupleWriter out = new TupleWriter();
     fields.writeLeading(values, out);

@@ -123,6 +123,11 @@ public final class TypedKeyspace<K, V> {
     return put(key, value, PutOptions.ALWAYS);
   }
 
+  /** Writes a value with the given expiry; see {@link Keyspace#put(Bytes, Bytes, Expiry)}. */
+  public Version put(K key, V value, Expiry expiry) {
+    return put(key, value, PutOptions.ALWAYS.expires(expiry));
+  }
+
   /** Writes a value with the given options; see {@link Keyspace#put(Bytes, Bytes, PutOptions)}. */
   public Version put(K key, V value, PutOptions options) {
     return keyspace.put(codecs.key(key), codecs.value(value), options);

@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -212,5 +213,29 @@ final class TupleCodecTest {
     Bytes bytes = Bytes.copyOf(HexFormat.of().parseHex(hex));
 
     assertThatIllegalArgumentException().isThrownBy(() -> TupleCodec.of(Small.class).decode(bytes));
+  }
+
+  @Test
+  void closedRangeRunsFromAKeyToTheEndOfAPrefix() {
+    TupleCodec<OrderId> codec = TupleCodec.of(OrderId.class);
+    List<OrderId> all =
+        List.of(
+            new OrderId("bergen", 5),
+            new OrderId("oslo", 1),
+            new OrderId("oslo", 2),
+            new OrderId("oslo", Long.MAX_VALUE),
+            new OrderId("oslo\0", 0),
+            new OrderId("oslofjord", 0));
+    Function<KeyRange, List<OrderId>> within =
+        range -> all.stream().filter(id -> range.contains(codec.encode(id))).toList();
+
+    assertThat(within.apply(codec.rangeClosed(List.of("oslo", 2), List.of("oslo"))))
+        .isEqualTo(all.subList(2, 4));
+    assertThat(within.apply(codec.rangeClosed(List.of("oslo"), List.of("oslo", 2))))
+        .isEqualTo(all.subList(1, 3));
+    assertThat(within.apply(codec.rangeClosed(List.of(), List.of()))).isEqualTo(all);
+    assertThat(codec.rangeClosed(List.of("oslo", 2), List.of("bergen")).isEmpty()).isTrue();
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> codec.rangeClosed(List.of("oslo"), List.of(2)));
   }
 }

@@ -10,12 +10,15 @@ import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
+import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.SnapshotView;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.transaction.Transactions;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -51,6 +54,33 @@ public final class EmbeddedKv implements Kv {
     this.transactions =
         new Transactions(
             new EmbeddedTransactions(store), store.options.platform(), store.options.timeout());
+  }
+
+  /** Opens or creates a store in a directory; see {@link #open(Path, EmbeddedOptions)}. */
+  public static EmbeddedKv open(Path directory) {
+    return open(directory, EmbeddedOptions.defaults());
+  }
+
+  /**
+   * Opens or creates a store in a directory, on an engine with its default settings. An existing
+   * store gets the engine that wrote it. A new one gets the only engine on the class path, or mmap
+   * if that is one of several.
+   *
+   * @throws dev.quoin.kv.KvException WRONG_ENGINE if the directory's engine is not on the class
+   *     path; INVALID_ARGUMENT if there is no engine to choose, or with {@link
+   *     EmbeddedOptions#keepEngineOpen}; or what opening the engine throws, such as IN_USE
+   */
+  public static EmbeddedKv open(Path directory, EmbeddedOptions options) {
+    if (!options.closesEngine()) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "keepEngineOpen needs an engine that you have opened; pass it instead of a directory");
+    }
+    StorageEngine engine =
+        InstalledEngines.load()
+            .choose(options.platform().files(), directory)
+            .open(directory, options.platform(), StorageListener.logging(), Map.of());
+    return open(engine, options);
   }
 
   /** Opens a store with the default options. The store takes ownership of the engine. */

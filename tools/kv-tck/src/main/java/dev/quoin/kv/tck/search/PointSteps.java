@@ -90,6 +90,7 @@ final class PointSteps {
                   ? PutOptions.ALWAYS
                   : required == null ? PutOptions.ifAbsent() : PutOptions.ifVersion(required);
           PutOptions options = expiring(level == null ? base : base.acknowledged(level), expiry);
+          boolean hasOnlyExpiry = !isConditional && level == null;
           run.check(
               draft -> {
                 if (isConditional) {
@@ -100,10 +101,10 @@ final class PointSteps {
               () ->
                   view.call(
                       run,
-                      k -> k.put(key, value, options),
-                      k -> k.put(key, value, options),
-                      k -> k.put(key, value, options),
-                      k -> k.put(key, value, options)));
+                      k -> hasOnlyExpiry ? k.put(key, value, expiry) : k.put(key, value, options),
+                      k -> hasOnlyExpiry ? k.put(key, value, expiry) : k.put(key, value, options),
+                      k -> hasOnlyExpiry ? k.put(key, value, expiry) : k.put(key, value, options),
+                      k -> hasOnlyExpiry ? k.put(key, value, expiry) : k.put(key, value, options)));
         });
   }
 

@@ -77,7 +77,7 @@ final class RequestSteps {
       default ->
           new Argument<>(
               Step.call("put", id, value, expiry),
-              run -> new TransactionRequest.Put(name, key, value, expiry.in(run)));
+              run -> Operation.put(name, key, value, expiry.in(run)));
     };
   }
 
