@@ -271,11 +271,12 @@
                 <exclude>**/*.proto</exclude>
               </excludes>
             </filter>
-            <!-- The unused event bus and reflection, and the Public Suffix List of the unused InternetDomainName. -->
+            <!-- The unused event bus, graphs and reflection, and the Public Suffix List of the unused InternetDomainName. -->
             <filter>
               <artifact>com.google.guava:guava</artifact>
               <excludes>
                 <exclude>com/google/common/eventbus/**</exclude>
+                <exclude>com/google/common/graph/**</exclude>
                 <exclude>com/google/common/reflect/**</exclude>
                 <exclude>com/google/thirdparty/**</exclude>
               </excludes>
@@ -287,6 +288,7 @@
                 <exclude>io/micrometer/core/aop/**</exclude>
                 <exclude>io/micrometer/core/instrument/binder/commonspool2/**</exclude>
                 <exclude>io/micrometer/core/instrument/binder/db/**</exclude>
+                <exclude>io/micrometer/core/instrument/binder/grpc/**</exclude>
                 <exclude>io/micrometer/core/instrument/binder/httpcomponents/**</exclude>
                 <exclude>io/micrometer/core/instrument/binder/hystrix/**</exclude>
                 <exclude>io/micrometer/core/instrument/binder/jersey/**</exclude>
