@@ -34,6 +34,9 @@ final class BatchedCall implements Pending, Reply {
   @GuardedBy("this")
   private @Nullable CallBatch batch;
 
+  @GuardedBy("this")
+  private boolean isAlone;
+
   /** Cancels the request that has only this call. */
   @GuardedBy("this")
   private @Nullable Pending own;
@@ -61,7 +64,7 @@ final class BatchedCall implements Pending, Reply {
       isSent = !isCancelled && !hasEnded;
       if (isSent) {
         isWaiting = false;
-        batch = null;
+        isAlone = true;
       }
     }
     if (!isSent) {
@@ -93,7 +96,7 @@ final class BatchedCall implements Pending, Reply {
       }
       isCancelled = true;
       wasWaiting = isWaiting;
-      sharedWith = batch;
+      sharedWith = isAlone ? null : batch;
       sent = own;
     }
     if (wasWaiting) {
@@ -128,9 +131,18 @@ final class BatchedCall implements Pending, Reply {
     }
   }
 
-  private synchronized boolean end() {
-    boolean isFirst = !hasEnded;
-    hasEnded = true;
-    return isFirst;
+  private boolean end() {
+    CallBatch joined;
+    synchronized (this) {
+      if (hasEnded) {
+        return false;
+      }
+      hasEnded = true;
+      joined = batch;
+    }
+    if (joined != null) {
+      joined.callEnded();
+    }
+    return true;
   }
 }

@@ -46,6 +46,7 @@ final class CallBatch extends StagedCall implements Reply {
   /** The number of calls that are not cancelled. Never positive before the batch is sent. */
   private final AtomicInteger wanted = new AtomicInteger();
 
+  private final AtomicInteger ended = new AtomicInteger();
   private final AtomicBoolean isDissolved = new AtomicBoolean();
   private long earliestNanos;
   private long latestNanos;
@@ -85,6 +86,10 @@ final class CallBatch extends StagedCall implements Reply {
       bytes = total;
     }
     return true;
+  }
+
+  long deadlineNanos() {
+    return earliestNanos;
   }
 
   int size() {
@@ -130,6 +135,13 @@ final class CallBatch extends StagedCall implements Reply {
     }
   }
 
+  /** Records that a call has ended, and cancels a hedged request that none waits for any more. */
+  void callEnded() {
+    if (ended.incrementAndGet() == size() && isDissolved.get()) {
+      cancel();
+    }
+  }
+
   private void dissolve() {
     if (isDissolved.compareAndSet(false, true)) {
       calls.forEach(call -> call.sendAlone(next));
@@ -138,12 +150,15 @@ final class CallBatch extends StagedCall implements Reply {
 
   @Override
   public List<Request> calls(Request sent) {
-    return requests;
+    // Calls that were sent by themselves report their own retries.
+    return isDissolved.get() ? List.of() : requests;
   }
 
   @Override
   public void attemptFailed(KvException failure) {
-    calls.forEach(call -> call.attemptFailed(failure));
+    if (!isDissolved.get()) {
+      calls.forEach(call -> call.attemptFailed(failure));
+    }
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
+import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -44,6 +45,9 @@ final class Lane implements Interceptor {
 
   private static final long MIN_STALL_NANOS = Duration.ofMillis(20).toNanos();
 
+  /** A call spends at most this part of its remaining time in the lane, and in a stalled batch. */
+  private static final int WAIT_DIVISOR = 4;
+
   /** How many of the latest batches a call tries to join, which keeps sorting them linear. */
   private static final int OPEN_BATCHES = 4;
 
@@ -78,6 +82,10 @@ final class Lane implements Interceptor {
   @GuardedBy("this")
   private long usualNanos = MIN_STALL_NANOS / STALL_FACTOR;
 
+  /** When a stalled request last counted toward the average. */
+  @GuardedBy("this")
+  private long lastStallNanos;
+
   @GuardedBy("this")
   private boolean isTimerSet;
 
@@ -97,6 +105,7 @@ final class Lane implements Interceptor {
     this.lingerNanos = Arguments.nanos(options.linger());
     this.clock = platform.clock();
     this.scheduler = platform.scheduler();
+    this.lastStallNanos = clock.nanos();
   }
 
   @Override
@@ -127,7 +136,7 @@ final class Lane implements Interceptor {
   @GuardedBy("this")
   private boolean enqueue(BatchedCall call) {
     long now = clock.nanos();
-    long due = now + call.context.remainingNanos(now) / 4;
+    long due = now + call.context.remainingNanos(now) / WAIT_DIVISOR;
     boolean isFirst = waiting.isEmpty();
     waiting.add(call);
     if (isFirst) {
@@ -162,7 +171,8 @@ final class Lane implements Interceptor {
       waiting = new ArrayList<>();
       setTimer(now);
     }
-    flights.forEach(Flight::sendBatch);
+    // In one burst, the batches reach the node together, and so share a log entry or a read round.
+    Burst.run(() -> flights.forEach(Flight::sendBatch));
   }
 
   @GuardedBy("this")
@@ -209,9 +219,12 @@ final class Lane implements Interceptor {
       long lingerLeft = lingerNanos - (now - waitingSinceNanos);
       delay = Math.min(dueNanos - now, lingerLeft > 0 ? lingerLeft : Long.MAX_VALUE);
     }
-    if (!inFlight.isEmpty() && (!waiting.isEmpty() || hasBatchInFlight())) {
-      delay = Math.min(delay, inFlight.element().startNanos + stallNanos() - now);
+    for (Flight flight : inFlight) {
+      if (!waiting.isEmpty() || flight.batch != null) {
+        delay = Math.min(delay, nanosUntilStalled(flight, now));
+      }
     }
+
     if (delay != Long.MAX_VALUE && (!isTimerSet || delay < timerNanos - now)) {
       long at = now + delay;
       scheduler.schedule(() -> onTimer(at), Duration.ofNanos(Math.max(0, delay)));
@@ -220,14 +233,15 @@ final class Lane implements Interceptor {
     }
   }
 
+  /** A batch stalls in time for its calls to succeed by themselves. */
   @GuardedBy("this")
-  private boolean hasBatchInFlight() {
-    for (Flight flight : inFlight) {
-      if (flight.batch != null) {
-        return true;
-      }
+  private long nanosUntilStalled(Flight flight, long now) {
+    long allowed = stallNanos();
+    if (flight.batch != null) {
+      allowed =
+          Math.min(allowed, (flight.batch.deadlineNanos() - flight.startNanos) / WAIT_DIVISOR);
     }
-    return false;
+    return flight.startNanos + allowed - now;
   }
 
   private void onTimer(long at) {
@@ -235,9 +249,13 @@ final class Lane implements Interceptor {
     synchronized (this) {
       isTimerSet &= timerNanos != at;
       long now = clock.nanos();
-      while (!inFlight.isEmpty() && now - inFlight.element().startNanos >= stallNanos()) {
-        stalled.add(inFlight.element());
-        remove(inFlight.element());
+      for (Flight flight : inFlight) {
+        if (nanosUntilStalled(flight, now) <= 0) {
+          stalled.add(flight);
+        }
+      }
+      for (Flight flight : stalled) {
+        remove(flight);
       }
     }
     stalled.forEach(Flight::stalled);
@@ -262,11 +280,26 @@ final class Lane implements Interceptor {
     }
   }
 
+  /**
+   * Adds the latency of a response to the average. Stalled requests count little, and only once per
+   * round trip, so that the average follows a slow link but not a locked key.
+   */
+  private synchronized void measure(Flight flight) {
+    long now = clock.nanos();
+    long latency = now - flight.startNanos;
+    if (latency > stallNanos()) {
+      if (flight.startNanos - lastStallNanos < 0) {
+        return;
+      }
+      lastStallNanos = now;
+      latency = stallNanos();
+    }
+    usualNanos += (latency - usualNanos) / 8;
+  }
+
   private void ended(Flight flight) {
     synchronized (this) {
       remove(flight);
-      // The limit keeps one stalled request from hiding the next.
-      usualNanos += (Math.min(clock.nanos() - flight.startNanos, stallNanos()) - usualNanos) / 8;
       if (waiting.isEmpty()) {
         return;
       }
@@ -304,6 +337,7 @@ final class Lane implements Interceptor {
             @Override
             public void answered(Response response) {
               batching.answered(response);
+              measure(Flight.this);
               if (batch == null || batch.size() == 1) {
                 ended(Flight.this);
                 super.answered(response);

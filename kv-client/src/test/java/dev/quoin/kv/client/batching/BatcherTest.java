@@ -263,12 +263,14 @@ class BatcherTest {
 
   @Test
   void stalledReadIsRepeatedAsSingleGets() {
-    batchOf(2, this::gets);
+    ScriptedCall batch = batchOf(2, this::gets);
     fixture.advanceMillis(30);
     assertThat(sentKeys()).containsExactly(List.of(key(1)), List.of(key(2)));
     ClientFixture.answer(fixture.node.calls.get(1));
     assertThat(calls.get(1)).isNotDone();
     assertAnswered(calls.get(2));
+    ClientFixture.answer(fixture.node.calls.get(0));
+    assertThat(batch.cancelled).isTrue();
   }
 
   @Test

@@ -167,6 +167,25 @@ class BatchedCallsTest {
     calls.forEach(cluster::await);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {100, 1_000})
+  void lockedKeyThatIsReadAgainAndAgainFailsNoOtherGet(int timeoutMillis) {
+    AsyncKeyspace keyspace = cluster.asyncKeyspace(KEYSPACE);
+    cluster.await(keyspace.put(key(0), key(0)));
+    prepareAndAbandon(put(1, "undecided"));
+    AsyncKeyspace hurried = keyspace.withTimeout(Duration.ofMillis(timeoutMillis));
+    List<CompletableFuture<?>> locked = new ArrayList<>();
+    List<CompletableFuture<?>> others = new ArrayList<>();
+    for (int round = 0; round < 200; round++) {
+      for (int i = 0; i < 5; i++) {
+        (i == 1 ? locked : others).add(hurried.get(key(i)));
+      }
+      cluster.run(Duration.ofMillis(10));
+    }
+    others.forEach(cluster::await);
+    assertThat(locked.get(0)).isCompletedExceptionally();
+  }
+
   /** Locks a key as a transaction does whose coordinator is stuck. */
   private void prepareAndAbandon(Request write) {
     Cluster node = cluster.node("n1").cluster();
