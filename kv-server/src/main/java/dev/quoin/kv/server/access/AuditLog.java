@@ -121,9 +121,18 @@ final class AuditLog implements AutoCloseable {
   }
 
   /** The sender of a request, and the request's number in its session, if any. */
-  private record Origin(Identity who, String client, long session, long sequence) {
+  private record Origin(Identity who, String client, long session, long sequence, String part) {
+    Origin(Identity who, String client, long session, long sequence) {
+      this(who, client, session, sequence, "");
+    }
+
     Origin next() {
       return new Origin(who, client, session, sequence + 1);
+    }
+
+    /** Returns the origin of one of the writes that share a sequence number. */
+    Origin at(int position) {
+      return new Origin(who, client, session, sequence, "." + position);
     }
   }
 
@@ -146,10 +155,12 @@ final class AuditLog implements AutoCloseable {
           // The client sends a write that was left out again, and it is recorded then.
           if (isDenied(partResponse)
               || (isAudited(parts.get(i)) && !partResponse.equals(Request.WriteAll.LEFT_OUT))) {
-            record(parts.get(i), partResponse, partOrigin);
+            record(
+                parts.get(i),
+                partResponse,
+                request instanceof Request.WriteAll ? origin.at(i) : partOrigin);
           }
-          boolean isNumbered = request instanceof Request.Many && parts.get(i).isWrite();
-          partOrigin = isNumbered ? partOrigin.next() : partOrigin;
+          partOrigin = parts.get(i).isWrite() ? partOrigin.next() : partOrigin;
         }
       }
       case READ_SNAPSHOT -> record(((Request.ReadSnapshot) request).read(), response, origin);
@@ -180,7 +191,10 @@ final class AuditLog implements AutoCloseable {
     String call =
         origin.session == RequestContext.NO_SESSION || !request.isWrite()
             ? ""
-            : Integer.toHexString(Long.hashCode(origin.session)) + "-" + origin.sequence;
+            : Integer.toHexString(Long.hashCode(origin.session))
+                + "-"
+                + origin.sequence
+                + origin.part;
     Map<String, Object> fields = commonFields(origin.who, origin.client, call);
     fields.put("what", RequestType.of(request).label());
     if (keyspace != null) {

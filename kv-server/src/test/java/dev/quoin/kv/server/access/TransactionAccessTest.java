@@ -174,6 +174,20 @@ final class TransactionAccessTest {
   }
 
   @Test
+  void batchedWritesHaveDistinctCalls(@TempDir Path directory) throws IOException {
+    Path file = directory.resolve("audit.log");
+    try (AuditLog log =
+        AuditLog.open(new SecurityConfig.Audit(file, false, 1 << 20, 1), Platform.system())) {
+      log.auditIfNeeded(
+              RequestContext.until(0).withSession(1, 7, 0),
+              new Request.WriteAll("a", List.of(PUT, PUT)),
+              new FakeResponder())
+          .answer(new Response.Many(List.of(Response.Done.INSTANCE, Response.Done.INSTANCE)), true);
+    }
+    assertThat(Files.readString(file)).contains("\"1-7.0\"", "\"1-7.1\"");
+  }
+
+  @Test
   void batchedGetsAreAuditedWithEveryKey(@TempDir Path directory) throws IOException {
     List<Bytes> keys = IntStream.range(0, 200).mapToObj(i -> utf8("y" + i)).toList();
     assertThat(
