@@ -30,7 +30,7 @@ final class ReadQueue implements Executor {
     this.wakeUp = new SerialTask(platform.scheduler()::execute, this::drain)::run;
   }
 
-  /** Queues a read of one key, which must handle its own exceptions. */
+  /** Queues a read of one key or a batch of them, which must handle its own exceptions. */
   @Override
   public void execute(Runnable get) {
     gets.add(get);

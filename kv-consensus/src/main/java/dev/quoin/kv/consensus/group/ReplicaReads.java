@@ -184,7 +184,7 @@ final class ReplicaReads {
 
   private Executor executorFor(Query query) {
     return switch (query.extent()) {
-      case KEY -> gets;
+      case KEY, KEYS -> gets;
       case PAGE -> pages;
       case RANGE -> ranges;
       case HISTORY -> polls;

@@ -34,6 +34,8 @@ public sealed interface Query
   enum Extent {
     /** One entry. */
     KEY,
+    /** At most as many entries as a client reads for a batch of gets. */
+    KEYS,
     /** As many entries as fit in a response. */
     PAGE,
     /** A range, for a count or a copy. It may take seconds. */
@@ -218,6 +220,9 @@ public sealed interface Query
 
   /** Reads several entries from one snapshot, in the order of {@code keys}. */
   record GetAll(int keyspace, List<Bytes> keys, ReadMeter meter) implements Query {
+    /** The default size of a client's batches. */
+    private static final int MAX_BATCHED_GETS = 512;
+
     public GetAll {
       keys = List.copyOf(keys);
     }
@@ -233,7 +238,7 @@ public sealed interface Query
 
     @Override
     public Extent extent() {
-      return Extent.PAGE;
+      return keys.size() <= MAX_BATCHED_GETS ? Extent.KEYS : Extent.PAGE;
     }
 
     @Override
