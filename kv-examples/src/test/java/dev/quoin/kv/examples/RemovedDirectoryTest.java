@@ -175,6 +175,21 @@ class RemovedDirectoryTest {
     closeFailed(engine::close);
   }
 
+  @ParameterizedTest
+  @MethodSource("engines")
+  void syncedWritesFailOnceACheckpointHasTakenThePath(StorageEngineFactory factory)
+      throws Exception {
+    StorageEngine engine = open(factory);
+    Table table = engine.table("orders");
+    engine.checkpoint(scratch.resolve("checkpoint"));
+    removeStore();
+    Files.move(scratch.resolve("checkpoint"), store());
+    clock.advance(Duration.ofSeconds(1));
+
+    assertFailsAsRemoved(() -> put(engine, table, Durability.SYNC));
+    closeFailed(engine::close);
+  }
+
   @Test
   void logFailsItsSyncsASecondAfterTheDirectoryIsRemoved() throws Exception {
     MmapLog log = MmapLog.open(MmapLogOptions.at(store()).withPlatform(platform));

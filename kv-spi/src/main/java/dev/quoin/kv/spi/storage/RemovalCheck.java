@@ -6,6 +6,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ public final class RemovalCheck {
   private final Clock clock;
   private final Path directory;
   private final @Nullable Object ownLock;
+  private final @Nullable Object ownDirectory;
   private volatile long passedAt;
 
   /** Creates the check for a directory that the caller has locked. */
@@ -30,6 +32,7 @@ public final class RemovalCheck {
     this.clock = platform.clock();
     this.directory = directory;
     this.ownLock = lockFile();
+    this.ownDirectory = files.fileKey(directory);
     this.passedAt = clock.nanos();
   }
 
@@ -44,7 +47,7 @@ public final class RemovalCheck {
     if (now - passedAt < INTERVAL_NANOS) {
       return;
     }
-    if (!isMarked() || isLockedByAnother()) {
+    if (!isMarked() || isAnotherStore()) {
       throw new IOException("the directory was removed or replaced while open: " + directory);
     }
     passedAt = now;
@@ -56,9 +59,14 @@ public final class RemovalCheck {
         || files.exists(directory.resolve(EngineDirectory.MARK));
   }
 
-  private boolean isLockedByAnother() {
+  /**
+   * Prefers the lock file, because some file systems renumber directories. A checkpoint has none.
+   */
+  private boolean isAnotherStore() {
     Object lock = lockFile();
-    return ownLock != null && lock != null && !lock.equals(ownLock);
+    return lock == null
+        ? !Objects.equals(files.fileKey(directory), ownDirectory)
+        : ownLock != null && !lock.equals(ownLock);
   }
 
   private @Nullable Object lockFile() {

@@ -70,6 +70,8 @@ final class RocksMaintenance {
       syncs.sync();
       return;
     }
+    // A flush creates its files by path, which may now lead to another store.
+    syncs.checkDirectory();
     space.checkMarginFor(0);
     long start = options.platform().clock().nanos();
     try {

@@ -83,6 +83,15 @@ final class RocksSync {
     group.syncTo(written.incrementAndGet());
   }
 
+  /** Fails the engine if its directory was removed or replaced. */
+  void checkDirectory() {
+    try {
+      removal.run();
+    } catch (IOException e) {
+      throw health.directoryRemoved(e);
+    }
+  }
+
   private long syncNow(int waiting) {
     health.check();
     long reached = written.get();
@@ -90,9 +99,6 @@ final class RocksSync {
     long start = clock.nanos();
     try {
       db.syncWal();
-      removal.run();
-    } catch (IOException e) {
-      throw health.directoryRemoved(e);
     } catch (RocksDBException e) {
       KvException failure = health.syncFailed(e);
       if (failure.code() == ErrorCode.NO_SPACE) {
@@ -100,6 +106,7 @@ final class RocksSync {
       }
       throw failure;
     }
+    checkDirectory();
     updateMarker(sequence);
     listener.synced(clock.nanos() - start, waiting);
     return reached;
