@@ -1,5 +1,7 @@
 package dev.quoin.kv.storage.mmap;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.CloseGate;
@@ -234,6 +236,13 @@ final class EngineOpener {
 
   /** Starts from the index file. Returns null if it is missing or unusable. */
   private @Nullable Recovered load(Manifest manifest, TableCatalog tables) throws IOException {
+    boolean isCurrent = IndexFile.isCurrent(files, path, manifest);
+    // An older file may hold many keys that have since been deleted, and a JVM may be set to exit
+    // when it runs out of memory.
+    if (!isCurrent && !IndexFile.fitsInMemory(files, path)) {
+      return null;
+    }
+    damages.mute(!isCurrent);
     try {
       SavedIndex saved = IndexFile.read(files, path, manifest, false, segments, tables);
       if (saved == null) {
@@ -259,11 +268,18 @@ final class EngineOpener {
       return new Recovered(delta, replayed.view(), tail, keepsFile, replayed.index().addedBytes());
     } catch (InternalError e) {
       return null; // if a segment is unreadable, the full scan will identify it
-    } catch (OutOfMemoryError e) {
-      if (IndexFile.isCurrent(files, path, manifest)) {
+    } catch (KvException e) {
+      if (isCurrent || e.code() != ErrorCode.DAMAGED) {
         throw e;
       }
-      return null; // the file may hold many keys that have since been deleted
+      return null; // the file may be ahead of the log, and the full scan reports real damage
+    } catch (OutOfMemoryError e) {
+      if (isCurrent) {
+        throw e;
+      }
+      return null;
+    } finally {
+      damages.mute(false);
     }
   }
 
@@ -439,7 +455,9 @@ final class EngineOpener {
             options.segmentBytes(),
             manifest.current().seed());
     Compactor compactor = new Compactor(options, context, disorder, compactions);
-    IndexSaver saver = new IndexSaver(options, context, files, path, recovered.unsavedBytes());
+    // Not the fail-stop files: the engine does not depend on its index file.
+    IndexSaver saver =
+        new IndexSaver(options, context, platform.files(), path, recovered.unsavedBytes());
     DiskSpaceGuard spaceGuard = new DiskSpaceGuard(options, segments, log, reserve, compactor);
     Writer writer =
         new Writer(

@@ -162,18 +162,19 @@ final class IndexSaver {
     try {
       savedWork = work(); // a failed save also waits for the next turn
       checkAt = savedWork + minBacklog();
-      snapshot = takeSnapshot();
+      snapshot = takeSnapshot(context.log().endOfWrites());
     } finally {
       context.writeLock().unlock();
     }
     writing.request();
   }
 
-  private IndexSnapshot takeSnapshot() {
+  private IndexSnapshot takeSnapshot(int end) {
     context.overwrites().settle();
     return new IndexSnapshot(
         context.writeLock(),
         context.log(),
+        end,
         context.segments(),
         context.tables(),
         context.delta(),
@@ -259,7 +260,7 @@ final class IndexSaver {
     IndexSnapshot last;
     context.writeLock().lock();
     try {
-      last = takeSnapshot();
+      last = takeSnapshot(context.log().end());
     } finally {
       context.writeLock().unlock();
     }

@@ -12,6 +12,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.ForwardingFiles;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
@@ -34,7 +35,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the index file that an open engine saves, and the recovery that starts from it. */
 class SavedIndexTest {
@@ -53,6 +57,11 @@ class SavedIndexTest {
           @Override
           public void hint(String message) {
             reports.add(message);
+          }
+
+          @Override
+          public void damaged(String place) {
+            reports.add(place);
           }
 
           @Override
@@ -203,6 +212,61 @@ class SavedIndexTest {
   }
 
   @Test
+  void indexSavedAfterASyncSurvivesAPowerLoss() throws IOException {
+    for (int seed = 0; seed < 10; seed++) {
+      CrashableFiles own = new CrashableFiles();
+      MmapEngine engine = open(own);
+      put(engine, 0, 500);
+      engine.sync(); // appends a watermark, which the save's sync does not cover
+      time.advance(SAVE_TIME);
+      own.syncDirectory(HOME);
+      CrashableFiles found = own.afterPowerLoss(seed);
+      assertThatThrownBy(engine::close).isInstanceOf(KvException.class);
+      try (MmapEngine recovered = EngineFixture.open(found)) {
+        assertHolds(recovered, "t", model);
+        assertThat(found.exists(INDEX)).as("recovery used the index").isTrue();
+      }
+    }
+  }
+
+  @Test
+  void indexAheadOfTheLogIsNotReportedAsDamage() throws IOException {
+    try (MmapEngine engine = open(files)) {
+      Table table = engine.table("t");
+      CrashableFiles older = null;
+      for (int i = 0; i < 3_000; i++) {
+        // The trees must read such keys from the log to tell them apart.
+        engine.put(
+            table, Bytes.utf8(i / 100 + "/customer-orders/" + i), key(i), Durability.BUFFERED);
+        older = i == 2_899 ? disk.snapshot() : older;
+      }
+      time.advance(SAVE_TIME);
+      older.replace(INDEX, disk.readAll(INDEX));
+      try (MmapEngine recovered = open(older)) {
+        assertThat(contents(recovered, recovered.table("t"))).hasSize(2_900);
+      }
+    }
+    assertThat(reports).isEmpty();
+  }
+
+  @Test
+  void staleIndexThatWouldNotFitInTheHeapIsNotLoaded() throws IOException {
+    LongSupplier otherStores = () -> Runtime.getRuntime().maxMemory();
+    try (MmapEngine engine = open(files)) {
+      put(engine, 0, 300);
+      time.advance(SAVE_TIME);
+      CrashableFiles found = disk.snapshot();
+      ProcessMemory.register(otherStores);
+      try (MmapEngine recovered = EngineFixture.open(found)) {
+        assertHolds(recovered, "t", model);
+        assertThat(found.exists(INDEX)).isFalse();
+      } finally {
+        ProcessMemory.unregister(otherStores);
+      }
+    }
+  }
+
+  @Test
   void damagedTruncatedOrForeignIndexOnlyMakesRecoverySlower() throws IOException {
     CrashableFiles other = new CrashableFiles();
     try (MmapEngine engine =
@@ -255,15 +319,17 @@ class SavedIndexTest {
     }
   }
 
-  @Test
-  void failedSaveKeepsThePreviousIndexAndTheEngineWorking() throws IOException {
+  @ParameterizedTest
+  @EnumSource(names = {"WRITE", "SYNC"})
+  void failedSaveKeepsThePreviousIndexAndTheEngineWorking(FileOperation failing)
+      throws IOException {
     try (MmapEngine engine = open(files)) {
       put(engine, 0, 300);
       time.advance(SAVE_TIME);
       byte[] previous = disk.readAll(INDEX);
       files.probe(
           (operation, file) -> {
-            if (operation == FileOperation.WRITE && file.endsWith(IndexFile.NAME + ".new")) {
+            if (operation == failing && file.endsWith(IndexFile.NAME + ".new")) {
               throw new IOException("no room");
             }
           });

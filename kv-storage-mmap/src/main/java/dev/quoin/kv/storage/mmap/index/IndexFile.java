@@ -2,6 +2,7 @@ package dev.quoin.kv.storage.mmap.index;
 
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.spi.runtime.StorageFile;
 import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.Segment;
@@ -43,6 +44,16 @@ public final class IndexFile {
   public static long estimateBytes(TableCatalog tables) {
     return tables.entries() * BYTES_PER_KEY
         + (long) tables.all().size() * HashIndex.partitions() * Long.BYTES;
+  }
+
+  /** Returns whether the heap has room to load the file, which takes up to twice its size. */
+  public static boolean fitsInMemory(FileStore files, Path directory) {
+    try {
+      long spareBytes = Runtime.getRuntime().maxMemory() - ProcessMemory.usedBytes();
+      return 2 * files.size(directory.resolve(NAME)) <= spareBytes;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /** Returns the generation to record in a file that is written while the store may change. */

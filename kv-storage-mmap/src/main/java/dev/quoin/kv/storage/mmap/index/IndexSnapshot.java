@@ -37,10 +37,13 @@ public final class IndexSnapshot {
   /**
    * Takes a snapshot. Requires the write lock. No overwrite may be unsettled, and no compaction
    * round or table drop may be in progress.
+   *
+   * @param end the offset in the active segment at which recovery continues
    */
   public IndexSnapshot(
       WriteLock lock,
       SegmentLog log,
+      int end,
       SegmentSet segments,
       TableCatalog tables,
       Delta delta,
@@ -49,7 +52,7 @@ public final class IndexSnapshot {
     this.seed = seed;
     this.lastSequence = log.lastSequence();
     this.activeId = log.active().id;
-    this.end = log.end();
+    this.end = end;
     this.position = delta.published();
     List<Segment> covered = new ArrayList<>(segments.all());
     // This leaves out the preallocated segment, whose records are still to come.

@@ -9,9 +9,15 @@ import java.nio.file.Path;
 /** Reports corruption to the listener and creates the corresponding exceptions. */
 public final class DamageReports {
   private final StorageListener listener;
+  private volatile boolean isMuted;
 
   public DamageReports(StorageListener listener) {
     this.listener = listener;
+  }
+
+  /** Sets whether reports are withheld, while a finding may be due to an unusable index file. */
+  public void mute(boolean muted) {
+    isMuted = muted;
   }
 
   /**
@@ -22,7 +28,9 @@ public final class DamageReports {
   public KvException at(Path file, long offset, String what) {
     MapFaults.surface();
     String place = file + " at offset " + offset;
-    listener.damaged(place);
+    if (!isMuted) {
+      listener.damaged(place);
+    }
     return KvException.notApplied(
         ErrorCode.DAMAGED, place + " is damaged: " + what + " (see kv salvage)");
   }

@@ -34,6 +34,10 @@ public final class SegmentLog {
   private final CRC32C crc = new CRC32C();
   private Segment active;
   private int end;
+
+  // The latest run of watermarks in the active segment; empty if it has none.
+  private int watermarksFrom;
+  private int watermarksTo;
   private long lastSequence;
   private final AtomicLong appended = new AtomicLong();
   private final FailureLatch failure = new FailureLatch("the engine");
@@ -195,7 +199,15 @@ public final class SegmentLog {
   /** Appends a record stating that the log is durable up to the given segment and offset. */
   void appendWatermark(long segment, int offset) {
     reserve(0);
+    int from = endOfWrites();
     write(control(RecordFormat.WATERMARK, segment, offset));
+    watermarksFrom = from;
+    watermarksTo = end;
+  }
+
+  /** Returns {@link #end} without trailing watermarks, which no sync waits for. */
+  public int endOfWrites() {
+    return watermarksTo == end ? watermarksFrom : end;
   }
 
   /** Rolls to a new segment if the active one has records, so that they can all be sealed. */
@@ -220,6 +232,8 @@ public final class SegmentLog {
       active = next;
       next.setBirthSequence(lastSequence);
       end = SegmentHeader.BYTES;
+      watermarksFrom = 0;
+      watermarksTo = 0;
       roller.rolled(full, lastSequence);
     } catch (RuntimeException | Error e) {
       throw interrupted(e);
