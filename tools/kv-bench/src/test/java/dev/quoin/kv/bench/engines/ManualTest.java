@@ -130,7 +130,8 @@ class ManualTest {
             "mmap engine does %s puts, %s overwrites and %s gets per second"
                 .formatted(mmap.get("put, random order"), mmap.get("overwrite"), mmap.get("get")))
         .contains(
-            "do %s writes per second".formatted(writes("quoin")), "etcd does " + writes("etcd"));
+            "do %s writes per second for 500 concurrent clients".formatted(writes("quoin")),
+            "etcd does " + writes("etcd"));
   }
 
   private static String writes(String store) throws IOException {
