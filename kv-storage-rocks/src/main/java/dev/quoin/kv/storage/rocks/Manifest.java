@@ -81,7 +81,9 @@ final class Manifest {
   private static boolean correctHeader(ByteBuffer block, int fragment) {
     for (int at = fragment; at < fragment + TYPE_OFFSET; at++) {
       byte found = block.get(at);
-      for (int value = 0; value <= 0xff && !mayBeUnwritten(found, at); value++) {
+      // A dropped sector that starts within the header would have taken the record's type too.
+      boolean isKept = at % SECTOR_BYTES != 0 && mayBeUnwritten(found, at);
+      for (int value = 0; value <= 0xff && !isKept; value++) {
         if (LogExtent.fragmentLength(block.put(at, (byte) value), fragment) >= 0) {
           return true;
         }

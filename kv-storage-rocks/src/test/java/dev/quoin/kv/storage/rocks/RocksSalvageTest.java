@@ -105,6 +105,15 @@ class RocksSalvageTest extends SalvageSuite {
     }
   }
 
+  @Test
+  void salvageCorrectsAZeroInTheFirstByteOfTheManifest() throws IOException {
+    Path manifest = newest("MANIFEST");
+    byte[] content = Files.readAllBytes(manifest);
+    content[0] = (byte) (content[0] == 0 ? 1 : 0);
+    Files.write(manifest, content);
+    assertThat(salvage()).isEqualTo(written);
+  }
+
   private void assertRevertedKeysAreNamed(Map<Bytes, Bytes> saved) {
     assertThat(saved.keySet()).isEqualTo(written.keySet());
     saved.entrySet().removeAll(written.entrySet());
