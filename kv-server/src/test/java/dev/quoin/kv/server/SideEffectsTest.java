@@ -244,9 +244,8 @@ final class SideEffectsTest {
     for (int i = 0; i < requests.size(); i++) {
       Response part = responses.get(i);
       seen.add(part.getClass().getSimpleName());
-      if (part.equals(Request.WriteAll.LEFT_OUT)) {
-        continue; // It is audited when the client sends it again.
-      } else if (part instanceof Response.Failed failed) {
+      // A write that was left out is audited when the client sends it again.
+      if (part instanceof Response.Failed failed && !failed.equals(Request.WriteAll.LEFT_OUT)) {
         assertThat(failed.code()).isNotEqualTo(ErrorCode.INTERNAL);
         seen.add(failed.code().name());
         if (failed.code() == ErrorCode.FORBIDDEN || writes(requests.get(i))) {

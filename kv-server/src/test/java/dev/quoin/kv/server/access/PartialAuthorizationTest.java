@@ -13,7 +13,6 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Arrival;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -23,10 +22,11 @@ final class PartialAuthorizationTest {
   private static final Response WRITTEN = new Response.Written(new Version(7, 0));
   private static final RequestContext NO_SESSION = RequestContext.until(1);
 
-  private static final Function<String, KvException> DENY =
-      missing -> AccessControl.forbidden("ann", missing);
-
   private final FakeResponder caller = new FakeResponder();
+
+  private static KvException deny(String missing) {
+    return AccessControl.forbidden("ann", missing);
+  }
 
   private static Request put(String keyspace) {
     return new Request.Put(keyspace, utf8("k"), utf8("v"), PutOptions.ALWAYS);
@@ -35,7 +35,8 @@ final class PartialAuthorizationTest {
   private static PartialAuthorization select(String... keyspaces) {
     Request.Many many =
         new Request.Many(Stream.of(keyspaces).map(PartialAuthorizationTest::put).toList());
-    return PartialAuthorization.of(many, new Rights(List.of(Grant.parse("write:mine"))), DENY);
+    return PartialAuthorization.of(
+        many, new Rights(List.of(Grant.parse("write:mine"))), PartialAuthorizationTest::deny);
   }
 
   private @Nullable Arrival admitAll(String... keys) {
@@ -44,7 +45,8 @@ final class PartialAuthorizationTest {
             .<Request>map(key -> new Request.Put("a", utf8(key), utf8("v"), PutOptions.ALWAYS))
             .toList();
     Rights rights = new Rights(List.of(Grant.parse("write:a/mine")));
-    return PartialAuthorization.of(new Request.WriteAll("a", writes), rights, DENY)
+    return PartialAuthorization.of(
+            new Request.WriteAll("a", writes), rights, PartialAuthorizationTest::deny)
         .admitted(NO_SESSION.withSession(5, 1, 0), caller);
   }
 
