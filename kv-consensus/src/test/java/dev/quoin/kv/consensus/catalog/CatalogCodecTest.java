@@ -7,21 +7,37 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.AbandonMove;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.AdmitNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.Bootstrap;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.CancelMove;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.CancelSplit;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.CreateKeyspace;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.CreatePool;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.DrainNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.DropKeyspace;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.EndSplit;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.FinishSplit;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.FinishStep;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.JudgeQuota;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.NewNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RaiseFeatureLevel;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.RecoverGroup;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.RecreateGroup;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RemoveNode;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.RenewSplit;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.ResumeMoves;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetCapacity;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetLost;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetMaintenance;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetQuota;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.SetZone;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.StartMove;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.StartSplit;
 import dev.quoin.kv.consensus.catalog.CatalogState.Stage;
 import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -71,6 +87,27 @@ class CatalogCodecTest {
     golden.put("010a" + "05" + "02", new FinishStep(5, Stage.REMOVING));
     golden.put("010b" + "05", new AbandonMove(5));
     golden.put("010c" + "05", new RaiseFeatureLevel(5));
+    golden.put(
+        "010e" + "05" + keyspaceHex,
+        new CreateKeyspace("n", "p", keyspace.rule(), 480, 16 << 20, 5));
+    golden.put("010f" + "05" + poolHex, new CreatePool("n", "e", pool.shards(), PoolMode.RAFT, 5));
+    golden.put("0110" + N + "017a", new SetZone("n", "z"));
+    golden.put("0111" + N + "01", new SetLost("n", true));
+    golden.put("0112" + N + "01", new SetMaintenance("n", true));
+    golden.put("0113" + "05", new CancelMove(5));
+    golden.put("0114", new ResumeMoves());
+    golden.put("0115" + N + "ac02", new SetQuota("n", 300));
+    golden.put("0116" + "07" + "ac02" + "01", new JudgeQuota(7, 300, true));
+    golden.put(
+        "0117" + N + "02" + "01036e2331" + "01036e2331" + "09" + "ac02",
+        new StartSplit("n", pool.shards(), 9, 300));
+    golden.put("0118" + "05", new RenewSplit(5));
+    golden.put("0119" + "05" + "02" + "010304", new FinishSplit(5, 2, Map.of(3L, 4L)));
+    golden.put("011a" + N, new CancelSplit("n"));
+    golden.put("011b" + "05" + "02", new EndSplit(5, Split.Stage.RETIRING));
+    golden.put("011c" + "05" + N + "01016d", new RecoverGroup(5, "n", List.of("m")));
+    golden.put("011d" + N + "07" + "ac02", new SetCapacity("n", new Capacity(7, 300)));
+    golden.put("011e" + "05" + N + "01016d", new RecreateGroup(5, "n", List.of("m")));
     return golden;
   }
 

@@ -161,6 +161,9 @@ class CodecTest {
     golden.put("010f07000009", new Result.Prepared(7, new Result.Transacted(-1, List.of()), 9));
     golden.put("010d070000", new Result.Prepared(7, new Result.Transacted(-1, List.of())));
     golden.put("010a", new Result.Locked());
+    golden.put("010700", new Result.Found(null));
+    golden.put("01080209", new Result.Measured(2, 9));
+    golden.put("010e" + "08016b0309", new Result.Filled(new CopyPage.Position(7, K, 3, 9)));
     return golden;
   }
 

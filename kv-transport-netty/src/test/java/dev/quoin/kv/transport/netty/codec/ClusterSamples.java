@@ -5,6 +5,8 @@ import static dev.quoin.kv.Bytes.utf8;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.ReplicaStatus;
@@ -15,6 +17,7 @@ import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.transport.Endpoint;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -71,6 +74,9 @@ final class ClusterSamples {
     all.put("revalidate", new Request.Revalidate("users", List.of(KeyRange.all()), snapshot));
     Batch writes = Batch.builder().put(snapshot, snapshot).delete(snapshot).build();
     all.put("write-all", Request.WriteAll.of(new Request.Batch("users", writes)));
+    Batch expiring =
+        Batch.builder().put(snapshot, snapshot, Expiry.after(Duration.ofMillis(300))).build();
+    all.put("batch-expiring", new Request.Batch("users", expiring));
     return all;
   }
 
@@ -91,6 +97,9 @@ final class ClusterSamples {
     all.put("replicas", new Response.Replicas(replicas()));
     all.put("snapshot-opened", new Response.SnapshotOpened(Bytes.utf8("token")));
     all.put("loaded", new Response.Loaded(null, 300));
+    all.put(
+        "loaded-entry",
+        new Response.Loaded(new Entry(utf8("k"), utf8("v"), new Version(9, 1)), 300));
     all.put(
         "invalidated",
         new Response.Invalidated(
