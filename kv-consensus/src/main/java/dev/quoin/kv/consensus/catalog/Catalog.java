@@ -1,34 +1,8 @@
 package dev.quoin.kv.consensus.catalog;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.AbandonMove;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.AdmitNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.Bootstrap;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.CancelMove;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.CancelSplit;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.CreateKeyspace;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.CreatePool;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.DrainNode;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.DropKeyspace;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.Elastic;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.EndSplit;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.FinishSplit;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.FinishStep;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.JudgeQuota;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.RaiseFeatureLevel;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.RecoverGroup;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.RecreateGroup;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.RemoveNode;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.RenewSplit;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.ResumeMoves;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.SetCapacity;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.SetLost;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.SetMaintenance;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.SetQuota;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.SetZone;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.StartMove;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.StartSplit;
 
 /**
  * The catalog's state machine, which applies a log of {@link CatalogCommand}s to a {@link
@@ -116,73 +90,13 @@ public final class Catalog {
   }
 
   private static long dispatch(CatalogCommand command, Draft draft) {
-    if (command instanceof Bootstrap bootstrap) {
-      return ClusterCommands.bootstrap(bootstrap, draft);
-    }
-    if (!draft.before.isBootstrapped()) {
+    if (!draft.before.isBootstrapped() && !(command instanceof Bootstrap)) {
       throw new RefusedException(
           Refusal.NOT_BOOTSTRAPPED, "the cluster has not been bootstrapped yet");
     }
-    if (command instanceof RegisterNode register) {
-      return NodeCommands.register(register, draft);
-    } else if (command instanceof AdmitNode admit) {
-      return NodeCommands.admit(admit, draft);
-    } else if (command instanceof DrainNode drain) {
-      return NodeCommands.drain(drain, draft);
-    } else if (command instanceof RemoveNode remove) {
-      return NodeCommands.remove(remove, draft);
-    } else if (command instanceof CreatePool create) {
-      return ClusterCommands.createPool(create, draft);
-    } else if (command instanceof CreateKeyspace create) {
-      return ClusterCommands.createKeyspace(create, draft);
-    } else if (command instanceof DropKeyspace drop) {
-      return ClusterCommands.dropKeyspace(drop, draft);
-    } else if (command instanceof StartMove start) {
-      return MoveCommands.start(start.move(), draft);
-    } else if (command instanceof FinishStep finish) {
-      return MoveCommands.finishStep(finish, draft);
-    } else if (command instanceof AbandonMove abandon) {
-      return MoveCommands.abandon(abandon, draft);
-    } else if (command instanceof RaiseFeatureLevel raise) {
-      return ClusterCommands.raise(raise, draft);
+    if (command instanceof Elastic) {
+      Checks.elastic(draft);
     }
-    Checks.elastic(draft);
-    if (command instanceof RenewSplit renew) {
-      return SplitCommands.renew(renew, draft);
-    }
-    dispatchElastic((Elastic) command, draft);
-    return 0;
-  }
-
-  private static void dispatchElastic(Elastic command, Draft draft) {
-    if (command instanceof SetZone set) {
-      NodeCommands.setZone(set, draft);
-    } else if (command instanceof SetLost set) {
-      NodeCommands.setLost(set.node(), set.isLost(), draft);
-    } else if (command instanceof SetMaintenance set) {
-      NodeCommands.setMaintenance(set, draft);
-    } else if (command instanceof CancelMove cancel) {
-      MoveCommands.cancel(cancel.group(), draft);
-    } else if (command instanceof ResumeMoves) {
-      draft.pinned.clear();
-    } else if (command instanceof SetQuota set) {
-      ClusterCommands.setQuota(set, draft);
-    } else if (command instanceof SetCapacity set) {
-      ClusterCommands.setCapacity(set, draft);
-    } else if (command instanceof JudgeQuota judge) {
-      ClusterCommands.judgeQuota(judge, draft);
-    } else if (command instanceof StartSplit start) {
-      SplitCommands.start(start, draft);
-    } else if (command instanceof FinishSplit finish) {
-      SplitCommands.finish(finish, draft);
-    } else if (command instanceof CancelSplit cancel) {
-      SplitCommands.cancel(cancel.pool(), draft);
-    } else if (command instanceof EndSplit end) {
-      SplitCommands.end(end, draft);
-    } else if (command instanceof RecreateGroup recreate) {
-      MoveCommands.recreate(recreate, draft);
-    } else {
-      MoveCommands.recover((RecoverGroup) command, draft);
-    }
+    return CommandKinds.execute(command, draft);
   }
 }

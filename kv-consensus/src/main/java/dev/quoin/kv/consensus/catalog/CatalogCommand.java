@@ -241,11 +241,11 @@ public sealed interface CatalogCommand {
   }
 
   default Bytes encode() {
-    return CatalogCommandCodec.encode(this);
+    return CommandKinds.encode(this);
   }
 
   /** Decodes a command, or throws INVALID_ARGUMENT (with the offset) or FORMAT_TOO_NEW. */
   static CatalogCommand decode(Bytes input) {
-    return CatalogCommandCodec.decode(input);
+    return CommandKinds.decode(input);
   }
 }

@@ -49,8 +49,11 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -119,6 +122,17 @@ class CatalogCodecTest {
               assertThat(hex(command.encode())).isEqualTo(golden);
               assertThat(CatalogCommand.decode(bytes(golden))).isEqualTo(command);
             });
+  }
+
+  @Test
+  void everyKindOfCommandHasARowAndGoldenBytes() {
+    assertThat(CommandKinds.ENCODINGS.withoutRow()).isEmpty();
+    Set<Integer> numbers =
+        commands().keySet().stream()
+            .map(hex -> HexFormat.fromHexDigits(hex, 2, 4))
+            .collect(Collectors.toSet());
+    assertThat(numbers)
+        .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, 30).boxed().toList());
   }
 
   @Test

@@ -7,55 +7,89 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.internal.KindTable;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes a {@link Result}: a format byte, a type byte, and the fields of its record. */
 public final class ResultCodec {
   private static final int FORMAT = 1;
   private static final int WRITTEN = 1;
-  private static final int DELETED = 2;
-  private static final int CONDITION_FAILED = 3;
-  private static final int REFUSED = 4;
-  private static final int DONE = 5;
-  private static final int UPDATED = 6;
-  private static final int FOUND = 7;
-  private static final int MEASURED = 8;
-  private static final int TRANSACTED = 9;
-  private static final int LOCKED = 10;
-  private static final int DECIDED = 11;
-  private static final int ABORTED = 12;
-  private static final int PREPARED = 13;
-  private static final int FILLED = 14;
-  private static final int PREPARED_UNTIL = 15;
   private static final int MAX_ENTRY_BYTES = 32 << 20;
   private static final int MAX_MESSAGE_BYTES = 4096;
 
+  static final KindTable<Result, BinaryWriter, BinaryReader> KINDS = kinds();
+
   private ResultCodec() {}
+
+  private static KindTable<Result, BinaryWriter, BinaryReader> kinds() {
+    KindTable<Result, BinaryWriter, BinaryReader> kinds =
+        new KindTable<>(Result.class, BinaryWriter::octet);
+    kinds.add(
+        WRITTEN,
+        Result.Written.class,
+        (out, written) -> out.version(written.version()),
+        in -> new Result.Written(in.version()));
+    kinds.add(
+        2,
+        Result.Deleted.class,
+        (out, deleted) -> out.number(deleted.count()).flag(deleted.more()),
+        ResultCodec::deleted);
+    kinds.add(
+        3,
+        Result.ConditionFailed.class,
+        (out, failed) -> optional(out, failed.found()),
+        in -> new Result.ConditionFailed(in.flag("found") ? in.version() : null));
+    kinds.add(4, Result.Refused.class, ResultCodec::refused, ResultCodec::refused);
+    kinds.addEmpty(5, Result.Done.class, new Result.Done());
+    kinds.add(
+        6,
+        Result.Updated.class,
+        (out, updated) -> optional(out.number(updated.number()), updated.version()),
+        ResultCodec::updated);
+    kinds.add(
+        7,
+        Result.Found.class,
+        ResultCodec::found,
+        in -> new Result.Found(in.flag("found") ? entry(in) : null));
+    kinds.add(
+        8,
+        Result.Measured.class,
+        (out, measured) -> out.number(measured.count()).number(measured.digest()),
+        in -> new Result.Measured(in.number(), in.number()));
+    kinds.add(9, Result.Transacted.class, ResultCodec::transacted, ResultCodec::transacted);
+    kinds.addEmpty(10, Result.Locked.class, new Result.Locked());
+    kinds.add(
+        11,
+        Result.Decided.class,
+        (out, decided) ->
+            transacted(
+                TransactionCodec.id(decided.id(), out).number(decided.time()), decided.done()),
+        in -> new Result.Decided(TransactionCodec.id(in), in.number(), transacted(in)));
+    kinds.addEmpty(12, Result.Aborted.class, new Result.Aborted());
+    kinds.addIf(
+        13,
+        Result.Prepared.class,
+        prepared -> prepared.untilMillis() == Result.Prepared.FOREVER,
+        ResultCodec::prepared,
+        in -> new Result.Prepared(in.number(), transacted(in)));
+    kinds.add(
+        14,
+        Result.Filled.class,
+        (out, filled) -> filled.position().write(out),
+        in -> new Result.Filled(CopyPage.Position.read(in)));
+    kinds.add(
+        15,
+        Result.Prepared.class,
+        (out, prepared) -> prepared(out, prepared).number(prepared.untilMillis()),
+        ResultCodec::preparedUntil);
+    return kinds;
+  }
 
   /** Encodes a result. Messages are truncated to 4 KiB. */
   public static Bytes encode(Result result) {
     BinaryWriter out = new BinaryWriter().octet(FORMAT);
-    if (result instanceof Result.Written written) {
-      out.octet(WRITTEN).version(written.version());
-    } else if (result instanceof Result.Updated updated) {
-      out.octet(UPDATED).number(updated.number()).flag(updated.version() != null);
-      if (updated.version() != null) {
-        out.version(updated.version());
-      }
-    } else if (result instanceof Result.Deleted deleted) {
-      out.octet(DELETED).number(deleted.count()).flag(deleted.more());
-    } else if (result instanceof Result.ConditionFailed failed) {
-      out.octet(CONDITION_FAILED).flag(failed.found() != null);
-      if (failed.found() != null) {
-        out.version(failed.found());
-      }
-    } else if (result instanceof Result.Refused refused) {
-      byte[] message = refused.message().getBytes(StandardCharsets.UTF_8);
-      out.octet(REFUSED).number(refused.code().number()).number(number(refused.outcome()));
-      out.bytes(Bytes.copyOf(message, 0, Math.min(message.length, MAX_MESSAGE_BYTES)));
-    } else {
-      encodePart(result, out);
-    }
+    KINDS.write(out, result);
     return out.finish();
   }
 
@@ -88,79 +122,43 @@ public final class ResultCodec {
     return (Long.SIZE - Long.numberOfLeadingZeros(value | 1) + 6) / 7;
   }
 
-  /** Encodes the results of transactions and their steps, and the results without fields. */
-  private static void encodePart(Result result, BinaryWriter out) {
-    if (result instanceof Result.Found found) {
-      Entry entry = found.entry();
-      out.octet(FOUND).flag(entry != null);
-      if (entry != null) {
-        out.bytes(entry.key()).bytes(entry.value()).version(entry.version());
-      }
-    } else if (result instanceof Result.Measured measured) {
-      out.octet(MEASURED).number(measured.count()).number(measured.digest());
-    } else if (result instanceof Result.Transacted transacted) {
-      transacted(transacted, out.octet(TRANSACTED));
-    } else if (result instanceof Result.Decided decided) {
-      TransactionCodec.id(decided.id(), out.octet(DECIDED)).number(decided.time());
-      transacted(decided.done(), out);
-    } else if (result instanceof Result.Filled filled) {
-      filled.position().write(out.octet(FILLED));
-    } else if (result instanceof Result.Prepared prepared) {
-      boolean ends = prepared.untilMillis() != Result.Prepared.FOREVER;
-      transacted(
-          prepared.done(), out.octet(ends ? PREPARED_UNTIL : PREPARED).number(prepared.time()));
-      if (ends) {
-        out.number(prepared.untilMillis());
-      }
-    } else {
-      out.octet(
-          result instanceof Result.Locked
-              ? LOCKED
-              : result instanceof Result.Aborted ? ABORTED : DONE);
+  private static void optional(BinaryWriter out, @Nullable Version version) {
+    out.flag(version != null);
+    if (version != null) {
+      out.version(version);
     }
   }
 
-  private static void transacted(Result.Transacted transacted, BinaryWriter out) {
-    out.number(transacted.failedCheck() + 1);
-    out.list(transacted.results(), part -> encodeNested(part, out));
+  private static void found(BinaryWriter out, Result.Found found) {
+    Entry entry = found.entry();
+    out.flag(entry != null);
+    if (entry != null) {
+      out.bytes(entry.key()).bytes(entry.value()).version(entry.version());
+    }
+  }
+
+  private static BinaryWriter prepared(BinaryWriter out, Result.Prepared prepared) {
+    return transacted(out.number(prepared.time()), prepared.done());
   }
 
   /** Throws INVALID_ARGUMENT, with the offset, for malformed input; or FORMAT_TOO_NEW. */
   public static Result decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "result");
     in.format(FORMAT);
-    int kind = in.octet();
-    Result result =
-        switch (kind) {
-          case WRITTEN -> new Result.Written(in.version());
-          case DELETED -> deleted(in);
-          case CONDITION_FAILED ->
-              new Result.ConditionFailed(in.flag("found") ? in.version() : null);
-          case REFUSED -> refused(in);
-          case DONE -> new Result.Done();
-          case UPDATED -> {
-            long number = in.number();
-            yield new Result.Updated(in.flag("changed") ? in.version() : null, number);
-          }
-          case FOUND -> new Result.Found(in.flag("found") ? entry(in) : null);
-          case MEASURED -> new Result.Measured(in.number(), in.number());
-          case TRANSACTED -> transacted(in);
-          case LOCKED -> new Result.Locked();
-          case DECIDED -> new Result.Decided(TransactionCodec.id(in), in.number(), transacted(in));
-          case PREPARED -> new Result.Prepared(in.number(), transacted(in));
-          case PREPARED_UNTIL -> prepared(in);
-          case FILLED -> new Result.Filled(CopyPage.Position.read(in));
-          case ABORTED -> new Result.Aborted();
-          default -> throw in.malformed("result type: " + kind + " (expected: 1 to 15)");
-        };
+    Result result = KINDS.read(in, in.octet(), text -> in.malformed("result type: " + text));
     in.end();
     return result;
   }
 
-  private static Result prepared(BinaryReader in) {
+  private static Result.Updated updated(BinaryReader in) {
+    long number = in.number();
+    return new Result.Updated(in.flag("changed") ? in.version() : null, number);
+  }
+
+  private static Result.Prepared preparedUntil(BinaryReader in) {
     Result.Prepared prepared = new Result.Prepared(in.number(), transacted(in), in.number());
     if (prepared.untilMillis() == Result.Prepared.FOREVER) {
-      throw in.malformed("a prepare without an end has type " + PREPARED_UNTIL);
+      throw in.malformed("a prepare without an end has type 15");
     }
     return prepared;
   }
@@ -170,13 +168,18 @@ public final class ResultCodec {
     return new Entry(key, in.bytes("value", MAX_ENTRY_BYTES), in.version());
   }
 
+  private static BinaryWriter transacted(BinaryWriter out, Result.Transacted transacted) {
+    out.number(transacted.failedCheck() + 1);
+    return out.list(transacted.results(), part -> encodeNested(part, out));
+  }
+
   private static Result.Transacted transacted(BinaryReader in) {
     int failedCheck = in.number("check", 0, Integer.MAX_VALUE) - 1;
     return new Result.Transacted(
         failedCheck, in.list("results", each -> decode(each.bytes("result", 2 * MAX_ENTRY_BYTES))));
   }
 
-  private static Result deleted(BinaryReader in) {
+  private static Result.Deleted deleted(BinaryReader in) {
     long count = in.number();
     if (count < 0) {
       throw in.malformed("count: " + count + " (expected: >= 0)");
@@ -184,7 +187,13 @@ public final class ResultCodec {
     return new Result.Deleted(count, in.flag("more"));
   }
 
-  private static Result refused(BinaryReader in) {
+  private static void refused(BinaryWriter out, Result.Refused refused) {
+    byte[] message = refused.message().getBytes(StandardCharsets.UTF_8);
+    out.number(refused.code().number()).number(number(refused.outcome()));
+    out.bytes(Bytes.copyOf(message, 0, Math.min(message.length, MAX_MESSAGE_BYTES)));
+  }
+
+  private static Result.Refused refused(BinaryReader in) {
     int number = in.number("code", 1, 255);
     Outcome outcome =
         switch (in.number("outcome", 1, 3)) {

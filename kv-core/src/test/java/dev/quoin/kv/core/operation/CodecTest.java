@@ -219,6 +219,14 @@ class CodecTest {
   }
 
   @Test
+  void everyKindOfResultHasARowAndGoldenBytes() {
+    assertThat(ResultCodec.KINDS.withoutRow()).isEmpty();
+    assertThat(results().values())
+        .<Class<?>>extracting(Object::getClass)
+        .contains(Result.class.getPermittedSubclasses());
+  }
+
+  @Test
   void queryEncodingMatchesGoldenBytes() {
     queries()
         .forEach(

@@ -3,10 +3,10 @@ package dev.quoin.kv.transport.netty.codec;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.KindTable;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus.Role;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -48,25 +48,6 @@ import org.jspecify.annotations.Nullable;
  * An optional text is the byte 0, or the byte 1 followed by the text.
  */
 final class ClusterCodec {
-  static final int GET_SHARD_MAP = 14;
-  static final int LIST_REPLICAS = 15;
-  static final int CREATE_KEYSPACE = 16;
-  static final int DROP_KEYSPACE = 17;
-  static final int CHANGE_NODE = 18;
-  static final int FINISH_UPGRADE = 21;
-  static final int CREATE_POOL = 24;
-  static final int EXPORT = 25;
-  static final int ADMINISTER = 26;
-  static final int CREATE_POOL_OF_REPLICAS = 27;
-  static final int GET_CAPACITY = 28;
-  static final int SET_CAPACITY = 29;
-
-  private static final int MOVED = 14;
-  private static final int MAPPED = 15;
-  private static final int REPLICAS = 16;
-  private static final int EXPORTED = 21;
-  private static final int BOUNDED = 22;
-
   /** The minimum encoded size of a replica: eleven fields of at least one byte each. */
   private static final int MIN_REPLICA_BYTES = 11;
 
@@ -74,72 +55,102 @@ final class ClusterCodec {
 
   private ClusterCodec() {}
 
-  static void write(FrameWriter out, Request request) {
-    switch (RequestType.of(request)) {
-      case GET_SHARD_MAP -> out.varLong(((Request.GetShardMap) request).epoch());
-      case CREATE_KEYSPACE -> {
-        Request.CreateKeyspace create = (Request.CreateKeyspace) request;
-        out.text(create.name());
-        out.text(create.pool());
-        out.text(create.rule().toString());
-      }
-      case CREATE_POOL -> {
-        Request.CreatePool create = (Request.CreatePool) request;
-        out.text(create.name());
-        out.unsignedByte(create.mode() == PoolMode.RAFT ? 0 : 1);
-        out.varInt(create.shards());
-        out.text(create.engine());
-        if (create.replicas() != 0) {
-          out.varInt(create.replicas());
-        }
-      }
-      case ADMINISTER -> {
-        Request.Administer command = (Request.Administer) request;
-        out.unsignedByte(ACTIONS.indexOf(command.action()) + 1);
-        out.text(command.target());
-        out.varLong(command.number());
-      }
-      case DROP_KEYSPACE -> out.text(((Request.DropKeyspace) request).name());
-      case GET_CAPACITY -> out.text(((Request.GetCapacity) request).name());
-      case SET_CAPACITY -> {
-        Request.SetCapacity set = (Request.SetCapacity) request;
-        out.text(set.name());
-        write(out, set.capacity());
-      }
-      case CHANGE_NODE -> {
-        Request.ChangeNode change = (Request.ChangeNode) request;
-        out.text(change.node());
-        out.unsignedByte(
-            switch (change.change()) {
-              case ADD -> 1;
-              case DRAIN -> 2;
-              case REMOVE -> 3;
-            });
-        out.unsignedByte(change.force() ? 1 : 0);
-      }
-      case EXPORT -> out.bytes(((Request.Export) request).call());
-      default -> throw new IllegalArgumentException("not a cluster request: " + request);
-    }
+  static void addRequests(KindTable<Request, FrameWriter, FrameReader> kinds) {
+    kinds.add(
+        14,
+        Request.GetShardMap.class,
+        (out, get) -> out.varLong(get.epoch()),
+        in -> new Request.GetShardMap(in.varLong()));
+    kinds.addEmpty(15, Request.ListReplicas.class, new Request.ListReplicas());
+    kinds.add(
+        16,
+        Request.CreateKeyspace.class,
+        (out, create) -> out.text(create.name()).text(create.pool()).text(create.rule().toString()),
+        in -> new Request.CreateKeyspace(in.text(), in.text(), rule(in)));
+    kinds.add(
+        17,
+        Request.DropKeyspace.class,
+        (out, drop) -> out.text(drop.name()),
+        in -> new Request.DropKeyspace(in.text()));
+    kinds.add(
+        18,
+        Request.ChangeNode.class,
+        (out, change) ->
+            out.text(change.node()).unsignedByte(number(change.change())).flag(change.force()),
+        in -> new Request.ChangeNode(in.text(), change(in), ValueCodec.flag(in, "force flag")));
+    kinds.addEmpty(21, Request.FinishUpgrade.class, new Request.FinishUpgrade());
+    kinds.addIf(
+        24,
+        Request.CreatePool.class,
+        create -> create.replicas() == 0,
+        ClusterCodec::writePool,
+        in -> new Request.CreatePool(in.text(), mode(in), in.varInt(), in.text()));
+    kinds.add(
+        25,
+        Request.Export.class,
+        (out, export) -> out.bytes(export.call()),
+        in -> new Request.Export(in.bytes()));
+    kinds.add(
+        26,
+        Request.Administer.class,
+        (out, command) ->
+            out.unsignedByte(ACTIONS.indexOf(command.action()) + 1)
+                .text(command.target())
+                .varLong(command.number()),
+        in -> new Request.Administer(action(in), in.text(), in.varLong()));
+    kinds.add(
+        27,
+        Request.CreatePool.class,
+        (out, create) -> writePool(out, create).varInt(create.replicas()),
+        in -> new Request.CreatePool(in.text(), mode(in), in.varInt(), in.text(), in.varInt()));
+    kinds.add(
+        28,
+        Request.GetCapacity.class,
+        (out, get) -> out.text(get.name()),
+        in -> new Request.GetCapacity(in.text()));
+    kinds.add(
+        29,
+        Request.SetCapacity.class,
+        (out, set) -> write(out.text(set.name()), set.capacity()),
+        in -> new Request.SetCapacity(in.text(), capacity(in)));
   }
 
-  static Request readRequest(FrameReader in, int type) {
-    return switch (type) {
-      case GET_SHARD_MAP -> new Request.GetShardMap(in.varLong());
-      case LIST_REPLICAS -> new Request.ListReplicas();
-      case CREATE_KEYSPACE -> new Request.CreateKeyspace(in.text(), in.text(), rule(in));
-      case CREATE_POOL -> new Request.CreatePool(in.text(), mode(in), in.varInt(), in.text());
-      case CREATE_POOL_OF_REPLICAS ->
-          new Request.CreatePool(in.text(), mode(in), in.varInt(), in.text(), in.varInt());
-      case ADMINISTER -> new Request.Administer(action(in), in.text(), in.varLong());
-      case DROP_KEYSPACE -> new Request.DropKeyspace(in.text());
-      case GET_CAPACITY -> new Request.GetCapacity(in.text());
-      case SET_CAPACITY -> new Request.SetCapacity(in.text(), capacity(in));
-      case CHANGE_NODE ->
-          new Request.ChangeNode(in.text(), change(in), ValueCodec.flag(in, "force flag"));
-      case FINISH_UPGRADE -> new Request.FinishUpgrade();
-      case EXPORT -> new Request.Export(in.bytes());
-      default -> throw Frame.malformed("request type: " + type + " (expected: 1 to 34)");
-    };
+  static void addResponses(KindTable<Response, FrameWriter, FrameReader> kinds) {
+    kinds.add(
+        14,
+        Response.Moved.class,
+        (out, moved) ->
+            writeOptional(out.varLong(moved.group()), moved.leader()).varLong(moved.epoch()),
+        in -> new Response.Moved(in.varLong(), optionalText(in), in.varLong()));
+    kinds.add(
+        15,
+        Response.Mapped.class,
+        (out, mapped) -> out.bytes(mapped.map().encode()),
+        in -> new Response.Mapped(map(in.bytes())));
+    kinds.add(
+        16,
+        Response.Replicas.class,
+        (out, replicas) -> out.list(replicas.replicas(), ClusterCodec::write),
+        in ->
+            new Response.Replicas(
+                in.list(MIN_REPLICA_BYTES, "number of replicas", ClusterCodec::replica)));
+    kinds.add(
+        21,
+        Response.Exported.class,
+        (out, exported) -> out.bytes(exported.answer()),
+        in -> new Response.Exported(in.bytes()));
+    kinds.add(
+        22,
+        Response.Bounded.class,
+        (out, bounded) -> write(out, bounded.capacity()),
+        in -> new Response.Bounded(capacity(in)));
+  }
+
+  private static FrameWriter writePool(FrameWriter out, Request.CreatePool create) {
+    return out.text(create.name())
+        .flag(create.mode() != PoolMode.RAFT)
+        .varInt(create.shards())
+        .text(create.engine());
   }
 
   private static void write(FrameWriter out, Capacity capacity) {
@@ -178,6 +189,14 @@ final class ClusterCodec {
     }
   }
 
+  private static int number(Request.NodeChange change) {
+    return switch (change) {
+      case ADD -> 1;
+      case DRAIN -> 2;
+      case REMOVE -> 3;
+    };
+  }
+
   private static Request.NodeChange change(FrameReader in) {
     int number = in.unsignedByte();
     return switch (number) {
@@ -185,54 +204,6 @@ final class ClusterCodec {
       case 2 -> Request.NodeChange.DRAIN;
       case 3 -> Request.NodeChange.REMOVE;
       default -> throw Frame.malformed("node change: " + number + " (expected: 1 to 3)");
-    };
-  }
-
-  static void write(FrameWriter out, Response response) {
-    if (response instanceof Response.Moved moved) {
-      out.unsignedByte(MOVED);
-      out.varLong(moved.group());
-      writeOptional(out, moved.leader());
-      out.varLong(moved.epoch());
-    } else if (response instanceof Response.Mapped mapped) {
-      out.unsignedByte(MAPPED);
-      out.bytes(mapped.map().encode());
-    } else if (response instanceof Response.Exported exported) {
-      out.unsignedByte(EXPORTED);
-      out.bytes(exported.answer());
-    } else if (response instanceof Response.SnapshotOpened opened) {
-      out.unsignedByte(SnapshotCodec.OPENED);
-      out.bytes(opened.snapshot());
-    } else if (response instanceof Response.Loaded loaded) {
-      NearCacheCodec.write(out, loaded);
-    } else if (response instanceof Response.Invalidated invalidated) {
-      NearCacheCodec.write(out, invalidated);
-    } else if (response instanceof Response.Bounded bounded) {
-      out.unsignedByte(BOUNDED);
-      write(out, bounded.capacity());
-    } else if (response instanceof Response.Replicas replicas) {
-      out.unsignedByte(REPLICAS);
-      out.varInt(replicas.replicas().size());
-      replicas.replicas().forEach(replica -> write(out, replica));
-    } else {
-      throw new IllegalArgumentException(
-          "the native protocol cannot encode " + response.getClass().getName());
-    }
-  }
-
-  static Response readResponse(FrameReader in, int type) {
-    return switch (type) {
-      case MOVED -> new Response.Moved(in.varLong(), optionalText(in), in.varLong());
-      case MAPPED -> new Response.Mapped(map(in.bytes()));
-      case EXPORTED -> new Response.Exported(in.bytes());
-      case SnapshotCodec.OPENED -> new Response.SnapshotOpened(in.bytes());
-      case NearCacheCodec.LOADED -> NearCacheCodec.loaded(in);
-      case NearCacheCodec.INVALIDATED -> NearCacheCodec.invalidated(in);
-      case BOUNDED -> new Response.Bounded(capacity(in));
-      case REPLICAS ->
-          new Response.Replicas(
-              in.list(MIN_REPLICA_BYTES, "number of replicas", ClusterCodec::replica));
-      default -> throw Frame.malformed("response type: " + type + " (expected: 1 to 25)");
     };
   }
 
@@ -261,7 +232,7 @@ final class ClusterCodec {
     out.varLong(replica.appliedIndex());
     out.varLong(replica.snapshotIndex());
     out.varLong(replica.dataBytes());
-    out.unsignedByte(replica.catchingUp() ? 1 : 0);
+    out.flag(replica.catchingUp());
   }
 
   private static ReplicaStatus replica(FrameReader in) {
@@ -290,11 +261,8 @@ final class ClusterCodec {
     };
   }
 
-  private static void writeOptional(FrameWriter out, @Nullable String text) {
-    out.unsignedByte(text == null ? 0 : 1);
-    if (text != null) {
-      out.text(text);
-    }
+  private static FrameWriter writeOptional(FrameWriter out, @Nullable String text) {
+    return text == null ? out.flag(false) : out.flag(true).text(text);
   }
 
   private static @Nullable String optionalText(FrameReader in) {

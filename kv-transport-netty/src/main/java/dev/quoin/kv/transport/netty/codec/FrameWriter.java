@@ -7,7 +7,9 @@ import dev.quoin.kv.UnsafeBytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 
 /**
  * Appends frames to a buffer. A write between {@link #begin} and {@link #end} that would exceed the
@@ -62,39 +64,57 @@ public final class FrameWriter {
     return out.writerIndex() - start - Frame.LENGTH_BYTES;
   }
 
-  void unsignedByte(int value) {
+  FrameWriter unsignedByte(int value) {
     out.writeByte(value);
+    return this;
+  }
+
+  FrameWriter flag(boolean value) {
+    return unsignedByte(value ? 1 : 0);
+  }
+
+  /** Writes the number of elements, and then each element. */
+  <T> FrameWriter list(List<T> elements, BiConsumer<FrameWriter, T> writer) {
+    varInt(elements.size());
+    for (T element : elements) {
+      writer.accept(this, element);
+    }
+    return this;
   }
 
   void fixedInt(int value) {
     out.writeInt(value);
   }
 
-  public void fixedLong(long value) {
+  public FrameWriter fixedLong(long value) {
     out.writeLong(value);
+    return this;
   }
 
-  public void varInt(int value) {
+  public FrameWriter varInt(int value) {
     int rest = value;
     while ((rest & ~0x7F) != 0) {
       out.writeByte(rest | 0x80);
       rest >>>= 7;
     }
     out.writeByte(rest);
+    return this;
   }
 
-  public void varLong(long value) {
+  public FrameWriter varLong(long value) {
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
       out.writeByte((int) rest | 0x80);
       rest >>>= 7;
     }
     out.writeByte((int) rest);
+    return this;
   }
 
-  void bytes(Bytes bytes) {
+  FrameWriter bytes(Bytes bytes) {
     varInt(bytes.length());
     rest(bytes);
+    return this;
   }
 
   /** Writes bytes without a length prefix, as the last field of a frame. */
@@ -104,22 +124,24 @@ public final class FrameWriter {
   }
 
   /** Writes a length-prefixed UTF-8 string. */
-  public void text(String text) {
+  public FrameWriter text(String text) {
     raw(text.getBytes(StandardCharsets.UTF_8));
+    return this;
   }
 
   /** Writes a string, reusing its encoding if it equals the previous argument of this method. */
-  void name(String name) {
+  FrameWriter name(String name) {
     if (!Objects.equals(name, lastName)) {
       byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
       if (encoded.length > MAX_CACHED_NAME_BYTES) {
         raw(encoded);
-        return;
+        return this;
       }
       lastNameBytes = encoded;
       lastName = name;
     }
     raw(lastNameBytes);
+    return this;
   }
 
   private void raw(byte[] encoded) {

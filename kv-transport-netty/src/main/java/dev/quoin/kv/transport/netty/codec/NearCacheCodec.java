@@ -1,7 +1,7 @@
 package dev.quoin.kv.transport.netty.codec;
 
-import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.spi.internal.KindTable;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.util.List;
@@ -20,58 +20,47 @@ import java.util.List;
  * </pre>
  */
 final class NearCacheCodec {
-  static final int LOAD = 33;
-  static final int REVALIDATE = 34;
-  static final int LOADED = 24;
-  static final int INVALIDATED = 25;
-
   private NearCacheCodec() {}
 
-  static void write(FrameWriter out, Request.Revalidate request) {
-    out.name(request.name());
-    write(out, request.ranges());
-    out.bytes(request.token());
+  static void addRequests(KindTable<Request, FrameWriter, FrameReader> kinds) {
+    kinds.add(
+        33,
+        Request.Load.class,
+        (out, load) -> out.name(load.keyspace()).bytes(load.key()),
+        in -> new Request.Load(in.name(), in.bytes()));
+    kinds.add(
+        34,
+        Request.Revalidate.class,
+        (out, request) ->
+            out.name(request.name())
+                .list(request.ranges(), ValueCodec::write)
+                .bytes(request.token()),
+        in -> new Request.Revalidate(in.name(), ranges(in), in.bytes()));
   }
 
-  static Request revalidate(FrameReader in) {
-    return new Request.Revalidate(in.name(), ranges(in), in.bytes());
-  }
-
-  static void write(FrameWriter out, Response.Loaded loaded) {
-    Entry entry = loaded.entry();
-    out.unsignedByte(LOADED);
-    out.unsignedByte(entry == null ? 0 : 1);
-    if (entry != null) {
-      ValueCodec.write(out, entry);
-    }
-    out.varLong(loaded.lifetimeMillis());
-  }
-
-  static Response loaded(FrameReader in) {
-    return new Response.Loaded(
-        ValueCodec.flag(in, "entry presence flag") ? ValueCodec.entry(in) : null, in.varLong());
-  }
-
-  static void write(FrameWriter out, Response.Invalidated response) {
-    out.unsignedByte(INVALIDATED);
-    out.bytes(response.token());
-    write(out, response.ranges());
-    out.varInt(response.keys().size());
-    response.keys().forEach(out::bytes);
-    out.unsignedByte(response.all() ? 1 : 0);
-  }
-
-  static Response invalidated(FrameReader in) {
-    return new Response.Invalidated(
-        in.bytes(),
-        ranges(in),
-        in.list(1, "number of keys", FrameReader::bytes),
-        ValueCodec.flag(in, "all flag"));
-  }
-
-  private static void write(FrameWriter out, List<KeyRange> ranges) {
-    out.varInt(ranges.size());
-    ranges.forEach(range -> ValueCodec.write(out, range));
+  static void addResponses(KindTable<Response, FrameWriter, FrameReader> kinds) {
+    kinds.add(
+        24,
+        Response.Loaded.class,
+        (out, loaded) -> {
+          ResponseCodec.writeOptional(out, loaded.entry());
+          out.varLong(loaded.lifetimeMillis());
+        },
+        in -> new Response.Loaded(ResponseCodec.optionalEntry(in), in.varLong()));
+    kinds.add(
+        25,
+        Response.Invalidated.class,
+        (out, response) ->
+            out.bytes(response.token())
+                .list(response.ranges(), ValueCodec::write)
+                .list(response.keys(), FrameWriter::bytes)
+                .flag(response.all()),
+        in ->
+            new Response.Invalidated(
+                in.bytes(),
+                ranges(in),
+                in.list(1, "number of keys", FrameReader::bytes),
+                ValueCodec.flag(in, "all flag")));
   }
 
   private static List<KeyRange> ranges(FrameReader in) {

@@ -4,11 +4,11 @@ import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.spi.internal.KindTable;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.RequestType;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 
 /**
  * Encodes and decodes requests, which are the body of a {@link Frame#REQUEST} frame.
@@ -34,7 +34,7 @@ import java.util.Objects;
  * 12 count          keyspace, range
  * 13 many           count (varint), then for each: type and fields of a get, put, delete or update
  * 14 to 18, 21,
- * 24 to 27          cluster administration: see {@code ClusterCodec}
+ * 24 to 29          cluster administration: see {@code ClusterCodec}
  * 19, 20            expiry and updates: see {@code UpdateCodec}
  * 22                transactions: see {@code TransactionCodec}
  * 23                watches: see {@code WatchCodec}
@@ -46,21 +46,6 @@ import java.util.Objects;
  * {@code ValueCodec} defines the encoding of options and ranges.
  */
 public final class RequestCodec {
-  private static final int PING = 1;
-  private static final int DESCRIBE = 2;
-  private static final int LIST_KEYSPACES = 3;
-  private static final int OPEN_SESSION = 4;
-  private static final int GET = 5;
-  private static final int GET_ALL = 6;
-  private static final int PUT = 7;
-  private static final int DELETE = 8;
-  private static final int DELETE_RANGE = 9;
-  private static final int BATCH = 10;
-  private static final int SCAN = 11;
-  private static final int COUNT = 12;
-  private static final int MANY = 13;
-  private static final int WRITE_ALL = 35;
-
   private static final int BATCH_PUT = 1;
   private static final int BATCH_DELETE = 2;
   private static final int BATCH_EXPIRING_PUT = 3;
@@ -74,7 +59,70 @@ public final class RequestCodec {
   /** The minimum encoded size of a nested request: type, empty keyspace, empty key and options. */
   private static final int MIN_PART_BYTES = 4;
 
+  private static final Set<Class<?>> PARTS =
+      Set.of(Request.Get.class, Request.Put.class, Request.Delete.class, Request.Update.class);
+
+  private static final Set<Class<?>> QUERIES =
+      Set.of(
+          Request.GetAll.class, Request.Scan.class, Request.Count.class, Request.GetExpiry.class);
+
+  private static final int GET = 5;
+  private static final int PUT = 7;
+
+  static final KindTable<Request, FrameWriter, FrameReader> KINDS = kinds();
+
   private RequestCodec() {}
+
+  private static KindTable<Request, FrameWriter, FrameReader> kinds() {
+    KindTable<Request, FrameWriter, FrameReader> kinds =
+        new KindTable<>(Request.class, FrameWriter::unsignedByte);
+    kinds.addEmpty(1, Request.Ping.class, new Request.Ping());
+    kinds.addEmpty(2, Request.Describe.class, new Request.Describe());
+    kinds.addEmpty(3, Request.ListKeyspaces.class, new Request.ListKeyspaces());
+    kinds.add(
+        4,
+        Request.OpenSession.class,
+        (out, open) -> out.fixedLong(open.session()),
+        in -> new Request.OpenSession(in.fixedLong()));
+    kinds.add(GET, Request.Get.class, RequestCodec::writeGet, RequestCodec::readGet);
+    kinds.add(6, Request.GetAll.class, RequestCodec::writeGetAll, RequestCodec::readGetAll);
+    kinds.add(PUT, Request.Put.class, RequestCodec::writePut, RequestCodec::readPut);
+    kinds.add(
+        8,
+        Request.Delete.class,
+        (out, delete) ->
+            ValueCodec.write(out.name(delete.keyspace()).bytes(delete.key()), delete.options()),
+        in -> new Request.Delete(in.name(), in.bytes(), ValueCodec.deleteOptions(in)));
+    kinds.add(
+        9,
+        Request.DeleteRange.class,
+        (out, delete) -> ValueCodec.write(out.name(delete.keyspace()), delete.range()),
+        in -> new Request.DeleteRange(in.name(), ValueCodec.range(in)));
+    kinds.add(10, Request.Batch.class, RequestCodec::writeBatch, RequestCodec::readBatch);
+    kinds.add(11, Request.Scan.class, RequestCodec::writeScan, RequestCodec::readScan);
+    kinds.add(
+        12,
+        Request.Count.class,
+        (out, count) -> ValueCodec.write(out.name(count.keyspace()), count.range()),
+        in -> new Request.Count(in.name(), ValueCodec.range(in)));
+    kinds.add(
+        13,
+        Request.Many.class,
+        (out, many) -> writeParts(out, many.requests()),
+        in -> new Request.Many(readParts(in)));
+    kinds.add(
+        35,
+        Request.WriteAll.class,
+        (out, all) -> writeBatch(out, all.toBatch()),
+        in -> Request.WriteAll.of(readBatch(in)));
+    ClusterCodec.addRequests(kinds);
+    UpdateCodec.addRequests(kinds);
+    TransactionCodec.addRequests(kinds);
+    WatchCodec.addRequests(kinds);
+    SnapshotCodec.addRequests(kinds);
+    NearCacheCodec.addRequests(kinds);
+    return kinds;
+  }
 
   /** Returns the frame flags for a request with this context. */
   public static int flags(RequestContext context) {
@@ -100,115 +148,37 @@ public final class RequestCodec {
     return request;
   }
 
-  private static int number(RequestType type, Request request) {
-    return switch (type) {
-      case PING -> PING;
-      case DESCRIBE -> DESCRIBE;
-      case LIST_KEYSPACES -> LIST_KEYSPACES;
-      case OPEN_SESSION -> OPEN_SESSION;
-      case GET -> GET;
-      case GET_ALL -> GET_ALL;
-      case PUT -> PUT;
-      case DELETE -> DELETE;
-      case DELETE_RANGE -> DELETE_RANGE;
-      case BATCH -> BATCH;
-      case SCAN -> SCAN;
-      case COUNT -> COUNT;
-      case MANY -> MANY;
-      case WRITE_ALL -> WRITE_ALL;
-      case GET_EXPIRY -> UpdateCodec.GET_EXPIRY;
-      case UPDATE -> UpdateCodec.UPDATE;
-      case TRANSACT -> TransactionCodec.TRANSACT;
-      case WATCH -> WatchCodec.WATCH;
-      case GET_SHARD_MAP -> ClusterCodec.GET_SHARD_MAP;
-      case LIST_REPLICAS -> ClusterCodec.LIST_REPLICAS;
-      case CREATE_POOL ->
-          ((Request.CreatePool) request).replicas() == 0
-              ? ClusterCodec.CREATE_POOL
-              : ClusterCodec.CREATE_POOL_OF_REPLICAS;
-      case ADMINISTER -> ClusterCodec.ADMINISTER;
-      case GET_CAPACITY -> ClusterCodec.GET_CAPACITY;
-      case SET_CAPACITY -> ClusterCodec.SET_CAPACITY;
-      case CREATE_KEYSPACE -> ClusterCodec.CREATE_KEYSPACE;
-      case DROP_KEYSPACE -> ClusterCodec.DROP_KEYSPACE;
-      case CHANGE_NODE -> ClusterCodec.CHANGE_NODE;
-      case FINISH_UPGRADE -> ClusterCodec.FINISH_UPGRADE;
-      case OPEN_SNAPSHOT -> SnapshotCodec.OPEN;
-      case READ_SNAPSHOT -> SnapshotCodec.READ;
-      case CLOSE_SNAPSHOT -> SnapshotCodec.CLOSE;
-      case LOAD -> NearCacheCodec.LOAD;
-      case REVALIDATE -> NearCacheCodec.REVALIDATE;
-      case EXPORT -> ClusterCodec.EXPORT;
-      case GET_OVERVIEW ->
-          throw new IllegalArgumentException(
-              "the native protocol does not support " + type.label());
-    };
+  /** Writes a request's type and fields. The two most frequent kinds skip the table. */
+  static void write(FrameWriter out, Request request) {
+    if (request instanceof Request.Get get) {
+      writeGet(out.unsignedByte(GET), get);
+    } else if (request instanceof Request.Put put) {
+      writePut(out.unsignedByte(PUT), put);
+    } else {
+      KINDS.write(out, request);
+    }
   }
 
-  static void write(FrameWriter out, Request request) {
-    RequestType type = RequestType.of(request);
-    out.unsignedByte(number(type, request));
-    if (type.accessesEntries() && type.scope() != RequestType.Scope.PARTS) {
-      out.name(Objects.requireNonNull(request.keyspace()));
-    }
-    if (type.scope() == RequestType.Scope.KEY) {
-      out.bytes(Objects.requireNonNull(request.key()));
-    } else if (type.scope() == RequestType.Scope.RANGE) {
-      ValueCodec.write(out, Objects.requireNonNull(request.range()));
-    }
-    switch (type) {
-      case PING,
-          DESCRIBE,
-          LIST_KEYSPACES,
-          LIST_REPLICAS,
-          FINISH_UPGRADE,
-          DELETE_RANGE,
-          COUNT,
-          LOAD -> {}
-      case REVALIDATE -> NearCacheCodec.write(out, (Request.Revalidate) request);
-      case OPEN_SESSION -> out.fixedLong(((Request.OpenSession) request).session());
-      case GET -> ValueCodec.write(out, ((Request.Get) request).options());
-      case GET_EXPIRY -> ValueCodec.write(out, ((Request.GetExpiry) request).options());
-      case GET_ALL -> writeGetAll(out, (Request.GetAll) request);
-      case PUT -> {
-        Request.Put put = (Request.Put) request;
-        out.bytes(put.value());
-        ValueCodec.write(out, put.options());
-      }
-      case DELETE -> ValueCodec.write(out, ((Request.Delete) request).options());
-      case UPDATE -> UpdateCodec.write(out, ((Request.Update) request).edit());
-      case BATCH -> writeBatch(out, (Request.Batch) request);
-      case WRITE_ALL -> {
-        Request.WriteAll all = (Request.WriteAll) request;
-        out.name(all.keyspace());
-        writeBatch(out, all.toBatch());
-      }
-      case SCAN -> writeScan(out, (Request.Scan) request);
-      case MANY -> writeParts(out, ((Request.Many) request).requests());
-      case TRANSACT -> TransactionCodec.write(out, (Request.Transact) request);
-      case WATCH -> WatchCodec.write(out, (Request.Watch) request);
-      case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT -> SnapshotCodec.write(out, request);
-      default -> ClusterCodec.write(out, request);
-    }
+  private static void writeGet(FrameWriter out, Request.Get get) {
+    ValueCodec.write(out.name(get.keyspace()).bytes(get.key()), get.options());
+  }
+
+  private static void writePut(FrameWriter out, Request.Put put) {
+    ValueCodec.write(out.name(put.keyspace()).bytes(put.key()).bytes(put.value()), put.options());
   }
 
   private static void writeGetAll(FrameWriter out, Request.GetAll request) {
-    out.varInt(request.keys().size());
-    request.keys().forEach(out::bytes);
+    out.name(request.keyspace()).list(request.keys(), FrameWriter::bytes);
     ValueCodec.write(out, request.options());
   }
 
   static void writeParts(FrameWriter out, List<Request> parts) {
-    out.varInt(parts.size());
-    for (Request part : parts) {
-      write(out, part);
-    }
+    out.list(parts, RequestCodec::write);
   }
 
   private static void writeBatch(FrameWriter out, Request.Batch request) {
-
     List<Batch.Write> writes = request.batch().writes();
-    out.varInt(writes.size());
+    out.name(request.keyspace()).varInt(writes.size());
     for (Batch.Write write : writes) {
       if (write instanceof Batch.Put put) {
         int expiry = UpdateCodec.tag(put.expiry());
@@ -228,7 +198,7 @@ public final class RequestCodec {
 
   private static void writeScan(FrameWriter out, Request.Scan request) {
     Scan scan = request.scan();
-
+    ValueCodec.write(out.name(request.keyspace()), scan.range());
     out.unsignedByte((scan.isReverse() ? REVERSE : 0) | (scan.isKeysOnly() ? KEYS_ONLY : 0));
     out.varLong(scan.limit());
     out.varInt(scan.pageBytes());
@@ -238,51 +208,35 @@ public final class RequestCodec {
 
   private static Request read(FrameReader in, int type) {
     return switch (type) {
-      case GET, PUT, DELETE, UpdateCodec.UPDATE -> readPart(in, type);
-      case UpdateCodec.GET_EXPIRY -> UpdateCodec.getExpiry(in);
-      case PING -> new Request.Ping();
-      case DESCRIBE -> new Request.Describe();
-      case LIST_KEYSPACES -> new Request.ListKeyspaces();
-      case OPEN_SESSION -> new Request.OpenSession(in.fixedLong());
-      case GET_ALL -> readGetAll(in);
-      case DELETE_RANGE -> new Request.DeleteRange(in.name(), ValueCodec.range(in));
-      case BATCH -> readBatch(in);
-      case WRITE_ALL -> Request.WriteAll.of(readBatch(in));
-      case SCAN -> readScan(in);
-      case COUNT -> new Request.Count(in.name(), ValueCodec.range(in));
-      case MANY -> new Request.Many(readParts(in));
-      case TransactionCodec.TRANSACT -> TransactionCodec.transact(in);
-      case WatchCodec.WATCH -> WatchCodec.watch(in);
-      case SnapshotCodec.OPEN, SnapshotCodec.READ, SnapshotCodec.CLOSE ->
-          SnapshotCodec.read(in, type);
-      case NearCacheCodec.LOAD -> new Request.Load(in.name(), in.bytes());
-      case NearCacheCodec.REVALIDATE -> NearCacheCodec.revalidate(in);
-      default -> ClusterCodec.readRequest(in, type);
+      case GET -> readGet(in);
+      case PUT -> readPut(in);
+      default -> KINDS.read(in, type, text -> Frame.malformed("request type: " + text));
     };
   }
 
   /** Reads the type and fields of a read from a snapshot. */
   static Request readQuery(FrameReader in) {
+    return readNested(in, QUERIES, "6, 11, 12 or 19");
+  }
+
+  /** Checks the type before it reads any field, so that a frame cannot nest without a bound. */
+  private static Request readNested(FrameReader in, Set<Class<?>> allowed, String expected) {
     int type = in.unsignedByte();
-    return switch (type) {
-      case GET_ALL, SCAN, COUNT, UpdateCodec.GET_EXPIRY -> read(in, type);
-      default ->
-          throw Frame.malformed("nested request type: " + type + " (expected: 6, 11, 12 or 19)");
-    };
+    if (!KINDS.isOneOf(type, allowed)) {
+      throw Frame.malformed("nested request type: " + type + " (expected: " + expected + ")");
+    }
+    return read(in, type);
   }
 
-  private static Request readPart(FrameReader in, int type) {
-    return switch (type) {
-      case GET -> new Request.Get(in.name(), in.bytes(), ValueCodec.readOptions(in));
-      case PUT -> new Request.Put(in.name(), in.bytes(), in.bytes(), ValueCodec.putOptions(in));
-      case DELETE -> new Request.Delete(in.name(), in.bytes(), ValueCodec.deleteOptions(in));
-      case UpdateCodec.UPDATE -> UpdateCodec.update(in);
-      default ->
-          throw Frame.malformed("nested request type: " + type + " (expected: 5, 7, 8 or 20)");
-    };
+  private static Request.Get readGet(FrameReader in) {
+    return new Request.Get(in.name(), in.bytes(), ValueCodec.readOptions(in));
   }
 
-  private static Request readGetAll(FrameReader in) {
+  private static Request.Put readPut(FrameReader in) {
+    return new Request.Put(in.name(), in.bytes(), in.bytes(), ValueCodec.putOptions(in));
+  }
+
+  private static Request.GetAll readGetAll(FrameReader in) {
     String keyspace = in.name();
     List<Bytes> keys = in.keyList(1, "number of keys", FrameReader::bytes);
     return new Request.GetAll(keyspace, keys, ValueCodec.readOptions(in));
@@ -305,7 +259,7 @@ public final class RequestCodec {
     return new Request.Batch(keyspace, batch.build());
   }
 
-  private static Request readScan(FrameReader in) {
+  private static Request.Scan readScan(FrameReader in) {
     String keyspace = in.name();
     KeyRange range = ValueCodec.range(in);
     int tag = in.unsignedByte();
@@ -328,6 +282,6 @@ public final class RequestCodec {
 
   static List<Request> readParts(FrameReader in) {
     return in.keyList(
-        MIN_PART_BYTES, "number of requests", part -> readPart(part, part.unsignedByte()));
+        MIN_PART_BYTES, "number of requests", part -> readNested(part, PARTS, "5, 7, 8 or 20"));
   }
 }

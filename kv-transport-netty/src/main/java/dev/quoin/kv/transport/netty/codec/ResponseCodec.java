@@ -5,11 +5,14 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.KindTable;
 import dev.quoin.kv.spi.message.Response;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes the bodies of {@link Frame#ANSWER} frames (left) and {@link Frame#FAILURE}
@@ -38,72 +41,138 @@ import java.util.Map;
  * 17, 18               expiry and updates: see {@code UpdateCodec}
  * 19                   transactions: see {@code TransactionCodec}
  * 20                   watches: see {@code WatchCodec}
+ * 23                   snapshots: see {@code SnapshotCodec}
+ * 24, 25               near caches: see {@code NearCacheCodec}
  * </pre>
  *
  * An error code is encoded as its {@link ErrorCode#number}. The outcomes are 0 not applied, 1 in
  * doubt and 2 partial. {@code ValueCodec} defines the encoding of entries and versions.
  */
 public final class ResponseCodec {
-  private static final int DONE = 1;
-  private static final int DESCRIBED = 2;
-  private static final int NAMES = 3;
   private static final int FOUND = 4;
-  private static final int ENTRIES = 5;
-  private static final int PAGE = 6;
   private static final int WRITTEN = 7;
-  private static final int CONDITION_FAILED = 8;
-  private static final int COUNTED = 9;
-  private static final int REMOVED = 10;
-  private static final int MANY = 11;
   private static final int FAILED = 12;
   private static final int SEEN = 13;
 
+  /** The responses that cannot be one part of another. */
+  private static final Set<Class<?>> WHOLE =
+      Set.of(
+          Response.Many.class,
+          Response.Seen.class,
+          Response.Transacted.class,
+          Response.Changes.class);
+
   private static final ErrorCode[] CODES = codesByNumber();
+
+  static final KindTable<Response, FrameWriter, FrameReader> KINDS = kinds();
 
   private ResponseCodec() {}
 
-  /** Writes the body of a response frame. */
-  public static void write(FrameWriter out, Response response) {
-    if (response instanceof Response.Seen seen) {
-      out.unsignedByte(SEEN);
-      out.bytes(seen.token());
-      writeTopLevel(out, seen.response());
-    } else {
-      writeTopLevel(out, response);
-    }
+  private static KindTable<Response, FrameWriter, FrameReader> kinds() {
+    KindTable<Response, FrameWriter, FrameReader> kinds =
+        new KindTable<>(Response.class, FrameWriter::unsignedByte);
+    kinds.addEmpty(1, Response.Done.class, Response.Done.INSTANCE);
+    kinds.add(
+        2, Response.Described.class, ResponseCodec::writeDescribed, ResponseCodec::readDescribed);
+    kinds.add(
+        3,
+        Response.Names.class,
+        (out, names) -> out.list(names.names(), FrameWriter::text),
+        in -> new Response.Names(in.list(1, "number of names", FrameReader::text)));
+    kinds.add(
+        FOUND,
+        Response.Found.class,
+        (out, found) -> writeOptional(out, found.entry()),
+        ResponseCodec::readFound);
+    kinds.add(
+        5,
+        Response.Entries.class,
+        (out, entries) -> ValueCodec.writeEntries(out, entries.entries()),
+        in -> new Response.Entries(ValueCodec.entries(in)));
+    kinds.add(
+        6,
+        Response.Page.class,
+        (out, page) -> {
+          ValueCodec.writeEntries(out, page.entries());
+          out.flag(page.more());
+        },
+        in -> new Response.Page(ValueCodec.entries(in), ValueCodec.flag(in, "more-pages flag")));
+    kinds.add(
+        WRITTEN,
+        Response.Written.class,
+        (out, written) -> ValueCodec.write(out, written.version()),
+        ResponseCodec::readWritten);
+    kinds.add(
+        8,
+        Response.ConditionFailed.class,
+        (out, failed) -> ValueCodec.writeOptional(out, failed.found()),
+        in -> new Response.ConditionFailed(ValueCodec.optionalVersion(in)));
+    kinds.add(
+        9,
+        Response.Counted.class,
+        (out, counted) -> out.varLong(counted.count()),
+        in -> new Response.Counted(in.varLong()));
+    kinds.add(
+        10,
+        Response.Removed.class,
+        (out, removed) -> out.varLong(removed.count()).flag(removed.more()),
+        in -> new Response.Removed(in.varLong(), ValueCodec.flag(in, "more-to-remove flag")));
+    kinds.add(
+        11,
+        Response.Many.class,
+        (out, many) -> writeParts(out, many.responses()),
+        in -> new Response.Many(readParts(in)));
+    kinds.add(FAILED, Response.Failed.class, ResponseCodec::writeFailed, ResponseCodec::readFailed);
+    kinds.add(
+        SEEN,
+        Response.Seen.class,
+        (out, seen) -> write(out.bytes(seen.token()), seen.response()),
+        ResponseCodec::readSeen);
+    ClusterCodec.addResponses(kinds);
+    UpdateCodec.addResponses(kinds);
+    TransactionCodec.addResponses(kinds);
+    WatchCodec.addResponses(kinds);
+    SnapshotCodec.addResponses(kinds);
+    NearCacheCodec.addResponses(kinds);
+    return kinds;
   }
 
-  private static void writeTopLevel(FrameWriter out, Response response) {
-    if (response instanceof Response.Many many) {
-      out.unsignedByte(MANY);
-      writeParts(out, many.responses());
-    } else if (response instanceof Response.Transacted transacted) {
-      TransactionCodec.write(out, transacted);
-    } else if (response instanceof Response.Changes changes) {
-      WatchCodec.write(out, changes);
+  /** Writes the body of a response frame. The responses to a get and a put skip the table. */
+  public static void write(FrameWriter out, Response response) {
+    if (response instanceof Response.Found found) {
+      writeOptional(out.unsignedByte(FOUND), found.entry());
+    } else if (response instanceof Response.Written written) {
+      ValueCodec.write(out.unsignedByte(WRITTEN), written.version());
     } else {
-      writePart(out, response);
+      KINDS.write(out, response);
     }
   }
 
   static void writeParts(FrameWriter out, List<Response> parts) {
     out.varInt(parts.size());
     for (Response part : parts) {
-      writePart(out, part);
+      if (WHOLE.contains(part.getClass())) {
+        throw new IllegalArgumentException(
+            "a nested response cannot be " + part.getClass().getSimpleName());
+      }
+      write(out, part);
     }
   }
 
   /** Reads a response, which must fill the rest of the frame. */
   public static Response read(FrameReader in) {
-    int type = in.unsignedByte();
-    Response response = type == SEEN ? readSeen(in) : readTopLevel(in, type);
+    Response response = readTopLevel(in, in.unsignedByte());
     in.expectEnd();
     return response;
   }
 
-  private static Response readSeen(FrameReader in) {
+  private static Response.Seen readSeen(FrameReader in) {
     Bytes token = in.bytes();
-    return new Response.Seen(readTopLevel(in, in.unsignedByte()), token);
+    int type = in.unsignedByte();
+    if (type == SEEN) {
+      throw cannotBeNested(type);
+    }
+    return new Response.Seen(readTopLevel(in, type), token);
   }
 
   private static Response readTopLevel(FrameReader in, int type) {
@@ -111,11 +180,14 @@ public final class ResponseCodec {
       throw Frame.malformed(
           "a failed response is valid only in a frame of kind 3 or as a nested response");
     }
+    return read(in, type);
+  }
+
+  private static Response read(FrameReader in, int type) {
     return switch (type) {
-      case MANY -> new Response.Many(readParts(in));
-      case TransactionCodec.TRANSACTED -> TransactionCodec.transacted(in);
-      case WatchCodec.CHANGES -> WatchCodec.changes(in);
-      default -> readPart(in, type);
+      case FOUND -> readFound(in);
+      case WRITTEN -> readWritten(in);
+      default -> KINDS.read(in, type, text -> Frame.malformed("response type: " + text));
     };
   }
 
@@ -136,66 +208,20 @@ public final class ResponseCodec {
     return number > 0 && number < CODES.length ? CODES[number] : ErrorCode.INTERNAL;
   }
 
-  private static void writePart(FrameWriter out, Response response) {
-    if (response instanceof Response.Found found) {
-      Entry entry = found.entry();
-      out.unsignedByte(FOUND);
-      out.unsignedByte(entry == null ? 0 : 1);
-      if (entry != null) {
-        ValueCodec.write(out, entry);
-      }
-    } else if (response instanceof Response.Written written) {
-      out.unsignedByte(WRITTEN);
-      ValueCodec.write(out, written.version());
-    } else if (response instanceof Response.Done) {
-      out.unsignedByte(DONE);
-    } else if (response instanceof Response.Counted counted) {
-      out.unsignedByte(COUNTED);
-      out.varLong(counted.count());
-    } else if (response instanceof Response.ConditionFailed failed) {
-      out.unsignedByte(CONDITION_FAILED);
-      ValueCodec.writeOptional(out, failed.found());
-    } else if (response instanceof Response.Page page) {
-      out.unsignedByte(PAGE);
-      ValueCodec.writeEntries(out, page.entries());
-      out.unsignedByte(page.more() ? 1 : 0);
-    } else if (response instanceof Response.Entries entries) {
-      out.unsignedByte(ENTRIES);
-      ValueCodec.writeEntries(out, entries.entries());
-    } else if (response instanceof Response.Removed removed) {
-      out.unsignedByte(REMOVED);
-      out.varLong(removed.count());
-      out.unsignedByte(removed.more() ? 1 : 0);
-    } else if (response instanceof Response.Updated updated) {
-      UpdateCodec.write(out, updated);
-    } else if (response instanceof Response.Lifetime lifetime) {
-      UpdateCodec.write(out, lifetime);
-    } else if (response instanceof Response.Failed failed) {
-      out.unsignedByte(FAILED);
-      writeFailed(out, failed);
-    } else {
-      writeTexts(out, response);
+  static void writeOptional(FrameWriter out, @Nullable Entry entry) {
+    out.flag(entry != null);
+    if (entry != null) {
+      ValueCodec.write(out, entry);
     }
   }
 
-  private static void writeTexts(FrameWriter out, Response response) {
-    if (response instanceof Response.Described described) {
-      out.unsignedByte(DESCRIBED);
-      out.varInt(described.facts().size());
-      described
-          .facts()
-          .forEach(
-              (name, fact) -> {
-                out.text(name);
-                out.text(fact);
-              });
-    } else if (response instanceof Response.Names names) {
-      out.unsignedByte(NAMES);
-      out.varInt(names.names().size());
-      names.names().forEach(out::text);
-    } else {
-      ClusterCodec.write(out, response);
-    }
+  static @Nullable Entry optionalEntry(FrameReader in) {
+    return ValueCodec.flag(in, "entry presence flag") ? ValueCodec.entry(in) : null;
+  }
+
+  private static void writeDescribed(FrameWriter out, Response.Described described) {
+    out.varInt(described.facts().size());
+    described.facts().forEach((name, fact) -> out.text(name).text(fact));
   }
 
   private static void writeFailed(FrameWriter out, Response.Failed failed) {
@@ -209,35 +235,33 @@ public final class ResponseCodec {
     out.text(failed.message());
   }
 
-  private static Response readPart(FrameReader in, int type) {
-    return switch (type) {
-      case FOUND -> {
-        boolean present = ValueCodec.flag(in, "entry presence flag");
-        yield present ? new Response.Found(ValueCodec.entry(in)) : Response.Found.NOTHING;
-      }
-      case WRITTEN -> new Response.Written(ValueCodec.version(in));
-      case DONE -> Response.Done.INSTANCE;
-      case COUNTED -> new Response.Counted(in.varLong());
-      case CONDITION_FAILED -> new Response.ConditionFailed(ValueCodec.optionalVersion(in));
-      case PAGE ->
-          new Response.Page(ValueCodec.entries(in), ValueCodec.flag(in, "more-pages flag"));
-      case ENTRIES -> new Response.Entries(ValueCodec.entries(in));
-      case REMOVED ->
-          new Response.Removed(in.varLong(), ValueCodec.flag(in, "more-to-remove flag"));
-      case DESCRIBED -> readDescribed(in);
-      case NAMES -> new Response.Names(in.list(1, "number of names", FrameReader::text));
-      case FAILED -> readFailed(in);
-      case UpdateCodec.UPDATED -> UpdateCodec.updated(in);
-      case UpdateCodec.LIFETIME -> UpdateCodec.lifetime(in);
-      default -> ClusterCodec.readResponse(in, type);
-    };
+  private static Response.Found readFound(FrameReader in) {
+    Entry entry = optionalEntry(in);
+    return entry == null ? Response.Found.NOTHING : new Response.Found(entry);
+  }
+
+  private static Response.Written readWritten(FrameReader in) {
+    return new Response.Written(ValueCodec.version(in));
   }
 
   static List<Response> readParts(FrameReader in) {
-    return in.list(1, "number of responses", part -> readPart(part, part.unsignedByte()));
+    return in.list(1, "number of responses", ResponseCodec::readPart);
   }
 
-  private static Response readDescribed(FrameReader in) {
+  /** Checks the type before it reads any field, so that a frame cannot nest without a bound. */
+  private static Response readPart(FrameReader in) {
+    int type = in.unsignedByte();
+    if (KINDS.isOneOf(type, WHOLE)) {
+      throw cannotBeNested(type);
+    }
+    return read(in, type);
+  }
+
+  private static KvException cannotBeNested(int type) {
+    return Frame.malformed("response type: " + type + " cannot be nested");
+  }
+
+  private static Response.Described readDescribed(FrameReader in) {
     int count = in.count(2, "number of facts");
     Map<String, String> facts = new LinkedHashMap<>();
     for (int i = 0; i < count; i++) {

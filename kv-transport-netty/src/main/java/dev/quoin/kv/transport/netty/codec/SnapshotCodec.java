@@ -1,6 +1,8 @@
 package dev.quoin.kv.transport.netty.codec;
 
+import dev.quoin.kv.spi.internal.KindTable;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
 
 /**
  * Encodes the messages for snapshots, which require {@link Feature#SNAPSHOTS}.
@@ -16,43 +18,44 @@ import dev.quoin.kv.spi.message.Request;
  * </pre>
  */
 final class SnapshotCodec {
-  static final int OPEN = 30;
-  static final int READ = 31;
-  static final int CLOSE = 32;
-  static final int OPENED = 23;
-
   /** An empty name and an unbounded range. */
   private static final int MIN_PART_BYTES = 2;
 
   private SnapshotCodec() {}
 
-  static void write(FrameWriter out, Request request) {
-    if (request instanceof Request.OpenSnapshot open) {
-      out.varInt(open.parts().size());
-      for (Request.OpenSnapshot.Part part : open.parts()) {
-        out.name(part.keyspace());
-        ValueCodec.write(out, part.range());
-      }
-      out.varLong(open.lifetimeMillis());
-    } else if (request instanceof Request.ReadSnapshot read) {
-      out.bytes(read.snapshot());
-      RequestCodec.write(out, read.read());
-    } else {
-      out.bytes(((Request.CloseSnapshot) request).snapshot());
-    }
+  static void addRequests(KindTable<Request, FrameWriter, FrameReader> kinds) {
+    kinds.add(
+        30,
+        Request.OpenSnapshot.class,
+        (out, open) -> out.list(open.parts(), SnapshotCodec::write).varLong(open.lifetimeMillis()),
+        in ->
+            new Request.OpenSnapshot(
+                in.list(MIN_PART_BYTES, "number of ranges", SnapshotCodec::part), in.varLong()));
+    kinds.add(
+        31,
+        Request.ReadSnapshot.class,
+        (out, read) -> RequestCodec.write(out.bytes(read.snapshot()), read.read()),
+        in -> new Request.ReadSnapshot(in.bytes(), RequestCodec.readQuery(in)));
+    kinds.add(
+        32,
+        Request.CloseSnapshot.class,
+        (out, close) -> out.bytes(close.snapshot()),
+        in -> new Request.CloseSnapshot(in.bytes()));
   }
 
-  static Request read(FrameReader in, int type) {
-    return switch (type) {
-      case OPEN ->
-          new Request.OpenSnapshot(
-              in.list(
-                  MIN_PART_BYTES,
-                  "number of ranges",
-                  part -> new Request.OpenSnapshot.Part(part.name(), ValueCodec.range(part))),
-              in.varLong());
-      case READ -> new Request.ReadSnapshot(in.bytes(), RequestCodec.readQuery(in));
-      default -> new Request.CloseSnapshot(in.bytes());
-    };
+  static void addResponses(KindTable<Response, FrameWriter, FrameReader> kinds) {
+    kinds.add(
+        23,
+        Response.SnapshotOpened.class,
+        (out, opened) -> out.bytes(opened.snapshot()),
+        in -> new Response.SnapshotOpened(in.bytes()));
+  }
+
+  private static void write(FrameWriter out, Request.OpenSnapshot.Part part) {
+    ValueCodec.write(out.name(part.keyspace()), part.range());
+  }
+
+  private static Request.OpenSnapshot.Part part(FrameReader in) {
+    return new Request.OpenSnapshot.Part(in.name(), ValueCodec.range(in));
   }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.transport.netty.codec;
 
+import dev.quoin.kv.spi.internal.KindTable;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -26,9 +27,6 @@ import java.util.List;
  * The nested requests and responses are encoded like those of type many.
  */
 final class TransactionCodec {
-  static final int TRANSACT = 22;
-  static final int TRANSACTED = 19;
-
   private static final int UNCHANGED = 1;
   private static final int RANGE_UNCHANGED = 2;
 
@@ -37,12 +35,22 @@ final class TransactionCodec {
 
   private TransactionCodec() {}
 
-  static void write(FrameWriter out, Request.Transact request) {
+  static void addRequests(KindTable<Request, FrameWriter, FrameReader> kinds) {
+    kinds.add(22, Request.Transact.class, TransactionCodec::write, TransactionCodec::transact);
+  }
 
-    out.varInt(request.checks().size());
-    for (Check check : request.checks()) {
-      write(out, check);
-    }
+  static void addResponses(KindTable<Response, FrameWriter, FrameReader> kinds) {
+    kinds.add(
+        19,
+        Response.Transacted.class,
+        (out, transacted) ->
+            ResponseCodec.writeParts(
+                out.varInt(transacted.failedCheck() + 1), transacted.responses()),
+        TransactionCodec::transacted);
+  }
+
+  private static void write(FrameWriter out, Request.Transact request) {
+    out.list(request.checks(), TransactionCodec::write);
     RequestCodec.writeParts(out, request.then());
     RequestCodec.writeParts(out, request.otherwise());
   }
@@ -62,7 +70,7 @@ final class TransactionCodec {
     }
   }
 
-  static Request transact(FrameReader in) {
+  private static Request.Transact transact(FrameReader in) {
     List<Check> checks = in.keyList(MIN_CHECK_BYTES, "number of checks", TransactionCodec::check);
     List<Request> then = RequestCodec.readParts(in);
     List<Request> otherwise = RequestCodec.readParts(in);
@@ -83,13 +91,7 @@ final class TransactionCodec {
     };
   }
 
-  static void write(FrameWriter out, Response.Transacted response) {
-    out.unsignedByte(TRANSACTED);
-    out.varInt(response.failedCheck() + 1);
-    ResponseCodec.writeParts(out, response.responses());
-  }
-
-  static Response transacted(FrameReader in) {
+  private static Response.Transacted transacted(FrameReader in) {
     int failedCheck = in.varInt() - 1;
     if (failedCheck < Response.Transacted.SUCCEEDED) {
       throw Frame.malformed("failed check index: " + failedCheck + " (expected: >= 0)");

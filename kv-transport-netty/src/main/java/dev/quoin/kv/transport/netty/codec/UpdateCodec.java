@@ -1,6 +1,7 @@
 package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.Expiry;
+import dev.quoin.kv.spi.internal.KindTable;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
@@ -36,12 +37,6 @@ import java.time.Instant;
  * </pre>
  */
 final class UpdateCodec {
-  static final int GET_EXPIRY = 19;
-  static final int UPDATE = 20;
-
-  static final int LIFETIME = 17;
-  static final int UPDATED = 18;
-
   static final int NEVER = 0;
   private static final int KEPT = 1;
   private static final int AFTER = 2;
@@ -58,11 +53,32 @@ final class UpdateCodec {
 
   private UpdateCodec() {}
 
-  static Request getExpiry(FrameReader in) {
-    return new Request.GetExpiry(in.name(), in.bytes(), ValueCodec.readOptions(in));
+  static void addRequests(KindTable<Request, FrameWriter, FrameReader> kinds) {
+    kinds.add(
+        19,
+        Request.GetExpiry.class,
+        (out, get) -> ValueCodec.write(out.name(get.keyspace()).bytes(get.key()), get.options()),
+        in -> new Request.GetExpiry(in.name(), in.bytes(), ValueCodec.readOptions(in)));
+    kinds.add(
+        20,
+        Request.Update.class,
+        (out, update) -> write(out.name(update.keyspace()).bytes(update.key()), update.edit()),
+        in -> new Request.Update(in.name(), in.bytes(), edit(in)));
   }
 
-  static void write(FrameWriter out, Edit edit) {
+  static void addResponses(KindTable<Response, FrameWriter, FrameReader> kinds) {
+    kinds.add(17, Response.Lifetime.class, UpdateCodec::write, UpdateCodec::lifetime);
+    kinds.add(
+        18,
+        Response.Updated.class,
+        (out, updated) -> {
+          ValueCodec.writeOptional(out, updated.version());
+          out.fixedLong(updated.number());
+        },
+        in -> new Response.Updated(ValueCodec.optionalVersion(in), in.fixedLong()));
+  }
+
+  private static void write(FrameWriter out, Edit edit) {
     Edit.Type type = Edit.Type.of(edit);
     out.unsignedByte(
         switch (type) {
@@ -94,10 +110,6 @@ final class UpdateCodec {
         out.varLong(lease.millis());
       }
     }
-  }
-
-  static Request update(FrameReader in) {
-    return new Request.Update(in.name(), in.bytes(), edit(in));
   }
 
   private static Edit edit(FrameReader in) {
@@ -165,8 +177,7 @@ final class UpdateCodec {
     };
   }
 
-  static void write(FrameWriter out, Response.Lifetime response) {
-    out.unsignedByte(LIFETIME);
+  private static void write(FrameWriter out, Response.Lifetime response) {
     if (!response.exists()) {
       out.unsignedByte(NO_ENTRY);
     } else if (response.expiresAtMillis() == 0) {
@@ -177,7 +188,7 @@ final class UpdateCodec {
     }
   }
 
-  static Response lifetime(FrameReader in) {
+  private static Response.Lifetime lifetime(FrameReader in) {
     int tag = in.unsignedByte();
     return switch (tag) {
       case NO_ENTRY -> Response.Lifetime.NOTHING;
@@ -185,15 +196,5 @@ final class UpdateCodec {
       case EXPIRES -> new Response.Lifetime(true, in.fixedLong());
       default -> throw Frame.malformed("lifetime type: " + tag + " (expected: 0 to 2)");
     };
-  }
-
-  static void write(FrameWriter out, Response.Updated response) {
-    out.unsignedByte(UPDATED);
-    ValueCodec.writeOptional(out, response.version());
-    out.fixedLong(response.number());
-  }
-
-  static Response updated(FrameReader in) {
-    return new Response.Updated(ValueCodec.optionalVersion(in), in.fixedLong());
   }
 }

@@ -1,6 +1,7 @@
 package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.internal.KindTable;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * An optional value is the byte 0, or the byte 1 followed by the bytes.
  */
 final class WatchCodec {
-  static final int WATCH = 23;
-  static final int CHANGES = 20;
-
   /** The minimum encoded size of a part: its group, its position and a change count of zero. */
   private static final int MIN_PART_BYTES = 3;
 
@@ -35,14 +33,20 @@ final class WatchCodec {
 
   private WatchCodec() {}
 
-  static void write(FrameWriter out, Request.Watch request) {
-
-    out.bytes(request.token());
-    out.unsignedByte(request.previous() ? 1 : 0);
-    out.varInt(request.waitMillis());
+  static void addRequests(KindTable<Request, FrameWriter, FrameReader> kinds) {
+    kinds.add(23, Request.Watch.class, WatchCodec::write, WatchCodec::watch);
   }
 
-  static Request watch(FrameReader in) {
+  static void addResponses(KindTable<Response, FrameWriter, FrameReader> kinds) {
+    kinds.add(20, Response.Changes.class, WatchCodec::write, WatchCodec::changes);
+  }
+
+  private static void write(FrameWriter out, Request.Watch request) {
+    ValueCodec.write(out.name(request.keyspace()), request.range());
+    out.bytes(request.token()).flag(request.previous()).varInt(request.waitMillis());
+  }
+
+  private static Request.Watch watch(FrameReader in) {
     String keyspace = in.name();
     var range = ValueCodec.range(in);
     Bytes token = in.bytes();
@@ -54,8 +58,7 @@ final class WatchCodec {
     return new Request.Watch(keyspace, range, token, previous, wait);
   }
 
-  static void write(FrameWriter out, Response.Changes response) {
-    out.unsignedByte(CHANGES);
+  private static void write(FrameWriter out, Response.Changes response) {
     out.varInt(response.keyspace());
     out.varInt(response.parts().size());
     for (Response.Changes.Part part : response.parts()) {
@@ -69,12 +72,12 @@ final class WatchCodec {
         ValueCodec.write(out, each.version());
         out.varLong(each.millis());
         writeOptional(out, each.previous());
-        out.unsignedByte(each.isExpiry() ? 1 : 0);
+        out.flag(each.isExpiry());
       }
     }
   }
 
-  static Response changes(FrameReader in) {
+  private static Response.Changes changes(FrameReader in) {
     return new Response.Changes(
         in.varInt(), in.list(MIN_PART_BYTES, "number of parts", WatchCodec::part));
   }
@@ -98,7 +101,7 @@ final class WatchCodec {
   }
 
   private static void writeOptional(FrameWriter out, @Nullable Bytes value) {
-    out.unsignedByte(value == null ? 0 : 1);
+    out.flag(value != null);
     if (value != null) {
       out.bytes(value);
     }

@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -53,5 +58,34 @@ final class GoldenBytesTest {
   @Test
   void wireFormatGoldenFileHasExactlyOneEntryPerSampleMessage() {
     assertThat(Samples.all().keySet()).containsExactlyElementsOf(GOLDEN.keySet());
+  }
+
+  @Test
+  void everyKindOfMessageHasARowExceptTheOverview() {
+    assertThat(RequestCodec.KINDS.withoutRow()).containsExactly(Request.GetOverview.class);
+    assertThat(ResponseCodec.KINDS.withoutRow()).containsExactly(Response.Told.class);
+  }
+
+  @Test
+  void everyKindOfMessageThatHasARowHasGoldenBytes() {
+    // A failure is valid only inside another response, as in the sample "answer-many".
+    Set<Class<?>> covered =
+        new HashSet<>(
+            Set.of(
+                Request.Write.class,
+                Request.GetOverview.class,
+                Response.Told.class,
+                Response.Failed.class));
+    for (Object sample : Samples.all().values()) {
+      if (sample instanceof Samples.RequestFrame frame) {
+        covered.add(frame.request().getClass());
+      } else if (sample instanceof Samples.ResponseFrame frame) {
+        covered.add(frame.response().getClass());
+      }
+    }
+    assertThat(
+            Stream.of(Request.class, Request.Write.class, Response.class)
+                .flatMap(type -> Stream.of(type.getPermittedSubclasses())))
+        .allMatch(covered::contains);
   }
 }
