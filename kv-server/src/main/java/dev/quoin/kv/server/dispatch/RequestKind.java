@@ -47,13 +47,11 @@ public enum RequestKind {
   REVALIDATE,
   WRITE_ALL;
 
-  /** The kinds that read entries. */
-  public static final Set<RequestKind> READS =
-      Collections.unmodifiableSet(EnumSet.of(GET, GET_ALL, GET_EXPIRY, SCAN, COUNT));
+  /** The kinds that only read entries, except for watches. */
+  public static final Set<RequestKind> READS = singleCalls(false);
 
-  /** The kinds that write entries. */
-  public static final Set<RequestKind> WRITES =
-      Collections.unmodifiableSet(EnumSet.of(PUT, UPDATE, DELETE, DELETE_RANGE, BATCH));
+  /** The kinds that write entries, except for those whose parts are separate calls. */
+  public static final Set<RequestKind> WRITES = singleCalls(true);
 
   private static final Map<RequestType, RequestKind> BY_TYPE = new EnumMap<>(RequestType.class);
 
@@ -64,6 +62,16 @@ public enum RequestKind {
   }
 
   private final RequestType type = RequestType.valueOf(name());
+
+  private static Set<RequestKind> singleCalls(boolean writes) {
+    Set<RequestKind> kinds = EnumSet.allOf(RequestKind.class);
+    kinds.removeIf(
+        kind ->
+            !kind.isDataRequest()
+                || kind.type.hasIndependentParts()
+                || kind.type.isWrite() != writes);
+    return Collections.unmodifiableSet(kinds);
+  }
 
   public static RequestKind of(Request request) {
     return Objects.requireNonNull(BY_TYPE.get(RequestType.of(request)));
@@ -80,7 +88,7 @@ public enum RequestKind {
 
   /** Returns whether the kind counts as traffic in the overview and in the list of slow calls. */
   public boolean isDataRequest() {
-    return type.hasIndependentParts() || READS.contains(this) || WRITES.contains(this);
+    return type.accessesEntries() && !type.isLongPoll();
   }
 
   /** Returns whether the request may take too long to run on an event loop. */

@@ -70,8 +70,11 @@ final class SlowCalls {
       Responder caller,
       @Nullable ErrorCode failure,
       long tookNanos) {
-    Request first = kind == RequestKind.MANY ? RequestType.parts(request).get(0) : request;
-    String keyspace = first.keyspace();
+    List<Request> parts = RequestType.parts(request);
+    String keyspace =
+        request.keyspace() == null && !parts.isEmpty()
+            ? parts.get(0).keyspace()
+            : request.keyspace();
     Bytes key = request.key();
     return new SlowCall(
         clock.wallMillis(),

@@ -72,4 +72,21 @@ final class SlowCallsTest {
             new SlowCall(now, 2, "", "", "count", "c", null, "ok"),
             new SlowCall(now, 1, "", "", "many", "k", null, "ok"));
   }
+
+  @Test
+  void transactionsSnapshotReadsAndLoadsAreRecordedButWatchesAreNot() {
+    Bytes key = utf8("a");
+    ended(new Request.Watch("k", KeyRange.all(), Bytes.EMPTY, false, 9), null, 5);
+    ended(new Request.Transact(List.of(), List.of(get(key)), List.of()), null, 4);
+    ended(new Request.ReadSnapshot(key, new Request.Count("c", KeyRange.all())), null, 3);
+    ended(new Request.Load("k", key), null, 2);
+    ended(new Request.Many(List.of()), null, 1);
+    long now = clock.wallMillis();
+    assertThat(slow.slowest())
+        .containsExactly(
+            new SlowCall(now, 4, "", "", "transact", "k", key, "ok"),
+            new SlowCall(now, 3, "", "", "read_snapshot", "c", null, "ok"),
+            new SlowCall(now, 2, "", "", "load", "k", key, "ok"),
+            new SlowCall(now, 1, "", "", "many", "", null, "ok"));
+  }
 }

@@ -164,6 +164,11 @@ public enum RequestType {
     return scope != Scope.NODE && scope != Scope.STORE;
   }
 
+  /** Returns whether every request of this type is a {@link Request.Write}. */
+  public boolean isWrite() {
+    return Request.Write.class.isAssignableFrom(record);
+  }
+
   /** Returns whether the request only carries other requests, which succeed or fail separately. */
   public boolean hasIndependentParts() {
     return this == MANY || this == WRITE_ALL;
