@@ -6,7 +6,6 @@ import dev.quoin.kv.consensus.replica.ReplicaListener;
 import dev.quoin.kv.consensus.replica.ReplicaMemory;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
-import dev.quoin.kv.consensus.replica.snapshot.SnapshotListener;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.consensus.space.Admission;
 import dev.quoin.kv.consensus.space.DiskSpace;
@@ -56,5 +55,4 @@ public record GroupParts(
     int snapshotEvery,
     ReplicaOptions replica,
     ReplicaListener listener,
-    SnapshotListener snapshots,
     IntSupplier featureLevel) {}

@@ -81,7 +81,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     this.engine = engine;
     this.log = parts.log().group(spec.number());
     this.maxEntryBytes = log.maxEntryBytes();
-    this.snapshots = new SnapshotSource(replicaDir, engine, parts.platform(), parts.snapshots());
+    this.snapshots = new SnapshotSource(replicaDir, engine, parts.platform());
     this.replica =
         new Replica(
             engine.machine(),

@@ -253,7 +253,7 @@ final class StateTransfer {
             parts.peers().snapshots(peer, spec.number()),
             parts.throttle(),
             scheduler,
-            parts.snapshots(),
+
             // An engine that has lost its data still needs what the log has released.
             Math.max(index, parts.log().group(spec.number()).state().applied()),
             policy(),

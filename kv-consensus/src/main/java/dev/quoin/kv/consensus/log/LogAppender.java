@@ -17,10 +17,9 @@ final class LogAppender {
   private final PhysicalLog log;
   private final SizeEstimator sizes;
 
-  LogAppender(PhysicalLog log, SizeEstimator sizes, SharedLogListener listener) {
+  LogAppender(PhysicalLog log, SizeEstimator sizes) {
     this.log = log;
     this.sizes = sizes;
-    latch.onFailure(listener::failed);
   }
 
   /** Appends a record and returns its position. */

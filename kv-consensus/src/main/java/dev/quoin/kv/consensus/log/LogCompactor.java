@@ -19,14 +19,10 @@ final class LogCompactor {
   private final LogAppender appender;
   private final SizeEstimator sizes;
   private final Collection<GroupLog> groups;
-  private final SharedLogListener listener;
 
   /** The position before which live records are being copied, or 0 if no compaction is running. */
   @GuardedBy("this")
   private long cut;
-
-  @GuardedBy("this")
-  private long copied;
 
   private volatile long targetBytes;
 
@@ -35,14 +31,12 @@ final class LogCompactor {
       LogAppender appender,
       SizeEstimator sizes,
       Collection<GroupLog> groups,
-      long targetBytes,
-      SharedLogListener listener) {
+      long targetBytes) {
     this.log = log;
     this.appender = appender;
     this.sizes = sizes;
     this.groups = groups;
     this.targetBytes = targetBytes;
-    this.listener = listener;
   }
 
   void setTargetBytes(long bytes) {
@@ -86,14 +80,11 @@ final class LogCompactor {
     for (GroupLog group : groups) {
       quota -= group.copyForward(cut, quota);
       if (quota <= 0) {
-        copied += STEP_BYTES - quota;
         return true;
       }
     }
-    copied += STEP_BYTES - quota;
     dropObsolete();
     cut = 0;
-    copied = 0;
     return worthwhileCut() != 0;
   }
 
@@ -111,7 +102,6 @@ final class LogCompactor {
       appender.sync();
       log.dropBefore(lowest);
       sizes.dropBefore(lowest);
-      listener.dropped(copied, bytes);
     }
   }
 

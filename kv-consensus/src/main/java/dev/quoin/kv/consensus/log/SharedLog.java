@@ -26,16 +26,11 @@ public final class SharedLog {
   private final LogCompactor compactor;
   private final Map<Long, GroupLog> groups;
 
-  private SharedLog(
-      PhysicalLog log,
-      LogAppender appender,
-      SizeEstimator sizes,
-      long targetBytes,
-      SharedLogListener listener) {
+  private SharedLog(PhysicalLog log, LogAppender appender, SizeEstimator sizes, long targetBytes) {
     this.log = log;
     this.appender = appender;
     this.groups = new ConcurrentHashMap<>(new Recovery(log, appender, sizes).run());
-    this.compactor = new LogCompactor(log, appender, sizes, groups.values(), targetBytes, listener);
+    this.compactor = new LogCompactor(log, appender, sizes, groups.values(), targetBytes);
   }
 
   /**
@@ -44,15 +39,15 @@ public final class SharedLog {
    * @param targetBytes the approximate size of the physical log at which compaction starts
    * @throws KvException DAMAGED if a record is malformed or an entry is missing; FORMAT_TOO_NEW
    */
-  public static SharedLog open(PhysicalLog log, long targetBytes, SharedLogListener listener) {
+  public static SharedLog open(PhysicalLog log, long targetBytes) {
     if (targetBytes < MIN_TARGET_BYTES) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "targetBytes: %s (expected: >= %s)".formatted(targetBytes, MIN_TARGET_BYTES));
     }
     SizeEstimator sizes = new SizeEstimator(targetBytes / 16);
-    LogAppender appender = new LogAppender(log, sizes, listener);
-    return new SharedLog(log, appender, sizes, targetBytes, listener);
+    LogAppender appender = new LogAppender(log, sizes);
+    return new SharedLog(log, appender, sizes, targetBytes);
   }
 
   /** Returns a group's log, which is empty for a new group. Writes nothing. */

@@ -5,7 +5,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.hosting.NodeConsensusContext;
 import dev.quoin.kv.consensus.log.SharedLog;
-import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.peer.GroupPeers;
 import dev.quoin.kv.consensus.peer.Standing;
 import dev.quoin.kv.consensus.raft.MicroRaftFactory;
@@ -16,7 +15,6 @@ import dev.quoin.kv.consensus.replica.TestEngine;
 import dev.quoin.kv.consensus.replica.snapshot.Difference;
 import dev.quoin.kv.consensus.replica.snapshot.DifferencePage;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotChunk;
-import dev.quoin.kv.consensus.replica.snapshot.SnapshotListener;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotManifest;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
@@ -82,7 +80,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
     this.nodes = nodes;
     this.peers = network.peer();
     physical = MmapLog.open(MmapLogOptions.at(directory.resolve("log")).withFileBytes(1 << 20));
-    SharedLog log = SharedLog.open(physical, 1 << 20, SharedLogListener.NONE);
+    SharedLog log = SharedLog.open(physical, 1 << 20);
     DiskSpace diskSpace = new DiskSpace(platform.files(), directory, physical, 1 << 20);
     consensus =
         new MicroRaftFactory()
@@ -128,7 +126,6 @@ final class TestNode implements GroupPeers, AutoCloseable {
             snapshotEvery,
             ReplicaOptions.defaults(),
             failures::add,
-            SnapshotListener.NONE,
             () -> Feature.LATEST_LEVEL);
     replica =
         GroupReplica.open(new GroupSpec(1, "default", id, MEMBERS), parts, (leader, term) -> {});

@@ -74,7 +74,6 @@ class CarryForwardTest extends SharedLogFixture {
     assertThrown(ErrorCode.IO_ERROR, store::compactFully, "injected");
     files.heal();
     assertThrown(ErrorCode.IO_ERROR, store::compactFully, "an earlier write failed");
-    assertThat(store.failures).hasSize(1);
     reopen();
     store.compactFully();
     assertThat(group(1).entry(1).data()).isEqualTo(data(1));
@@ -168,7 +167,7 @@ class CarryForwardTest extends SharedLogFixture {
                   }
                   return result;
                 });
-    SharedLog log = SharedLog.open(hooked, TestLog.TARGET_BYTES, SharedLogListener.NONE);
+    SharedLog log = SharedLog.open(hooked, TestLog.TARGET_BYTES);
     append(log.group(1), 1, 1, 1);
     append(log.group(2), 1, 1, 200);
     log.group(2).saveSnapshotMetadata(snapshot(200, 1));

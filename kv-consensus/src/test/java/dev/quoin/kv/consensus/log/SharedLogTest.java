@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.log;
 import static dev.quoin.kv.Bytes.utf8;
 import static dev.quoin.kv.consensus.FailureAssertions.assertThrown;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
@@ -106,7 +107,6 @@ class SharedLogTest extends SharedLogFixture {
       assertThatThrownBy(store.log::sync)
           .extracting(e -> ((KvException) e).outcome())
           .isEqualTo(Outcome.IN_DOUBT);
-      assertThat(store.failures).hasSize(1);
       assertThat(store.contents()).isEqualTo(contents);
       reopen();
       assertThat(store.contents()).isEqualTo(contents);
@@ -151,7 +151,6 @@ class SharedLogTest extends SharedLogFixture {
   }
 
   private void assertStopped() {
-    assertThat(store.failures).hasSize(1);
     assertThrown(ErrorCode.IO_ERROR, () -> append(group(1), 1, 4, 4), "an earlier write failed");
     assertThrown(ErrorCode.IO_ERROR, () -> group(1).truncateFrom(2), "an earlier write failed");
     assertThrown(ErrorCode.IO_ERROR, () -> group(1).saveTerm(9, null), "an earlier write failed");
@@ -159,7 +158,6 @@ class SharedLogTest extends SharedLogFixture {
     assertThrown(ErrorCode.IO_ERROR, store.log::compact, "an earlier write failed");
     assertThrown(ErrorCode.IO_ERROR, store.log::sync, "an earlier write failed");
     assertThrown(ErrorCode.IO_ERROR, store.log::written, "an earlier write failed");
-    assertThat(store.failures).hasSize(1);
     assertThat(group(1).entries(1, 3)).hasSize(3);
     reopen();
     assertThat(group(1).lastIndex()).isEqualTo(3);
@@ -180,10 +178,10 @@ class SharedLogTest extends SharedLogFixture {
         ErrorCode.TOO_LARGE,
         () -> new SnapshotMetadata(1, 1, Bytes.EMPTY, List.of(chunk)),
         "1 chunks totaling 4194305 bytes");
-    assertThat(store.failures).isEmpty();
+    assertThatCode(store.log::sync).doesNotThrowAnyException();
     assertThat(group(1).isFresh()).isTrue();
     append(group(1), 1, 1, 1);
-    assertThat(store.failures).isEmpty();
+    assertThatCode(store.log::sync).doesNotThrowAnyException();
   }
 
   @Test
@@ -197,7 +195,7 @@ class SharedLogTest extends SharedLogFixture {
     assertThrown(
         ErrorCode.CLOSED, () -> former.append(6, 7, 1, Bytes.EMPTY), "removed from the shared log");
     assertThrown(ErrorCode.NOT_FOUND, () -> former.entry(5), "entry 5");
-    assertThat(store.failures).isEmpty();
+    assertThatCode(store.log::sync).doesNotThrowAnyException();
     assertThat(store.log.groups()).containsExactly(2L);
     reopen();
     assertThat(store.log.groups()).containsExactly(2L);
@@ -245,8 +243,6 @@ class SharedLogTest extends SharedLogFixture {
   @Test
   void openingTheRaftLogRejectsATargetSizeBelowTheMinimum() {
     assertThrown(
-        ErrorCode.INVALID_ARGUMENT,
-        () -> SharedLog.open(store.physical, 100, SharedLogListener.NONE),
-        "targetBytes: 100");
+        ErrorCode.INVALID_ARGUMENT, () -> SharedLog.open(store.physical, 100), "targetBytes: 100");
   }
 }

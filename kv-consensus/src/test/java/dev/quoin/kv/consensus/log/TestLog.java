@@ -1,6 +1,5 @@
 package dev.quoin.kv.consensus.log;
 
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.consensus.LoggedEntry;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.runtime.FileStore;
@@ -10,8 +9,6 @@ import dev.quoin.kv.storage.mmap.log.MmapLog;
 import dev.quoin.kv.storage.mmap.log.MmapLogOptions;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,7 +34,6 @@ public final class TestLog implements AutoCloseable {
         }
       };
 
-  final List<Throwable> failures = Collections.synchronizedList(new ArrayList<>());
   final PhysicalLog physical;
   public final SharedLog log;
 
@@ -49,16 +45,7 @@ public final class TestLog implements AutoCloseable {
     Platform platform = Platform.system().withFiles(files).withScheduler(DIRECT);
     physical =
         MmapLog.open(MmapLogOptions.at(directory).withPlatform(platform).withFileBytes(FILE_BYTES));
-    log =
-        SharedLog.open(
-            physical,
-            TARGET_BYTES,
-            new SharedLogListener() {
-              @Override
-              public void failed(KvException failure) {
-                failures.add(failure);
-              }
-            });
+    log = SharedLog.open(physical, TARGET_BYTES);
   }
 
   /** Returns the contents of every group that has written to the log. */

@@ -17,7 +17,6 @@ import dev.quoin.kv.consensus.group.PeerHealth;
 import dev.quoin.kv.consensus.group.ReadRounds;
 import dev.quoin.kv.consensus.group.ReadThreads;
 import dev.quoin.kv.consensus.log.SharedLog;
-import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.peer.LocalShard;
 import dev.quoin.kv.consensus.peer.PeerCalls;
@@ -26,7 +25,6 @@ import dev.quoin.kv.consensus.replica.ExecutionListener;
 import dev.quoin.kv.consensus.replica.ReplicaListener;
 import dev.quoin.kv.consensus.replica.ReplicaMemory;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
-import dev.quoin.kv.consensus.replica.snapshot.SnapshotListener;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.consensus.space.Admission;
 import dev.quoin.kv.consensus.space.DiskSpace;
@@ -104,7 +102,7 @@ public final class Replication implements AutoCloseable {
     try {
       PhysicalLog physical = given.log().open(directory.log(), given.platform());
       opened.add(physical::close);
-      SharedLog log = SharedLog.open(physical, options.logBytes(), SharedLogListener.NONE);
+      SharedLog log = SharedLog.open(physical, options.logBytes());
       this.diskSpace =
           new DiskSpace(
               given.platform().files(), options.directory(), physical, options.logBytes());
@@ -145,7 +143,6 @@ public final class Replication implements AutoCloseable {
               ReplicaOptions.defaults(options.heap())
                   .sessions(options.sessions().idle(), options.sessions().limit()),
               replicaListener(given),
-              SnapshotListener.NONE,
               () -> context.view().state().featureLevel());
       this.eventual =
           new EventualGroups(

@@ -4,7 +4,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.log.SharedLog;
-import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.internal.IgnoredFiles;
@@ -276,7 +275,7 @@ public final class NodeDirectory implements AutoCloseable {
   public SharedLog openLog(PhysicalLogFactory factory, Platform platform, Closers opened) {
     PhysicalLog physical = factory.open(log(), platform);
     opened.add(physical::close);
-    return SharedLog.open(physical, Integer.MAX_VALUE, SharedLogListener.NONE);
+    return SharedLog.open(physical, Integer.MAX_VALUE);
   }
 
   /** Releases the lock. Idempotent. */

@@ -17,7 +17,6 @@ import dev.quoin.kv.consensus.cluster.membership.FoundingRecord;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
 import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
 import dev.quoin.kv.consensus.log.SharedLog;
-import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.core.ReplicaSeed;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
@@ -102,7 +101,7 @@ public final class StoreImport {
     CatalogState state = withKeyspaces(catalog.state(), seed, routes);
     PhysicalLog physical = parts.log().open(directory.log(), parts.platform());
     try {
-      SharedLog log = SharedLog.open(physical, options.logBytes(), SharedLogListener.NONE);
+      SharedLog log = SharedLog.open(physical, options.logBytes());
       new StoredGroup(log.group(CatalogState.CATALOG_GROUP))
           .seed(id, List.of(id), 1, CatalogReplica.chunks(Catalog.snapshotOf(state)));
       new StoredGroup(log.group(group)).seed(id, List.of(id), seed.index(), List.of(Bytes.EMPTY));

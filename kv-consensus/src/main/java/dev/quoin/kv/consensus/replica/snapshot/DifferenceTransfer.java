@@ -33,11 +33,6 @@ final class DifferenceTransfer extends Transfer {
   private final boolean isIncremental;
   private @Nullable StorageEngine incoming;
 
-  /** This field and the next are accessed only by the running step. */
-  private long compared;
-
-  private long transferred;
-
   /** The local state at the peer's index, once a page was needed from it. */
   @GuardedBy("this")
   private @Nullable CompletableFuture<Optional<FrozenState>> own;
@@ -179,9 +174,6 @@ final class DifferenceTransfer extends Transfer {
       writer.write(location, page);
       after = page.end();
       table = after == null ? null : table;
-      compared += page.bytes();
-      transferred += page.transferredBytes();
-      parts.listener().compared(compared, difference.bytes(), transferred);
       long onlyCompared = Math.max(0, page.bytes() - page.transferredBytes());
       next((int) (page.transferredBytes() + onlyCompared / READ_SHARE));
     }

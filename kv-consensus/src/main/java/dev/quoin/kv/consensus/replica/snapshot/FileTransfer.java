@@ -30,7 +30,6 @@ final class FileTransfer extends Transfer {
 
   private int file;
   private long position;
-  private long received;
   private @Nullable StorageFile target;
 
   FileTransfer(Parts parts, Consumer<Throwable> onFailure) {
@@ -97,8 +96,6 @@ final class FileTransfer extends Transfer {
     }
     Objects.requireNonNull(target).write(chunk.content().asByteBuffer(), position);
     position += requested.length();
-    received += requested.length();
-    parts.listener().received(received, Objects.requireNonNull(manifest).bytes());
     next();
   }
 

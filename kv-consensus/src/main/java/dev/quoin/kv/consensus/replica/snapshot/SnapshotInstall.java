@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.state.FrozenState;
 import dev.quoin.kv.spi.runtime.Scheduler;
+import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -39,6 +40,8 @@ public final class SnapshotInstall implements AutoCloseable {
     CompletableFuture<Optional<FrozenState>> at(long index);
   }
 
+  private static final System.Logger LOG = System.getLogger(SnapshotInstall.class.getName());
+
   private final Transfer.Parts parts;
   private final Transfer incremental;
   private final Transfer stream;
@@ -53,7 +56,6 @@ public final class SnapshotInstall implements AutoCloseable {
       SnapshotPeer peer,
       Throttle throttle,
       Scheduler scheduler,
-      SnapshotListener listener,
       long index,
       Policy policy,
       OwnState own) {
@@ -63,7 +65,6 @@ public final class SnapshotInstall implements AutoCloseable {
             peer,
             throttle,
             scheduler,
-            listener,
             index,
             policy,
             own,
@@ -109,7 +110,11 @@ public final class SnapshotInstall implements AutoCloseable {
 
   private void fallBackToCopy(Throwable why) {
     if (!parts.done().isDone()) {
-      parts.listener().copying(why);
+      LOG.log(
+          Level.INFO,
+          "the incremental transfer to {0} failed, so a full one follows: {1}",
+          parts.engine().home().engine(),
+          why);
       var unused = beginFullCopy();
     }
   }

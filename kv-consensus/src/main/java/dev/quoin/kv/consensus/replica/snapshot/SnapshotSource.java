@@ -13,6 +13,7 @@ import dev.quoin.kv.spi.runtime.StorageFile;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,10 +48,11 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
     void damaged(KvException cause);
   }
 
+  private static final System.Logger LOG = System.getLogger(SnapshotSource.class.getName());
+
   private final ReplicaDirectory home;
   private final Origin origin;
   private final Platform platform;
-  private final SnapshotListener listener;
   private final DifferenceSource differences;
   private final StructureCheck structure;
 
@@ -68,12 +70,10 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
 
   private record Checkpoint(SnapshotManifest manifest, Path directory, List<StorageFile> files) {}
 
-  public SnapshotSource(
-      ReplicaDirectory home, Origin origin, Platform platform, SnapshotListener listener) {
+  public SnapshotSource(ReplicaDirectory home, Origin origin, Platform platform) {
     this.home = home;
     this.origin = origin;
     this.platform = platform;
-    this.listener = listener;
     this.differences = new DifferenceSource(origin, platform);
     this.structure = new StructureCheck(origin, platform);
   }
@@ -132,7 +132,6 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
     List<StorageFile> opened = new ArrayList<>();
     boolean taken = false;
     try {
-      long began = platform.clock().nanos();
       origin.checkpoint(directory);
       List<SnapshotFile> list = new ArrayList<>();
       for (Path path : home.files().list(directory)) {
@@ -144,7 +143,6 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
         }
       }
       Checkpoint fresh = new Checkpoint(new SnapshotManifest(id, applied, list), directory, opened);
-      listener.taken(applied, fresh.manifest().bytes(), platform.clock().nanos() - began);
       taken = true;
       return fresh;
     } finally {
@@ -265,7 +263,10 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
       }
       home.remove(directory);
     } catch (IOException e) {
-      listener.deleteFailed(directory, ReplicaDirectory.failed(directory, e));
+      LOG.log(
+          Level.WARNING,
+          "cannot delete the unused checkpoint " + directory + "; the next start removes it",
+          e);
     }
   }
 

@@ -35,7 +35,6 @@ abstract class Transfer {
       SnapshotPeer peer,
       Throttle throttle,
       Scheduler scheduler,
-      SnapshotListener listener,
       long index,
       SnapshotInstall.Policy policy,
       SnapshotInstall.OwnState own,

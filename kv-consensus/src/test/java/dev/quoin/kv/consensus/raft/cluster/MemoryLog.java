@@ -4,7 +4,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.log.SharedLog;
-import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.raft.loop.Barrier;
 import dev.quoin.kv.consensus.raft.simulation.MemoryDisk;
@@ -22,7 +21,7 @@ public final class MemoryLog implements Barrier {
   private boolean broken;
 
   private SharedLog open() {
-    return SharedLog.open(disk, SharedLog.MIN_TARGET_BYTES, SharedLogListener.NONE);
+    return SharedLog.open(disk, SharedLog.MIN_TARGET_BYTES);
   }
 
   /** Returns the store of a group. */

@@ -7,7 +7,6 @@ import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.group.SharedReads;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SharedLog;
-import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.peer.Standing;
 import dev.quoin.kv.consensus.raft.RaftMember;
@@ -87,7 +86,7 @@ final class SimulatedReplica {
     this.group = group;
     this.id = id;
     this.disk = disk;
-    SharedLog shared = SharedLog.open(disk, SharedLog.MIN_TARGET_BYTES, SharedLogListener.NONE);
+    SharedLog shared = SharedLog.open(disk, SharedLog.MIN_TARGET_BYTES);
     this.log = shared.group(GROUP);
     // The snapshots hold the whole state, so the log never has to wait for an engine.
     log.appliedDurably(Long.MAX_VALUE);

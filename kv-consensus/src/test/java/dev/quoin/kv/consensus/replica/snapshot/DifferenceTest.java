@@ -98,7 +98,7 @@ class DifferenceTest {
       CompletableFuture<Long> done = behind.install(peer, 2_900).begin();
       SnapshotNode.settle(ahead, behind);
       assertThat(done).isCompletedWithValue(3_000L);
-      assertThat(behind.fullCopies).isEmpty();
+      assertThat(behind.fullCopies()).isEmpty();
       assertThat(behind.engine.applied()).as("the old state until adopt()").isEqualTo(cut);
       assertThat(behind.engine.adopt().appliedIndex()).isEqualTo(3_000);
       assertThat(behind.content()).isEqualTo(ahead.content());
@@ -135,7 +135,7 @@ class DifferenceTest {
       CompletableFuture<Long> done = behind.install(part, entries).begin();
       SnapshotNode.settle(ahead, behind);
       assertThat(done).isCompletedWithValue((long) entries + later.size());
-      assertThat(behind.fullCopies).isEmpty();
+      assertThat(behind.fullCopies()).isEmpty();
       behind.engine.adopt();
       assertThat(behind.content()).isEqualTo(ahead.content());
 
@@ -157,7 +157,7 @@ class DifferenceTest {
       apply(ahead, List.of(entry(1, put(1, key, 9, random)), entry(2, put(1, other, 9, random))));
       apply(behind, List.of(entry(1, put(1, key, 9, random)), entry(2, put(1, other, 9, random))));
       assertThat(SnapshotNode.transfer(ahead, behind, 2)).isCompletedWithValue(2L);
-      assertThat(behind.fullCopies)
+      assertThat(behind.fullCopies())
           .singleElement()
           .isInstanceOfSatisfying(
               KvException.class, why -> assertThat(why.code()).isEqualTo(ErrorCode.DAMAGED));
@@ -183,7 +183,7 @@ class DifferenceTest {
       CompletableFuture<Long> retried = behind.install(peer, 60).begin();
       SnapshotNode.settle(ahead, behind);
       assertThat(retried).isCompletedWithValue(60L);
-      assertThat(behind.fullCopies).isEmpty();
+      assertThat(behind.fullCopies()).isEmpty();
 
       peer.pageFault =
           page -> {
@@ -194,7 +194,7 @@ class DifferenceTest {
       CompletableFuture<Long> corrupted = behind.install(peer, 60).begin();
       SnapshotNode.settle(ahead, behind);
       assertThat(corrupted).isCompletedWithValue(60L);
-      assertThat(behind.fullCopies).hasSize(1);
+      assertThat(behind.fullCopies()).hasSize(1);
       behind.engine.adopt();
       assertThat(behind.content()).isEqualTo(ahead.content());
     }

@@ -86,7 +86,7 @@ class InstallCrashTest {
           assertThat(left).as("leftover directories are removed").hasSizeLessThanOrEqualTo(2);
           if (applied == old) {
             assertThat(SnapshotNode.transfer(ahead, node, 40)).isCompletedWithValue(40L);
-            assertThat(node.fullCopies).hasSize(old == 3 ? 1 : 0);
+            assertThat(node.fullCopies()).hasSize(old == 3 ? 1 : 0);
             node.engine.adopt();
           }
           assertThat(node.content()).isEqualTo(ahead.content());

@@ -15,14 +15,14 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.ManualScheduler;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.logging.LogRecord;
 
 /** The engine and snapshot source of one replica. The test runs its scheduler. */
-final class SnapshotNode implements AutoCloseable, ReplicaEngine.Opener, SnapshotListener {
+final class SnapshotNode implements AutoCloseable, ReplicaEngine.Opener {
   final FakeClock clock = new FakeClock();
   final ManualScheduler scheduler = new ManualScheduler();
   final Platform platform;
@@ -34,8 +34,7 @@ final class SnapshotNode implements AutoCloseable, ReplicaEngine.Opener, Snapsho
   SnapshotInstall.OwnState own = SnapshotInstall.OwnState.NONE;
   SnapshotInstall.Policy policy = new SnapshotInstall.Policy(false, 0);
 
-  /** The causes of each fallback from a difference to a full copy. */
-  final List<Throwable> fullCopies = new ArrayList<>();
+  private final LoggedRecords installs = new LoggedRecords(SnapshotInstall.class);
 
   /** Wraps an engine that the node has received. */
   UnaryOperator<StorageEngine> received = UnaryOperator.identity();
@@ -48,7 +47,7 @@ final class SnapshotNode implements AutoCloseable, ReplicaEngine.Opener, Snapsho
     this.platform = Platform.system().withFiles(files).withClock(clock).withScheduler(scheduler);
     this.home = ReplicaDirectory.open(files, root);
     this.engine = new ReplicaEngine(home, this);
-    this.source = new SnapshotSource(home, engine, platform, SnapshotListener.NONE);
+    this.source = new SnapshotSource(home, engine, platform);
   }
 
   @Override
@@ -87,12 +86,16 @@ final class SnapshotNode implements AutoCloseable, ReplicaEngine.Opener, Snapsho
 
   SnapshotInstall install(SnapshotPeer peer, long index) {
     return new SnapshotInstall(
-        engine, peer, new Throttle(clock, 1L << 40), scheduler, this, index, policy, own);
+        engine, peer, new Throttle(clock, 1L << 40), scheduler, index, policy, own);
   }
 
-  @Override
-  public void copying(Throwable why) {
-    fullCopies.add(why);
+  /** Returns the logged cause of each fallback from a difference to a full copy. */
+  List<Object> fullCopies() {
+    return installs.all().stream()
+        .map(LogRecord::getParameters)
+        .filter(parameters -> parameters[0].equals(home.engine()))
+        .map(parameters -> parameters[1])
+        .toList();
   }
 
   /** Runs the schedulers of both nodes until they are idle. */
@@ -116,6 +119,7 @@ final class SnapshotNode implements AutoCloseable, ReplicaEngine.Opener, Snapsho
 
   @Override
   public void close() {
+    installs.close();
     source.close();
     scheduler.runAll();
     engine.close();

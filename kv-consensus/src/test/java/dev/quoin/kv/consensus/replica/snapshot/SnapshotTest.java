@@ -397,4 +397,21 @@ class SnapshotTest {
     assertThat(throttle.take(1)).isEqualTo(100_000_000L);
     assertThatThrownBy(() -> new Throttle(clock, 0)).hasMessageContaining("expected: > 0");
   }
+
+  @Test
+  void checkpointThatCannotBeDeletedIsLogged() {
+    FaultyFiles faulty = new FaultyFiles(files);
+    try (LoggedRecords log = new LoggedRecords(SnapshotSource.class);
+        SnapshotNode node = new SnapshotNode(TestEngine.MMAP, faulty, directory.resolve("a"))) {
+      node.apply(1, 3);
+      CompletableFuture<SnapshotManifest> opened = node.source.open(3);
+      node.scheduler.runAll();
+      Path checkpoint = node.home.snapshot(opened.join().id());
+      faulty.fail(FileOperation.DELETE);
+      node.source.close();
+      node.scheduler.runAll();
+      faulty.heal();
+      assertThat(log.all()).anyMatch(it -> it.getMessage().contains(checkpoint.toString()));
+    }
+  }
 }

@@ -151,8 +151,7 @@ class StreamedCopyTest {
       ReplicaEngine engine =
           new ReplicaEngine(sender.home, path -> withDamagedStructure(sender.engine.engine()));
       engine.follow(() -> 20, reported::add);
-      try (SnapshotSource source =
-          new SnapshotSource(sender.home, engine, sender.platform, SnapshotListener.NONE)) {
+      try (SnapshotSource source = new SnapshotSource(sender.home, engine, sender.platform)) {
         CompletableFuture<Long> done = empty.install(source, 20).begin();
         SnapshotNode.settle(sender, empty);
 
