@@ -4,6 +4,7 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.inject.AbstractModule;
 import com.google.inject.Guice;
 import com.google.inject.Injector;
 import com.google.inject.Module;
@@ -297,6 +298,26 @@ class LayerChoicesTest {
     assertUsed(
         "transport plain-http", Stack.NODE, Modules.override(new NettyTransportModule()).with(own));
     assertUsed("transport grpc", Stack.NODE, Map.of("quoin.listeners.main.transport", "grpc"));
+  }
+
+  @Test
+  void standaloneNodeJudgesAPeerTransportByWhatItsModuleBindsAndNotByItsName() {
+    class PeerTransportModule extends AbstractModule {
+      @Override
+      protected void configure() {
+        bind(PeerTransportFactory.class).toInstance(new GrpcPeerTransportFactory());
+      }
+    }
+    class Wiring extends AbstractModule {
+      @Override
+      protected void configure() {
+        bind(PeerTransportFactory.class).toInstance(new GrpcPeerTransportFactory());
+        bind(ServerTransportFactory.class).toInstance(new HttpTransport());
+      }
+    }
+    assertRefused(
+        "PeerTransportModule", "standalone", Stack.NODE, Map.of(), new PeerTransportModule());
+    assertUsed("transport plain-http", Stack.NODE, new Wiring());
   }
 
   @Test

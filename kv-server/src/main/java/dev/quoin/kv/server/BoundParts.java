@@ -28,6 +28,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.trace.Tracer;
+import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.PeerTransportFactory;
 import dev.quoin.kv.spi.transport.ServerTransport;
@@ -145,7 +146,19 @@ final class BoundParts {
 
   private <F> void add(Layer<F> layer, Class<F> factory, Class<?> product) {
     layer.offer(set(factory));
-    factories(factory, product).forEach(it -> layer.choose(source(it), it.getProvider().get()));
+    for (Binding<F> binding : factories(factory, product)) {
+      boolean isIncidental =
+          factory == PeerTransportFactory.class && servesClients(module(binding));
+      layer.choose(source(binding), binding.getProvider().get(), isIncidental);
+    }
+  }
+
+  /** Returns whether a module binds the transport between clients and nodes, at either end. */
+  private boolean servesClients(String module) {
+    return Stream.<Class<?>>of(
+            ServerTransportFactory.class, ServerTransport.class, ClientTransport.class)
+        .flatMap(type -> bindings(type).stream())
+        .anyMatch(binding -> module(binding).equals(module));
   }
 
   /**

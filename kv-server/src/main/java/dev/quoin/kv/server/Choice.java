@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * components.
  */
 final class Choice<T> extends AbstractList<T> {
-  private final String source;
+  private final Layer.Chosen<T> chosen;
   private final List<T> all = new ArrayList<>();
 
   /**
@@ -21,12 +21,16 @@ final class Choice<T> extends AbstractList<T> {
    * @param layer what is chosen, such as "engine"
    */
   Choice(String source, String layer, T chosen, List<T> available) {
+    this(new Layer.Chosen<>(source, chosen, false), layer, available);
+  }
+
+  Choice(Layer.Chosen<T> chosen, String layer, List<T> available) {
     Choice<T> earlier = in(available);
     if (earlier != null) {
-      throw Layer.bothChoose(earlier.source, source, layer);
+      throw Layer.bothChoose(earlier.chosen.source(), chosen.source(), layer);
     }
-    this.source = source;
-    all.add(chosen);
+    this.chosen = chosen;
+    all.add(chosen.factory());
     all.addAll(available);
   }
 
@@ -40,12 +44,8 @@ final class Choice<T> extends AbstractList<T> {
     return factories instanceof Choice ? factories : List.copyOf(factories);
   }
 
-  String source() {
-    return source;
-  }
-
-  T chosen() {
-    return all.get(0);
+  Layer.Chosen<T> chosen() {
+    return chosen;
   }
 
   @Override

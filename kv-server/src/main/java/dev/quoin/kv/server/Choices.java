@@ -112,12 +112,8 @@ final class Choices {
     if (consensus != null || !settings.consensus().equals(ConsensusFactory.DEFAULT_NAME)) {
       throw needsCluster(consensus == null ? CONSENSUS : consensus.source(), "consensus");
     }
-    // A transport's module chooses for clients and peers alike, and has an effect on the former.
     Layer.Chosen<?> peers = code.peers.chosen();
-    Layer.Chosen<?> clients = code.transports.chosen();
-    if (peers != null
-        && !peers.source().endsWith("TransportModule")
-        && (clients == null || !clients.source().equals(peers.source()))) {
+    if (peers != null && !peers.isIncidental()) {
       throw needsCluster(peers.source(), "transport between nodes");
     }
     if (code.clusterListenerSource != null) {

@@ -16,8 +16,13 @@ import org.jspecify.annotations.Nullable;
  * any, and those that a setting can name. Not thread-safe.
  */
 final class Layer<F> {
-  /** A factory, and the module or method that chose it. */
-  record Chosen<F>(String source, F factory) {}
+  /**
+   * A factory, and the module or method that chose it.
+   *
+   * @param isIncidental whether the source also serves another layer, so that it has an effect even
+   *     on a node that lacks this one
+   */
+  record Chosen<F>(String source, F factory, boolean isIncidental) {}
 
   private final String what;
   private final Class<F> service;
@@ -36,12 +41,16 @@ final class Layer<F> {
 
   /** Throws INVALID_ARGUMENT if there is a choice already. Only a builder's method may repeat. */
   void choose(String source, F factory) {
+    choose(source, factory, false);
+  }
+
+  void choose(String source, F factory, boolean isIncidental) {
     if (chosen != null
         && !(chosen.source.equals(source)
             && (source.startsWith(NodeBuilder.SOURCE) || chosen.factory.equals(factory)))) {
       throw bothChoose(chosen.source, source, what);
     }
-    chosen = new Chosen<>(source, Objects.requireNonNull(factory, what));
+    chosen = new Chosen<>(source, Objects.requireNonNull(factory, what), isIncidental);
   }
 
   static KvException bothChoose(String one, String other, String what) {
@@ -68,7 +77,8 @@ final class Layer<F> {
     given = factories;
     Choice<F> choice = Choice.in(factories);
     if (choice != null) {
-      choose(choice.source(), choice.chosen());
+      Chosen<F> made = choice.chosen();
+      choose(made.source, made.factory, made.isIncidental);
     }
   }
 
@@ -76,7 +86,7 @@ final class Layer<F> {
   List<F> all() {
     List<F> all = new ArrayList<>(offered);
     all.addAll(given == null ? onClassPath(service) : given);
-    return chosen == null ? all : new Choice<>(chosen.source, what, chosen.factory, all);
+    return chosen == null ? all : new Choice<>(chosen, what, all);
   }
 
   /** Returns the factory that a setting names, or throws INVALID_ARGUMENT. */
