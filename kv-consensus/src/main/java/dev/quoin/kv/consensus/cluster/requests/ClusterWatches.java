@@ -277,25 +277,35 @@ final class ClusterWatches {
     return shards
         .changes(any.group(), pause, routing.deadlineNanos())
         .handle((done, failure) -> routing.withMap(shards.map()))
+        .thenCompose(now -> afterPause(now, request, endNanos));
+  }
+
+  private CompletableFuture<Answer> afterPause(
+      RoutingContext routing, Request.Watch request, long endNanos) {
+    long leftNanos = endNanos - clock.nanos();
+    if (routing.map().keyspaces().containsKey(request.keyspace())) {
+      int leftMillis = (int) Math.max(0, leftNanos / 1_000_000);
+      return catchUpAndPoll(
+          routing,
+          new Request.Watch(
+              request.keyspace(),
+              request.range(),
+              request.token(),
+              request.previous(),
+              leftMillis));
+    }
+    return leftNanos > 0
+        ? awaitKeyspace(routing, request, endNanos)
+        : skipAheadIfAbsent(routing, request);
+  }
+
+  /** Advances the token to the shards' positions, unless the keyspace was created before them. */
+  private CompletableFuture<Answer> skipAheadIfAbsent(
+      RoutingContext routing, Request.Watch request) {
+    Answer unchanged = Answer.of(new Response.Changes(WatchToken.NO_KEYSPACE, List.of()));
+    return catchUpAndPoll(routing, from(WatchToken.NOW, request))
         .thenCompose(
-            now -> {
-              if (now.map().keyspaces().containsKey(request.keyspace())) {
-                return catchUpAndPoll(now, request.within((endNanos - clock.nanos()) * 2));
-              } else if (endNanos - clock.nanos() > 0) {
-                return awaitKeyspace(now, request, endNanos);
-              }
-              return catchUpAndPoll(now, from(WatchToken.NOW, request))
-                  .thenCompose(
-                      reached ->
-                          unknown
-                              .find(now, request)
-                              .thenApply(
-                                  exists ->
-                                      exists
-                                          ? Answer.of(
-                                              new Response.Changes(
-                                                  WatchToken.NO_KEYSPACE, List.of()))
-                                          : reached));
-            });
+            reached ->
+                unknown.find(routing, request).thenApply(exists -> exists ? unchanged : reached));
   }
 }
