@@ -6,7 +6,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
-import dev.quoin.kv.consensus.cluster.Upkeep;
+import dev.quoin.kv.consensus.cluster.LayoutOptions;
 import dev.quoin.kv.consensus.cluster.node.ClusterNode;
 import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
 import dev.quoin.kv.consensus.cluster.requests.ClusterRequests;
@@ -127,7 +127,8 @@ final class ClusterBackend implements NodeBackend {
         config.sessions(),
         tuning.snapshotEvery(),
         clusterConfig.maxClockSkew(),
-        new Upkeep(clusterConfig.zone(), clusterConfig.repairDelay(), tuning.parentRetention()),
+        new LayoutOptions(
+            clusterConfig.zone(), clusterConfig.repairDelay(), tuning.parentRetention()),
         parts.heap());
   }
 

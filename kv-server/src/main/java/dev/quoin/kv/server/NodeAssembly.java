@@ -3,7 +3,7 @@ package dev.quoin.kv.server;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
-import dev.quoin.kv.consensus.cluster.Upkeep;
+import dev.quoin.kv.consensus.cluster.LayoutOptions;
 import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
 import dev.quoin.kv.server.access.AccessControl;
 import dev.quoin.kv.server.access.CatalogGuard;
@@ -68,7 +68,7 @@ public final class NodeAssembly {
         new Tuning(
             true,
             ClusterOptions.DEFAULT_SNAPSHOT_EVERY,
-            Upkeep.DEFAULTS.parentRetention(),
+            LayoutOptions.DEFAULTS.parentRetention(),
             UnaryOperator.identity());
   }
 

@@ -85,7 +85,7 @@ public final class Bulkhead implements Interceptor {
   /**
    * Returns whether a request keeps a lease or a near cache valid, which a burst must not prevent.
    */
-  static boolean isUpkeep(Request request) {
+  static boolean isKeepAlive(Request request) {
     return request.needsLeases()
         || Leases.KEYSPACE.equals(request.keyspace())
         || RequestType.of(request) == RequestType.REVALIDATE;
@@ -100,7 +100,7 @@ public final class Bulkhead implements Interceptor {
     if (common.tryTake()) {
       return dispatchCommon(context, request, reply);
     }
-    if (queuesAll && (isUpkeep(request) || RequestType.of(request).isLongPoll())) {
+    if (queuesAll && (isKeepAlive(request) || RequestType.of(request).isLongPoll())) {
       common.take();
       return dispatch(common, next, context, request, reply);
     }

@@ -78,7 +78,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   /** Counts the call until it ends and returns null, or returns why it must not start. */
   @Nullable KvException admit(AcceptedCalls calls, Request request) {
     long bytes =
-        callbacks == Calls.DIRECT || Bulkhead.isUpkeep(request)
+        callbacks == Calls.DIRECT || Bulkhead.isKeepAlive(request)
             ? AcceptedCalls.EXEMPT
             : AcceptedCalls.bytesOf(request);
     KvException refusal = checkRoom();

@@ -28,7 +28,7 @@ import java.util.TreeMap;
  * @param sessions the limits of client sessions in each shard
  * @param snapshotEvery the number of entries between two snapshots of a shard
  * @param maxClockSkew how far this node's clock may differ from the majority's before it is ignored
- * @param upkeep the node's zone, and the delays of self-repair and splits
+ * @param layout the node's zone, and the delays of self-repair and splits
  * @param heap the part of the heap from which the node derives its limits
  */
 @Internal
@@ -45,7 +45,7 @@ public record ClusterOptions(
     SessionOptions sessions,
     int snapshotEvery,
     Duration maxClockSkew,
-    Upkeep upkeep,
+    LayoutOptions layout,
     HeapShare heap) {
   /** The default of {@link #maxClockSkew}. */
   public static final Duration DEFAULT_MAX_CLOCK_SKEW = Duration.ofSeconds(1);
@@ -91,7 +91,7 @@ public record ClusterOptions(
         SessionOptions.defaults(),
         DEFAULT_SNAPSHOT_EVERY,
         DEFAULT_MAX_CLOCK_SKEW,
-        Upkeep.DEFAULTS,
+        LayoutOptions.DEFAULTS,
         HeapShare.WHOLE);
   }
 
@@ -109,7 +109,7 @@ public record ClusterOptions(
         sessions,
         snapshotEvery,
         maxClockSkew,
-        upkeep,
+        layout,
         heap);
   }
 
@@ -127,7 +127,7 @@ public record ClusterOptions(
         sessions,
         snapshotEvery,
         maxClockSkew,
-        upkeep,
+        layout,
         heap);
   }
 }

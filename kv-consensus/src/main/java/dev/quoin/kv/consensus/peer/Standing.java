@@ -4,8 +4,9 @@ import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 
 /**
- * What one replica knows about the leadership of its group. The standings of a majority confirm a
- * leader for a linearizable read.
+ * A replica's <i>standing</i> is its view of its group's leadership: its term, its membership and,
+ * on a leader, the commit index. A linearizable read collects the standings of a majority, as
+ * Raft's ReadIndex collects heartbeat responses, to confirm that the leader is still current.
  *
  * @param term the replica's current term
  * @param membershipIndex the log index of the group's membership, or {@link #NO_VOTE} if the

@@ -1,7 +1,7 @@
 package dev.quoin.kv.server.config;
 
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
-import dev.quoin.kv.consensus.cluster.Upkeep;
+import dev.quoin.kv.consensus.cluster.LayoutOptions;
 import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
@@ -77,7 +77,7 @@ public record ClusterConfig(
         tls,
         maxClockSkew,
         "",
-        Upkeep.DEFAULTS.repairDelay());
+        LayoutOptions.DEFAULTS.repairDelay());
   }
 
   /** Creates a configuration with the default bound on clock skew. */

@@ -86,10 +86,10 @@ public final class ClusterController {
     this.capacities = new CapacityKeeper(parts.platform(), replication.groups(), view);
     Remote remote = new Remote(parts.platform(), view, catalog, shards);
     this.lost =
-        new LostNodes(clock, options.upkeep().repairDelay(), options.node(), peerNodes, catalog);
+        new LostNodes(clock, options.layout().repairDelay(), options.node(), peerNodes, catalog);
     this.planner = new SplitPlanner(remote, usage, replication.comparisons());
     this.splits =
-        new SplitExecutor(remote, options.upkeep().parentRetention(), replication.admission());
+        new SplitExecutor(remote, options.layout().parentRetention(), replication.admission());
     this.quotas = new QuotaKeeper(remote, usage);
   }
 

@@ -66,7 +66,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A running cluster node. {@link NodeLifecycle} joins the cluster and starts the node's services,
- * {@link NodeUpkeep} runs its periodic work, {@link PeerNodes} tracks the other nodes, and {@link
+ * {@link PeriodicWork} runs its periodic work, {@link PeerNodes} tracks the other nodes, and {@link
  * CatalogView} holds the latest catalog.
  */
 public final class ClusterNode implements Cluster {
@@ -85,7 +85,7 @@ public final class ClusterNode implements Cluster {
   private final PeerNodes peerNodes;
   private final NodeLifecycle lifecycle;
   private final ShardMapCache map;
-  private final NodeUpkeep upkeep;
+  private final PeriodicWork periodicWork;
   private final NodeHealth health;
   private volatile @Nullable Throwable unreported;
   private volatile @Nullable Throwable diskFailure;
@@ -135,8 +135,8 @@ public final class ClusterNode implements Cluster {
               this::shard);
       lifecycle = new NodeLifecycle(options, parts, context);
       map = new ShardMapCache(view, lifecycle.leads()::of);
-      upkeep =
-          new NodeUpkeep(options, platform, context, lifecycle, file, map, pace, failure::isDone);
+      periodicWork =
+          new PeriodicWork(options, platform, context, lifecycle, file, map, pace, failure::isDone);
       health = new NodeHealth(options.node(), this::heartbeat, view, peerNodes, clock);
       Listener listener =
           parts
@@ -149,7 +149,7 @@ public final class ClusterNode implements Cluster {
       // Closed before the listener, so that a caller of a closed replica gets an error and tries
       // another node.
       opened.add(lifecycle::close);
-      upkeep.start(opened);
+      periodicWork.start(opened);
       complete = true;
     } finally {
       if (!complete) {
@@ -219,7 +219,7 @@ public final class ClusterNode implements Cluster {
   }
 
   private NodeHeartbeat heartbeat() {
-    return upkeep.heartbeat();
+    return periodicWork.heartbeat();
   }
 
   private void leadersChanged() {
@@ -239,7 +239,7 @@ public final class ClusterNode implements Cluster {
             Outcome.IN_DOUBT,
             "node " + options.node() + " has stopped after a fatal error: " + known.getMessage(),
             known);
-    if (!upkeep.isLeaving() && failure.complete(fatal)) {
+    if (!periodicWork.isLeaving() && failure.complete(fatal)) {
       LOG.log(System.Logger.Level.ERROR, fatal.getMessage(), known);
       Replication local = lifecycle.replication();
       if (local != null) {
@@ -464,7 +464,7 @@ public final class ClusterNode implements Cluster {
 
   @Override
   public Map<Long, ReplicaHealth> replicaHealth() {
-    return upkeep.replicaHealth();
+    return periodicWork.replicaHealth();
   }
 
   @Override
@@ -550,7 +550,7 @@ public final class ClusterNode implements Cluster {
   @Override
   public void close() {
     try {
-      upkeep.leave();
+      periodicWork.leave();
     } finally {
       closeOpened();
     }

@@ -97,7 +97,7 @@ final class NodeLifecycle implements AutoCloseable {
             context.directory(),
             context.peerNodes(),
             options.reached(),
-            options.upkeep().zone(),
+            options.layout().zone(),
             parts.platform(),
             context.failed());
   }

@@ -156,7 +156,7 @@ final class BackupDrill implements AutoCloseable {
     return from.fork(
         disks,
         options,
-        VirtualCluster.QUICK_UPKEEP,
+        VirtualCluster.QUICK_LAYOUT,
         node -> {
           node.setBackupsAtStart(config);
           node.setClockAtStart(clockError);

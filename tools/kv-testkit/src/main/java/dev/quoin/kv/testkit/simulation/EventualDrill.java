@@ -13,7 +13,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
-import dev.quoin.kv.consensus.cluster.Upkeep;
+import dev.quoin.kv.consensus.cluster.LayoutOptions;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
@@ -88,10 +88,10 @@ final class EventualDrill {
   }
 
   static VirtualCluster start(SimulationOptions options, int shards, long seed) {
-    Upkeep upkeep = new Upkeep("", Duration.ofSeconds(4), Duration.ofSeconds(2));
+    LayoutOptions layout = new LayoutOptions("", Duration.ofSeconds(4), Duration.ofSeconds(2));
     NodeLimits limits = NodeLimits.TIGHT.withShortGrace().withClockSkew(Duration.ofMillis(200));
     VirtualCluster cluster =
-        VirtualCluster.start(options.shards(1), limits, node -> upkeep, options.nodes(), seed);
+        VirtualCluster.start(options.shards(1), limits, node -> layout, options.nodes(), seed);
     cluster.until("placement to settle", cluster::isSettled);
     cluster.setUp(new Request.CreatePool(POOL, PoolMode.EVENTUAL, shards, ""));
     cluster.setUp(new Request.CreateKeyspace(POOL, POOL, RouteRule.tag()));

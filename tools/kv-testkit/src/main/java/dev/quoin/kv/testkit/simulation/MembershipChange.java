@@ -4,7 +4,7 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.AdmitNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.DrainNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.SetMaintenance;
-import dev.quoin.kv.consensus.cluster.Upkeep;
+import dev.quoin.kv.consensus.cluster.LayoutOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -55,11 +55,11 @@ enum MembershipChange {
     };
   }
 
-  private static Upkeep zoned(String node) {
-    return new Upkeep(
+  private static LayoutOptions zoned(String node) {
+    return new LayoutOptions(
         "zone-" + Integer.parseInt(node.substring(1)) % 3,
         REPAIR_DELAY,
-        VirtualCluster.QUICK_UPKEEP.parentRetention());
+        VirtualCluster.QUICK_LAYOUT.parentRetention());
   }
 
   /** Schedules the change, which runs concurrently with the workload and the faults. */

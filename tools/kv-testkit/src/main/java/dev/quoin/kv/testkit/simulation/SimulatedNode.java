@@ -7,7 +7,7 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
-import dev.quoin.kv.consensus.cluster.Upkeep;
+import dev.quoin.kv.consensus.cluster.LayoutOptions;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeAssembly;
 import dev.quoin.kv.server.NodeBuilder;
@@ -88,7 +88,7 @@ final class SimulatedNode {
   private final SimulationOptions options;
   private final NodeLimits limits;
   private Duration clockErrorAtStart = Duration.ZERO;
-  private final Upkeep upkeep;
+  private final LayoutOptions layout;
   private final World world;
   private final Map<String, Endpoint> founders;
   private final SplittableRandom random;
@@ -115,10 +115,10 @@ final class SimulatedNode {
       Endpoint endpoint,
       SimulationOptions options,
       NodeLimits limits,
-      Upkeep upkeep,
+      LayoutOptions layout,
       World world,
       Map<String, Endpoint> founders) {
-    this.upkeep = upkeep;
+    this.layout = layout;
     this.name = name;
     this.peer = peer;
     this.endpoint = endpoint;
@@ -199,7 +199,7 @@ final class SimulatedNode {
         new NodeAssembly.Tuning(
             false,
             limits.snapshotEvery(),
-            upkeep.parentRetention(),
+            layout.parentRetention(),
             cluster ->
                 cluster
                     .memoryBytes(memoryBytes)
@@ -232,8 +232,8 @@ final class SimulatedNode {
             limits.bytes(),
             null,
             maxClockSkew(),
-            upkeep.zone(),
-            upkeep.repairDelay());
+            layout.zone(),
+            layout.repairDelay());
     StoreConfig store =
         new StoreConfig(
             options.engine().name(),

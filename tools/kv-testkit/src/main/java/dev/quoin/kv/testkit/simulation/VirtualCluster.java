@@ -11,7 +11,7 @@ import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.Upkeep;
+import dev.quoin.kv.consensus.cluster.LayoutOptions;
 import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
@@ -65,8 +65,8 @@ public final class VirtualCluster implements AutoCloseable {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
   /** Removes the parents of a split soon, so that a short run covers that too. */
-  static final Upkeep QUICK_UPKEEP =
-      new Upkeep("", Upkeep.DEFAULTS.repairDelay(), Duration.ofSeconds(2));
+  static final LayoutOptions QUICK_LAYOUT =
+      new LayoutOptions("", LayoutOptions.DEFAULTS.repairDelay(), Duration.ofSeconds(2));
 
   private static final int FIRST_PORT = 7_000;
 
@@ -82,7 +82,7 @@ public final class VirtualCluster implements AutoCloseable {
   private VirtualCluster(
       SimulationOptions options,
       NodeLimits limits,
-      Function<String, Upkeep> upkeep,
+      Function<String, LayoutOptions> layout,
       int founding,
       long seed) {
     this.world = new World(seed);
@@ -103,7 +103,7 @@ public final class VirtualCluster implements AutoCloseable {
           nodes.put(
               name,
               new SimulatedNode(
-                  name, peer, endpoint, options, limits, upkeep.apply(name), world, founders));
+                  name, peer, endpoint, options, limits, layout.apply(name), world, founders));
         });
   }
 
@@ -115,17 +115,17 @@ public final class VirtualCluster implements AutoCloseable {
   /** Starts only the first {@code founding} nodes. The caller starts the others later. */
   static VirtualCluster start(
       SimulationOptions options, NodeLimits limits, int founding, long seed) {
-    return start(options, limits, node -> QUICK_UPKEEP, founding, seed);
+    return start(options, limits, node -> QUICK_LAYOUT, founding, seed);
   }
 
-  /** Starts a cluster in which {@code upkeep} gives each node its zone and delays. */
+  /** Starts a cluster in which {@code layout} gives each node its zone and delays. */
   static VirtualCluster start(
       SimulationOptions options,
       NodeLimits limits,
-      Function<String, Upkeep> upkeep,
+      Function<String, LayoutOptions> layout,
       int founding,
       long seed) {
-    VirtualCluster cluster = new VirtualCluster(options, limits, upkeep, founding, seed);
+    VirtualCluster cluster = new VirtualCluster(options, limits, layout, founding, seed);
     cluster.nodes.values().stream().limit(founding).forEach(SimulatedNode::start);
     cluster.checkReplicas();
     cluster.until("every shard to have a leader", cluster::isServing);
@@ -133,12 +133,12 @@ public final class VirtualCluster implements AutoCloseable {
   }
 
   /** Closes this cluster, and starts another from a backup. Its time continues from this one's. */
-  VirtualCluster restore(Image backup, SimulationOptions options, Upkeep upkeep) {
+  VirtualCluster restore(Image backup, SimulationOptions options, LayoutOptions layout) {
     close();
     return fork(
         ClusterDisks.restored(backup, nodes(), options, world.random().nextLong()),
         options,
-        upkeep,
+        layout,
         node -> {});
   }
 
@@ -149,11 +149,11 @@ public final class VirtualCluster implements AutoCloseable {
   VirtualCluster fork(
       ClusterDisks disks,
       SimulationOptions options,
-      Upkeep upkeep,
+      LayoutOptions layout,
       Consumer<SimulatedNode> configure) {
     VirtualCluster next =
         new VirtualCluster(
-            options, NodeLimits.TIGHT, node -> upkeep, options.nodes(), world.random().nextLong());
+            options, NodeLimits.TIGHT, node -> layout, options.nodes(), world.random().nextLong());
     next.world.time().advance(Duration.ofNanos(world.time().nanos()));
     for (SimulatedNode node : next.nodes.values()) {
       node.useDisk(disks.copy(node.name));

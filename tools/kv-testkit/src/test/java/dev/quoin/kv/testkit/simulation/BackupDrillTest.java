@@ -84,7 +84,7 @@ class BackupDrillTest {
             founded.fork(
                 ClusterDisks.of(founded),
                 options,
-                VirtualCluster.QUICK_UPKEEP,
+                VirtualCluster.QUICK_LAYOUT,
                 node -> node.setBackupsAtStart(config(location)));
         Backups backups = location.open(cluster.world())) {
       cluster.run(Duration.ofSeconds(5));

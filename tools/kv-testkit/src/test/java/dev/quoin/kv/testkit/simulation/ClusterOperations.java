@@ -8,7 +8,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.cluster.Upkeep;
+import dev.quoin.kv.consensus.cluster.LayoutOptions;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -32,7 +32,8 @@ final class ClusterOperations {
         VirtualCluster.start(
             SimulationOptions.defaults().nodes(nodes).shards(shards),
             NodeLimits.TIGHT,
-            node -> new Upkeep(zones.apply(node), Duration.ofSeconds(3), Duration.ofSeconds(20)),
+            node ->
+                new LayoutOptions(zones.apply(node), Duration.ofSeconds(3), Duration.ofSeconds(20)),
             nodes,
             Seeds.next("a simulated cluster"));
     cluster.run(Duration.ofSeconds(1));

@@ -7,7 +7,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.backup.Backup;
 import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.consensus.cluster.Upkeep;
+import dev.quoin.kv.consensus.cluster.LayoutOptions;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -28,8 +28,8 @@ public final class ClusterStack implements Stack {
   private static final long TOLERANCE_MILLIS = 2 * SimulatedProcess.MAX_SKEW_MILLIS + 2_000;
 
   /** Keeps the history of split shards, because a program may not read its watches for long. */
-  private static final Upkeep UPKEEP =
-      new Upkeep("", Upkeep.DEFAULTS.repairDelay(), Duration.ofDays(1));
+  private static final LayoutOptions LAYOUT =
+      new LayoutOptions("", LayoutOptions.DEFAULTS.repairDelay(), Duration.ofDays(1));
 
   private final SplittableRandom random;
   private final SimulationOptions options;
@@ -42,7 +42,7 @@ public final class ClusterStack implements Stack {
     options = SimulationOptions.defaults().shards(1 + random.nextInt(2));
     cluster =
         VirtualCluster.start(
-            options, NodeLimits.TIGHT, node -> UPKEEP, options.nodes(), random.nextLong());
+            options, NodeLimits.TIGHT, node -> LAYOUT, options.nodes(), random.nextLong());
     cluster.setUp(new Request.CreateKeyspace(SPREAD, "", RouteRule.tag()));
     connect();
   }
@@ -126,7 +126,7 @@ public final class ClusterStack implements Stack {
       cluster.thread("backup", () -> Backup.of(kv).to(backups));
       cluster.join();
       client.close();
-      cluster = cluster.restore(backups.latest(), options, UPKEEP);
+      cluster = cluster.restore(backups.latest(), options, LAYOUT);
     }
     awaitLeaders();
   }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Splits, quotas, maintenance and compaction, on real nodes. */
 @Timeout(240)
 @Tag("integration")
-final class UpkeepCommandsTest {
+final class LayoutCommandsTest {
   @TempDir Path directory;
   private String endpoints = "";
 

@@ -4,7 +4,7 @@ import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.time.Duration;
 
 /**
- * The options with which a node keeps the cluster's layout in shape. Immutable.
+ * The options that decide where replicas are placed, and when they are replaced. Immutable.
  *
  * @param zone the node's failure domain, or empty
  * @param repairDelay how long a node must be down before its replicas are rebuilt on other nodes;
@@ -13,7 +13,7 @@ import java.time.Duration;
  *     and backups can read their last changes
  */
 @Internal
-public record Upkeep(String zone, Duration repairDelay, Duration parentRetention) {
-  public static final Upkeep DEFAULTS =
-      new Upkeep("", Duration.ofMinutes(10), Duration.ofMinutes(5));
+public record LayoutOptions(String zone, Duration repairDelay, Duration parentRetention) {
+  public static final LayoutOptions DEFAULTS =
+      new LayoutOptions("", Duration.ofMinutes(10), Duration.ofMinutes(5));
 }

@@ -39,7 +39,7 @@ import java.util.function.BooleanSupplier;
  * <p>The tick also applies the entries that no local caller is waiting for. A follower without
  * reads or watches may thus apply an entry up to one relaxed tick late.
  */
-final class NodeUpkeep {
+final class PeriodicWork {
   private static final Duration TICK = Duration.ofMillis(20);
   private static final Duration MAINTENANCE_INTERVAL = Duration.ofMillis(50);
   private static final Duration RELAXED_TICK = Duration.ofMillis(80);
@@ -69,7 +69,7 @@ final class NodeUpkeep {
   private Map<Long, ReplicaHealth> announcedHealth = Map.of();
   private volatile boolean leaving;
 
-  NodeUpkeep(
+  PeriodicWork(
       ClusterOptions options,
       Platform platform,
       NodeLifecycle.Context context,
