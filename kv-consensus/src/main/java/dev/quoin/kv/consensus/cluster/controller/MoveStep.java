@@ -61,6 +61,9 @@ sealed interface MoveStep {
         return new Report(stage);
       } else if (!members.contains(added)) {
         return newReplica.lost() ? new Abandon() : new AddLearner(added);
+      } else if (isVacant && voters.size() % 2 == 0) {
+        // One more voter does not raise this majority, so waiting would only cost redundancy.
+        return new Promote(added);
       } else if (newReplica.lost()) {
         // Abandoning the move now would leave the catalog with a replica that is no member.
         return isVacant ? new Promote(added) : new RemoveMember(added);

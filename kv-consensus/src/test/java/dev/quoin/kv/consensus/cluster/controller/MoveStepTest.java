@@ -54,6 +54,17 @@ class MoveStepTest {
   }
 
   @Test
+  void successorThatFallsBehindAfterTheRemovalIsPromotedUnlessThatRaisesTheMajority() {
+    members.add(NEW);
+    members.remove(B);
+    voters.remove(B);
+    assertThat(next(Stage.ADDING, BEHIND, B)).isEqualTo(new MoveStep.Promote(NEW));
+    members.remove(C);
+    voters.remove(C);
+    assertThat(next(Stage.ADDING, BEHIND, B)).isEqualTo(new MoveStep.Await());
+  }
+
+  @Test
   void liveReplicaIsKeptWhileItsPromotedSuccessorIsBehind() {
     members.add(NEW);
     voters.add(NEW);
