@@ -54,13 +54,16 @@ final class ShellLinesTest {
   /** Three nodes use four ports each, starting 10 apart. */
   private static final int PORTS_OF_DEV = 24;
 
-  /** A replacement for {@code ./kv} that skips the build and uses this test's ports. */
+  /**
+   * A replacement for {@code ./kv} that skips the build, uses this test's ports, and shortens a
+   * benchmark.
+   */
   private static final String KV =
       """
       #!/usr/bin/env bash
       case "$*" in
         dev) set -- dev --port %s ;;
-        *--data*) ;;
+        bench*) set -- "$@" --keys=100 --repeats=1 --heap=64m --cap-seconds=0.05 --workloads=put --data=. ;;
         *) set -- "$@" --endpoints localhost:%s ;;
       esac
       exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -Xmx256m \\
@@ -154,23 +157,23 @@ final class ShellLinesTest {
         .forEach(subcommand -> collectFlags(subcommand.getCommandSpec(), flags));
   }
 
-  /** Runs the README's first block, on free ports. */
+  /** Runs the README's shell commands, on free ports. */
   @Test
   @Tag("integration")
-  void readmeQuickStartCommandsSucceed() throws Exception {
+  void readmeCommandsSucceed() throws Exception {
     int port = FreePorts.next(PORTS_OF_DEV);
     script("kv", KV.formatted(port, port));
     script("redis-cli", REDIS_CLI);
     List<String> lines =
-        Block.in("")
-            .get(0)
-            .text()
-            .replace("7400", "" + port)
-            .replace("/tmp/", directory + "/")
-            .lines()
+        Block.in("").stream()
+            .filter(block -> block.document().equals(Path.of("README.md")))
+            .flatMap(block -> block.text().replace("7400", "" + port).lines())
             .filter(line -> !line.startsWith(BUILD))
             .toList();
     assertThat(lines.get(0)).startsWith("./kv dev ");
+    assertThat(lines)
+        .anyMatch(line -> line.contains("get user:1"))
+        .anyMatch(line -> line.contains("bench engines"));
     Process dev = startShell("exec " + lines.get(0));
     try (BufferedReader output = dev.inputReader(UTF_8)) {
       assertThat(output.lines().filter(line -> line.startsWith("ready")).findFirst()).isPresent();
@@ -180,6 +183,11 @@ final class ShellLinesTest {
         assertThat(process.waitFor()).as("%s: %s", line, Files.readString(errors())).isZero();
         if (line.contains("get user:1")) {
           assertThat(answer).as(line).endsWith("Alice\n");
+        } else if (line.contains("bench engines")) {
+          assertThat(answer)
+              .as(line)
+              .contains("mmap", "rocks", "lmdb")
+              .containsPattern("ops/s +\\d");
         }
       }
     } finally {
