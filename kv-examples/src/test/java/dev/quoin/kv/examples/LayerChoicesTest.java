@@ -318,6 +318,21 @@ class LayerChoicesTest {
     assertRefused(
         "PeerTransportModule", "standalone", Stack.NODE, Map.of(), new PeerTransportModule());
     assertUsed("transport plain-http", Stack.NODE, new Wiring());
+    used.clear();
+    Module server = bind(ServerTransportFactory.class, new HttpTransport());
+    assertUsed("transport plain-http", Stack.NODE, server, new PeerTransportModule());
+    used.clear();
+    Module offer =
+        binder ->
+            Multibinder.newSetBinder(binder, ServerTransportFactory.class)
+                .addBinding()
+                .toInstance(new HttpTransport());
+    assertUsed(
+        "transport plain-http",
+        Stack.NODE,
+        Map.of("quoin.listeners.main.transport", "plain-http"),
+        offer,
+        new PeerTransportModule());
   }
 
   @Test

@@ -148,17 +148,20 @@ final class BoundParts {
     layer.offer(set(factory));
     for (Binding<F> binding : factories(factory, product)) {
       boolean isIncidental =
-          factory == PeerTransportFactory.class && servesClients(module(binding));
+          factory == PeerTransportFactory.class && comesWithClientTransport(binding);
       layer.choose(source(binding), binding.getProvider().get(), isIncidental);
     }
   }
 
-  /** Returns whether a module binds the transport between clients and nodes, at either end. */
-  private boolean servesClients(String module) {
+  /**
+   * Returns whether a peer transport is part of a whole transport, which also serves clients. An
+   * application may spread its transport over several modules.
+   */
+  private boolean comesWithClientTransport(Binding<?> peers) {
     return Stream.<Class<?>>of(
             ServerTransportFactory.class, ServerTransport.class, ClientTransport.class)
-        .flatMap(type -> bindings(type).stream())
-        .anyMatch(binding -> module(binding).equals(module));
+        .flatMap(type -> bindings(type, key -> true).stream())
+        .anyMatch(other -> module(other).equals(module(peers)) || !isBundled(other));
   }
 
   /**
