@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.internal.KindTable;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a {@link Result}: a format byte, a type byte, and the fields of its record. */
@@ -17,6 +18,10 @@ public final class ResultCodec {
   private static final int WRITTEN = 1;
   private static final int MAX_ENTRY_BYTES = 32 << 20;
   private static final int MAX_MESSAGE_BYTES = 4096;
+
+  /** The results that contain others. They cannot be nested, which bounds the recursion. */
+  private static final Set<Class<?>> WITH_PARTS =
+      Set.of(Result.Transacted.class, Result.Decided.class, Result.Prepared.class);
 
   static final KindTable<Result, BinaryWriter, BinaryReader> KINDS = kinds();
 
@@ -143,9 +148,17 @@ public final class ResultCodec {
 
   /** Throws INVALID_ARGUMENT, with the offset, for malformed input; or FORMAT_TOO_NEW. */
   public static Result decode(Bytes input) {
+    return decode(input, Set.of());
+  }
+
+  private static Result decode(Bytes input, Set<Class<?>> forbidden) {
     BinaryReader in = new BinaryReader(input, "result");
     in.format(FORMAT);
-    Result result = KINDS.read(in, in.octet(), text -> in.malformed("result type: " + text));
+    int type = in.octet();
+    if (KINDS.isOneOf(type, forbidden)) {
+      throw in.malformed("result type: " + type + " cannot be nested");
+    }
+    Result result = KINDS.read(in, type, text -> in.malformed("result type: " + text));
     in.end();
     return result;
   }
@@ -176,7 +189,8 @@ public final class ResultCodec {
   private static Result.Transacted transacted(BinaryReader in) {
     int failedCheck = in.number("check", 0, Integer.MAX_VALUE) - 1;
     return new Result.Transacted(
-        failedCheck, in.list("results", each -> decode(each.bytes("result", 2 * MAX_ENTRY_BYTES))));
+        failedCheck,
+        in.list("results", each -> decode(each.bytes("result", 2 * MAX_ENTRY_BYTES), WITH_PARTS)));
   }
 
   private static Result.Deleted deleted(BinaryReader in) {

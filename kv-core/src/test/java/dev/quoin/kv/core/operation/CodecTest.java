@@ -322,6 +322,8 @@ class CodecTest {
         Map.of(
             "00",
             "format: 0",
+            "01090001" + "0401090000",
+            "result type: 9 cannot be nested",
             "0110",
             "malformed result at byte 2: result type: 16 (expected: 1 to 15)",
             "010203" + "02",
