@@ -141,6 +141,15 @@ class LockTest {
   }
 
   @Test
+  void timeoutOfASemaphoreDoesNotBlameTheOwnPermit() {
+    Lease lease = fixture.lease();
+    assertThat(lease.semaphore("pool", 2).tryAcquire()).isPresent();
+    assertThat(fixture.lease().semaphore("pool", 2).tryAcquire()).isPresent();
+    assertThatThrownBy(() -> lease.semaphore("pool", 2).acquire(Duration.ZERO))
+        .hasMessageContaining("semaphore pool, which was held by others");
+  }
+
+  @Test
   void timeoutOfASecondLockNamesTheOwnLeaseOnlyWhileItHoldsTheLock() {
     Lease lease = fixture.lease();
     Hold own = lease.lock("billing").tryLock().orElseThrow();

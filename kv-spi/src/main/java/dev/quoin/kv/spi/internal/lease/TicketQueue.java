@@ -193,7 +193,9 @@ final class TicketQueue {
         }
       }
       lease.checkValid();
-      lease.holdOpened(claim, description);
+      if (permits == 1) { // a lease may hold several permits of a semaphore
+        lease.holdOpened(claim, description);
+      }
       return new TicketHold(lease, claim, keyspace.timeout());
     } catch (RuntimeException | Error e) {
       RunningLease.undo(() -> claim.release(Cleanups.BRIEF_WAIT));
