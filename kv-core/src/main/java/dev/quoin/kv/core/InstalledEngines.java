@@ -16,6 +16,9 @@ record InstalledEngines(SortedMap<String, StorageEngineFactory> byName) {
   /** The default of nodes and of the {@code kv} command too. */
   private static final String DEFAULT = "mmap";
 
+  /** What a cluster node writes into its marker in place of an engine's name. */
+  private static final String CLUSTER_NODE = "cluster";
+
   /** Tries the context class loader, then this class's; they can differ in a plugin or web app. */
   static InstalledEngines load() {
     SortedMap<String, StorageEngineFactory> found = new TreeMap<>();
@@ -34,6 +37,12 @@ record InstalledEngines(SortedMap<String, StorageEngineFactory> byName) {
     StorageEngineFactory factory = byName.get(name);
     if (factory != null) {
       return factory;
+    }
+    if (CLUSTER_NODE.equals(marked)) {
+      throw KvException.notApplied(
+          ErrorCode.WRONG_ENGINE,
+          "directory %s belongs to a cluster node, which an embedded store cannot open; start the node and connect with KvClient"
+              .formatted(directory));
     }
     if (marked != null) {
       throw KvException.notApplied(

@@ -56,4 +56,11 @@ class InstalledEnginesTest {
     StorageEngineFactory rocks = install("rocks");
     assertThat(choose()).isSameAs(rocks);
   }
+
+  @Test
+  void directoryOfAClusterNodeIsRefusedWithAdvice() throws IOException {
+    EngineDirectory.mark(files, directory, "cluster", 1);
+    install("mmap");
+    assertRefused(ErrorCode.WRONG_ENGINE, "belongs to a cluster node");
+  }
 }
