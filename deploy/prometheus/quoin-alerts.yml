@@ -227,7 +227,7 @@ groups:
       - alert: QuoinSlow
         expr: >-
           histogram_quantile(0.99, sum by (job, instance, kind, le)
-          (rate(quoin_server_requests_seconds_bucket{kind=~"get|get_all|put|update|delete|batch|write_all"}[5m])))
+          (rate(quoin_server_requests_seconds_bucket{kind=~"get|get_all|put|update|delete|batch|write_all|load"}[5m])))
           > 0.25
         for: 10m
         labels:
