@@ -12,8 +12,6 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.core.EmbeddedKv;
-import dev.quoin.kv.storage.mmap.MmapEngine;
-import dev.quoin.kv.storage.mmap.MmapOptions;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -29,7 +27,7 @@ public final class EmbeddedExample {
   /** Runs the example. The argument is the data directory. */
   public static void main(String[] arguments) {
     PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-    try (Kv kv = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(Path.of(arguments[0]))))) {
+    try (Kv kv = EmbeddedKv.open(Path.of(arguments[0]))) {
       run(kv, out);
     }
   }

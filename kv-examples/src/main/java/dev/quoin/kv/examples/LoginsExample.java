@@ -1,15 +1,13 @@
 package dev.quoin.kv.examples;
 
 import dev.quoin.kv.Codec;
+import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.TypedEntry;
 import dev.quoin.kv.TypedKeyspace;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.json.JsonCodec;
-import dev.quoin.kv.storage.mmap.MmapEngine;
-import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,8 +17,7 @@ import java.util.Optional;
 
 /** Stores login sessions as JSON objects that expire after 30 minutes. */
 public final class LoginsExample {
-  private static final PutOptions FOR_HALF_AN_HOUR =
-      PutOptions.ALWAYS.expiresAfter(Duration.ofMinutes(30));
+  private static final Expiry FOR_HALF_AN_HOUR = Expiry.after(Duration.ofMinutes(30));
 
   /**
    * A login session.
@@ -53,7 +50,7 @@ public final class LoginsExample {
   public static void main(String[] endpoints) {
     try (Kv kv =
         endpoints.length == 0
-            ? EmbeddedKv.open(MmapEngine.open(MmapOptions.at(Path.of("logins"))))
+            ? EmbeddedKv.open(Path.of("logins"))
             : KvClient.builder().transport(NettyTransport.client()).endpoints(endpoints).build()) {
       LoginsExample example = new LoginsExample(kv);
       example.logIn("7f3a", new Login("Alice", List.of("admin"), Instant.now()));

@@ -253,7 +253,6 @@ final class StateTransfer {
             parts.peers().snapshots(peer, spec.number()),
             parts.throttle(),
             scheduler,
-
             // An engine that has lost its data still needs what the log has released.
             Math.max(index, parts.log().group(spec.number()).state().applied()),
             policy(),
