@@ -3,7 +3,8 @@ package dev.quoin.kv.tck.search;
 import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
-import java.util.ArrayList;
+import dev.quoin.kv.Version;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,16 +59,25 @@ final class BurstSteps {
   }
 
   private static void run(Run run, String name, List<Call> calls) {
-    // Watches and evictions depend on the order of the writes, which the model does not know.
+    // Watches and evictions between the writes depend on an order that the model does not know.
     if (run.watches.containsKey(name) || run.model.capacities.containsKey(name)) {
       return;
     }
     AsyncKeyspace keyspace = run.kv().keyspace(name).async();
-    List<CompletableFuture<?>> results = new ArrayList<>();
-    calls.forEach(call -> results.add(call.onStore.apply(keyspace)));
-    for (int i = 0; i < calls.size(); i++) {
-      CompletableFuture<?> result = results.get(i);
-      run.check(calls.get(i).onModel, () -> run.stack.await(result));
+    List<Sent> sent =
+        calls.stream().map(call -> new Sent(call, call.onStore.apply(keyspace))).toList();
+    // A later capacity evicts by age, so the model applies the puts in the store's order.
+    for (Sent each : sent.stream().sorted(Comparator.comparing(it -> it.version(run))).toList()) {
+      run.check(each.call.onModel, () -> run.stack.await(each.result));
+    }
+  }
+
+  private record Sent(Call call, CompletableFuture<?> result) {
+    /** Waits for the call, and returns its version, or the lowest if it is no successful put. */
+    Version version(Run run) {
+      return run.stack.await(
+          result.handle(
+              (value, failure) -> value instanceof Version put ? put : new Version(0, 0)));
     }
   }
 }
