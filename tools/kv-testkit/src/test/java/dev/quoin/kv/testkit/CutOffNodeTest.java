@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CutOffNodeTest {
   private static final Bytes KEY = Bytes.utf8("key");
   private static final int READERS = 20;
+  private static final int READS = 40;
   private static final Duration BOUND = Duration.ofSeconds(2);
 
   @ParameterizedTest
@@ -79,16 +80,19 @@ class CutOffNodeTest {
     }
   }
 
-  /** The client spreads concurrent reads over all replicas. */
+  /** The client spreads its requests over all replicas. Concurrent reads may share a request. */
   private static List<String> readConcurrently(
       VirtualCluster cluster, Keyspace keyspace, Consistency consistency) {
     List<String> values = new CopyOnWriteArrayList<>();
     for (int reader = 0; reader < READERS; reader++) {
       cluster.thread(
           consistency + " reader " + reader,
-          () ->
+          () -> {
+            for (int read = 0; read < READS; read++) {
               values.add(
-                  keyspace.get(KEY, ReadOptions.of(consistency)).orElseThrow().value().toUtf8()));
+                  keyspace.get(KEY, ReadOptions.of(consistency)).orElseThrow().value().toUtf8());
+            }
+          });
     }
     cluster.join();
     return values;
