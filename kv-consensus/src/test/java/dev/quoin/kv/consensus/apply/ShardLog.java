@@ -7,8 +7,10 @@ import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.CopyPage;
 import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.ShardRole;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.message.Response;
 import java.util.ArrayDeque;
@@ -56,8 +58,7 @@ final class ShardLog implements Supplier<Bytes> {
       for (int i = 0; i < 8; i++) {
         parent.apply(List.of(log.get()));
       }
-      parent.apply(
-          List.of(log.encode(List.of(Submission.of(new Command.SetRole(1, ShardRole.TRACKING))))));
+      log.startTracking(parent);
       waiting.add(Submission.of(new Command.ResumeFill(1)));
       CopyPage page = new CopyPage(List.of(), CopyPage.Position.START, false, 0);
       for (int step = 1; !page.isLast(); step++) {
@@ -77,6 +78,21 @@ final class ShardLog implements Supplier<Bytes> {
       }
       waiting.addAll(
           Collections.nCopies(6, Submission.of(new Command.SetRole(1, ShardRole.SERVING))));
+    }
+  }
+
+  /** A parent declines to track changes while a prepared transaction would then be too large. */
+  private void startTracking(RaftShard parent) {
+    Submission track = Submission.of(new Command.SetRole(1, ShardRole.TRACKING));
+    if (parent
+        .apply(List.of(encode(List.of(track))))
+        .equals(List.of(List.of(new Result.Locked())))) {
+      List<Submission> retry = new ArrayList<>();
+      for (TransactionId id : parent.state.preparedBefore(Long.MAX_VALUE).keySet()) {
+        retry.add(Submission.of(new Command.Resolve(id, 0)));
+      }
+      retry.add(track);
+      parent.apply(List.of(encode(retry)));
     }
   }
 
