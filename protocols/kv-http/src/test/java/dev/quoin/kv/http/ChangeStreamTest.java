@@ -49,14 +49,28 @@ final class ChangeStreamTest {
   @Test
   @Tag("integration")
   void eventStreamAppliesBackpressureForASlowReader() throws Exception {
+    FakeClock clock = new FakeClock(Platform.system().clock());
+    AtomicInteger probes = new AtomicInteger();
     RequestHandler handler =
-        (context, request, responder) -> responder.answer(change(VALUE_BYTES), true);
-    try (Listener listener = HttpTransport.server().listen(ANY_PORT, handler);
+        (context, request, responder) -> {
+          if (request instanceof Request.Watch) {
+            clock.advance(Duration.ofMillis(300));
+            responder.answer(change(VALUE_BYTES), true);
+          } else {
+            // A stream that lasts also probes its shards.
+            probes.incrementAndGet();
+            responder.fail(KvException.notApplied(ErrorCode.UNSUPPORTED, "no probes"));
+          }
+        };
+    HttpOptions options =
+        HttpOptions.builder().platform(Platform.system().withClock(clock)).build();
+    try (Listener listener = HttpTransport.server(options).listen(ANY_PORT, handler);
         EventReader reader = new EventReader(listener.endpoint().port(), TARGET)) {
       for (int received = 1; received <= 50; received++) {
         assertThat(reader.change().get("version").asText()).isEqualTo(received + ".0");
         assertThat(polls.get()).isBetween(received, received + MAX_AHEAD);
       }
+      assertThat(probes.get()).isPositive();
     }
   }
 

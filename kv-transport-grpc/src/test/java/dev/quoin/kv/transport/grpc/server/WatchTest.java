@@ -133,8 +133,12 @@ final class WatchTest {
   @Test
   void watchFetchesChangesOnlyAsFastAsTheClientReads() throws Exception {
     RequestHandler node =
-        (context, request, responder) ->
+        (context, request, responder) -> {
+          // A stream that lasts also probes its shards, which must not use up a change.
+          if (request instanceof Request.Watch) {
             responder.answer(changes(polls.incrementAndGet() * 2 - 1, 1, VALUE_BYTES), true);
+          }
+        };
     try (Listener listener = GrpcTransport.server().listen(ANY_PORT, node);
         ForeignClient client = new ForeignClient(listener.endpoint())) {
       Iterator<WatchResponse> stream = watch(client, WatchRequest.getDefaultInstance());
