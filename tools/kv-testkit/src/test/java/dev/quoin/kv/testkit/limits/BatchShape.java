@@ -57,11 +57,13 @@ record BatchShape(Write write, int keyBytes) {
     int stored = ENGINE_BYTES.get(setup.engine().name()) / storedBytes(setup);
     int logged = (32 * MIB - fixedBytes) / encodedBytes(28, 36, 36);
     int changes = 24 * MIB / ((keyBytes + 64) * select(1, 2, 1));
+    // The nodes run in this JVM.
+    int heapKib = Math.toIntExact(Runtime.getRuntime().maxMemory() / KIB);
     return switch (setup.kind()) {
       case EMBEDDED -> engine;
-      case STANDALONE -> Math.min(request, engine);
-      case RAFT -> Math.min(command, Math.min(stored, changes));
-      case EVENTUAL -> Math.min(request, Math.min(stored, logged));
+      case STANDALONE -> Math.min(2 * heapKib, Math.min(request, engine));
+      case RAFT -> Math.min(Math.min(heapKib, command), Math.min(stored, changes));
+      case EVENTUAL -> Math.min(Math.min(heapKib, request), Math.min(stored, logged));
     };
   }
 
