@@ -36,7 +36,8 @@ public enum Release {
   THIRD("a6c9b045", 10),
   FOURTH("f9ee20d7", 11),
   FIFTH("63bbb00e", 13),
-  SIXTH("74a8bc88", 16);
+  SIXTH("74a8bc88", 16),
+  SEVENTH("1917e7f0", 18);
 
   static final Release LATEST = values()[values().length - 1];
 

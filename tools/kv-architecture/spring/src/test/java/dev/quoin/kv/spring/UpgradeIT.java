@@ -33,7 +33,9 @@ class UpgradeIT {
     "63bbb00e,format=java",
     "63bbb00e,format=json",
     "74a8bc88,format=java",
-    "74a8bc88,format=json"
+    "74a8bc88,format=json",
+    "1917e7f0,format=java",
+    "1917e7f0,format=json"
   })
   void upgradedInstanceSharesEntriesSessionsAndLocksWithAnOldOne(
       String release, String cacheSetting, @TempDir Path data) throws Exception {
