@@ -42,17 +42,13 @@ final class TestTiersTest {
           "MmapCrashTckTest",
           "MmapPowerLossTckTest",
           "MmapFullDiskTest",
-          "MmapAgingTest",
           "RocksEngineTckTest",
           "RocksEngineCrashTest",
           "RocksPowerLossTest",
-          "RocksFullDiskTest",
           "LmdbEngineTckTest",
           "LmdbEngineCrashTest",
           "LmdbPowerLossTest",
-          "LmdbFullDiskTest",
           "ClusterKvTckTest",
-          "ClusterReplicationTest",
           // The cluster directory of the latest release.
           "ReleasedStoresTest.clusterAndBackupWrittenByTheLatestReleaseLoadWithDataAndExpiryIntact",
           // These are refused before anything starts.

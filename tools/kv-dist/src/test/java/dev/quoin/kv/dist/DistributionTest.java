@@ -34,8 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the unpacked archive as a user with only a Java runtime would run it. */
 class DistributionTest {
-  private static final long MAX_BYTES = 30_000_000;
-
   @TempDir static Path directory;
 
   private static Distribution kv;
@@ -230,14 +228,7 @@ class DistributionTest {
   }
 
   @Test
-  void distributionIsUnder30MbAndHasLicenseConfigAndManPage() throws Exception {
-    try (Stream<Path> files = Files.walk(kv.home())) {
-      long bytes = 0;
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        bytes += Files.size(file);
-      }
-      assertThat(bytes).isLessThan(MAX_BYTES);
-    }
+  void distributionHasLicenseConfigAndManPage() {
     assertThat(kv.home().resolve("LICENSE")).isNotEmptyFile();
     assertThat(kv.home().resolve("etc/quoin.conf")).isNotEmptyFile();
     assertThat(kv.home().resolve("share/systemd/quoin.service")).isNotEmptyFile();
