@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HeapSpikeTest {
   private static final int SPIKES = 20;
   private static final Duration RECOVERY = Duration.ofSeconds(30);
+  private static final long FULL_NANOS = Duration.ofSeconds(2).toNanos();
 
   private static volatile Object @Nullable [] rows;
 
@@ -93,6 +94,7 @@ class HeapSpikeTest {
       keyspace.put(utf8("warm"), utf8("up"));
       long threads = dedicatedThreads();
       long files = openFiles();
+      int restarts = 0;
       for (int spike = 1; spike <= SPIKES; spike++) {
         Node before = member.node();
         spike();
@@ -101,6 +103,7 @@ class HeapSpikeTest {
         member.awaitCluster(RECOVERY);
         keyspace.withTimeout(RECOVERY).put(key, key);
         awaitOwnReplica(member, began, key);
+        restarts += before.equals(member.node()) ? 0 : 1;
         System.out.printf(
             "spike %s: ready after %s ms, restarted: %s, %s threads, %s files%n",
             spike,
@@ -111,6 +114,7 @@ class HeapSpikeTest {
       }
       isDone.set(true);
 
+      assertThat(restarts).as("spikes that have stopped the node").isPositive();
       assertThat(load.get(1, TimeUnit.MINUTES))
           .isNotEmpty()
           .allMatch(key -> keyspace.get(key).isPresent());
@@ -149,18 +153,29 @@ class HeapSpikeTest {
     }
   }
 
+  /**
+   * Fills the heap, and keeps it full for {@link #FULL_NANOS}. Without that limit, a spike has no
+   * certain end: each full collection frees some garbage of other threads, and so makes room for a
+   * few more rows, often hundreds of times in a row.
+   */
   private static void spike() {
-    for (int size = 1 << 16; size >= 16; size /= 16) {
-      try {
-        while (true) {
-          rows = new Object[] {rows, new byte[size]};
-        }
-      } catch (OutOfMemoryError full) {
-        LockSupport.parkNanos(100_000_000);
-      }
+    addRowsUntilFull(1 << 16, System.nanoTime() + RECOVERY.toNanos());
+    long endNanos = System.nanoTime() + FULL_NANOS;
+    for (int size = 1 << 12; size >= 16; size /= 16) {
+      addRowsUntilFull(size, endNanos);
     }
-    LockSupport.parkNanos(300_000_000);
+    LockSupport.parkNanos(endNanos - System.nanoTime());
     rows = null;
+  }
+
+  private static void addRowsUntilFull(int size, long endNanos) {
+    try {
+      while (System.nanoTime() - endNanos < 0) {
+        rows = new Object[] {rows, new byte[size]};
+      }
+    } catch (OutOfMemoryError full) {
+      // Smaller rows may still fit.
+    }
   }
 
   /** Omits the workers, which end by themselves when they are idle. */
