@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  * work together in one cluster, with TLS, peer TLS and users.
  */
 @Tag("integration")
+@Tag("compatibility")
 class MixedClusterTest {
 
   private static final int NODES = 3;
@@ -169,6 +170,7 @@ class MixedClusterTest {
       startOld(node);
     }
     try (KvClient kv = connect()) {
+      poll(() -> failureOfLogin(kv), Optional::isEmpty);
       awaitHealthyOldCluster(kv);
       Path output = directory.resolve("load.log");
       Process oldLoad =
@@ -223,6 +225,18 @@ class MixedClusterTest {
       } finally {
         oldLoad.destroyForcibly();
       }
+    }
+  }
+
+  /**
+   * A new cluster of previews 2 to 4 calls the password wrong until it has created its first user.
+   */
+  private static Optional<KvException> failureOfLogin(KvClient kv) {
+    try {
+      UpgradeStatus.of(kv.admin());
+      return Optional.empty();
+    } catch (KvException e) {
+      return Optional.of(e);
     }
   }
 
