@@ -427,6 +427,7 @@ final class BackupTest extends BackupFixture {
 
   /** The resource holds a full backup, an incremental one, and later archived changes. */
   @Test
+  @Tag("compatibility")
   void backupsInFormatVersion1CanBeRestoredAndExtendedIncrementally() throws IOException {
     Path released = Path.of("src/test/resources/format-1");
     try (Stream<Path> all = Files.walk(released)) {

@@ -11,6 +11,7 @@ import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.internal.SeedSearch;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -22,7 +23,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
  */
 class StateMachinesTest {
   private static final int MAX_EXTRA_SEEDS = 5_000;
+  private static final int SMALL_LOGS_PER_SEED = 10;
 
   /** A log, and the result of each entry. */
   private record Run(List<Bytes> log, List<Object> results) {}
@@ -43,7 +44,7 @@ class StateMachinesTest {
 
   @Test
   void raftShardsAgreeOnEveryCommand() {
-    search(700, false, this::compareRaftShards);
+    search(700, this::compareRaftShards);
 
     assertThat(executed)
         .as("add a new command to ShardCommands")
@@ -53,12 +54,12 @@ class StateMachinesTest {
 
   @Test
   void eventualShardsAgree() {
-    search(300, false, StateMachinesTest::compareEventualShards);
+    search(300, StateMachinesTest::compareEventualShards);
   }
 
   @Test
   void catalogsAgreeOnEveryCommand() {
-    search(500, false, this::compareCatalogs);
+    search(500, this::compareCatalogs);
     // The last steps of a split or move take effect in few seeds, so look further for those missed.
     for (int seed = 0;
         seed < MAX_EXTRA_SEEDS && !executed.containsAll(commandsIn(CatalogCommand.class));
@@ -71,16 +72,19 @@ class StateMachinesTest {
         .containsAll(commandsIn(CatalogCommand.class));
   }
 
-  @Test
-  @Tag("campaign")
-  void raftShardsAgreeOnTheLargestEntries() {
-    search(40, true, this::compareRaftShards);
-  }
-
-  @Test
-  @Tag("campaign")
-  void eventualShardsAgreeOnTheLargestEntries() {
-    search(4, true, StateMachinesTest::compareEventualShards);
+  @SeedSearch(seeds = 40)
+  void replicasAgreeInManySeeds(long seed) {
+    // Most of the time goes into the largest entries, especially those of an eventual shard.
+    for (int i = 0; i < SMALL_LOGS_PER_SEED; i++) {
+      long own = seed * SMALL_LOGS_PER_SEED + i;
+      compareRaftShards(new Choices(own, false));
+      compareEventualShards(new Choices(own, false));
+      compareCatalogs(new Choices(own, false));
+    }
+    compareRaftShards(new Choices(seed, true));
+    if (seed % 10 == 0) {
+      compareEventualShards(new Choices(seed, true));
+    }
   }
 
   private static List<Class<?>> commandsIn(Class<?> type) {
@@ -91,11 +95,11 @@ class StateMachinesTest {
         .toList();
   }
 
-  private static void search(int seeds, boolean isLarge, Consumer<Choices> comparison) {
+  private static void search(int seeds, Consumer<Choices> comparison) {
     long first = Seeds.next("state machines");
     for (int i = 0; i < Seeds.rounds(seeds); i++) {
       try {
-        comparison.accept(new Choices(first + i, isLarge));
+        comparison.accept(new Choices(first + i, false));
       } catch (RuntimeException | AssertionError e) {
         throw new AssertionError(
             "round %s failed; repeat it with -Dquoin.tck.seed=%s".formatted(i, first + i), e);

@@ -18,10 +18,12 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Checks that the conformance kit notices faults that are put into the default consensus. */
+@Tag("mutants")
 class ConsensusMutantsTest {
   /** Replaces one method of an object. */
   private interface Replacement {

@@ -21,11 +21,13 @@ import dev.quoin.kv.storage.mmap.log.MmapLogOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Calls deprecated names, which no other code uses. */
 @SuppressWarnings("deprecation")
+@Tag("compatibility")
 final class DeprecatedNamesTest {
   @Test
   void deprecatedConstantsKeepTheirValues() {

@@ -10,12 +10,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Compares the public API, commands and settings with {@code surface.txt}. Removing a line breaks
  * users. CONTRIBUTING.md has the commands that add new lines.
  */
+@Tag("compatibility")
 final class SurfaceTest {
   private static final Path LISTING = Path.of("surface.txt");
 

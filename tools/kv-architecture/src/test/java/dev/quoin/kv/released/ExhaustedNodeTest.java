@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node that preview 6 left out of heap starts with the same heap, and has lost nothing. */
 @Tag("integration")
+@Tag("compatibility")
 class ExhaustedNodeTest {
   private static final List<String> FLAGS =
       List.of(

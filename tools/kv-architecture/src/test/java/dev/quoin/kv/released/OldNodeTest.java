@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node of an earlier build rejects newer features without applying part of them. */
 @Tag("campaign")
+@Tag("compatibility")
 final class OldNodeTest {
   private static final Release RELEASE = Release.FIRST;
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests an application that upgrades Quoin but keeps the MicroRaft of an earlier release. */
 @Tag("integration")
+@Tag("compatibility")
 final class ReleasedMicroRaftTest {
   /** The build copies this jar. */
   private static final String MICRORAFT = "target/released/microraft-0.7.jar";

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A directory on which preview 5 stops at every start opens with all acknowledged writes. */
 @Tag("campaign")
+@Tag("compatibility")
 final class StoppedClusterTest {
   private static final String DEFAULT = Kv.DEFAULT_KEYSPACE;
   private static final Bytes LARGE = utf8("large");

@@ -15,6 +15,7 @@ import org.junit.platform.engine.DiscoverySelector;
 
 /** Runs the storage kit on defective engines. A surviving mutant reveals an untested rule. */
 @Tag("campaign")
+@Tag("mutants")
 class MutantsTest {
   /** Some defects appear only under a particular thread interleaving. */
   private static final int ATTEMPTS = 10;

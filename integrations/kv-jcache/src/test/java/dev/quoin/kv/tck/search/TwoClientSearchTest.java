@@ -1,13 +1,13 @@
 package dev.quoin.kv.tck.search;
 
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.internal.SeedSearch;
 import dev.quoin.kv.tck.search.TwoClientStack.Client;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,9 +51,8 @@ class TwoClientSearchTest {
     search(Seeds.next("programs of two clients"), FEW);
   }
 
-  @Tag("campaign")
-  @Test
-  void manyProgramsMatchTheModel() {
-    search(Seeds.next("programs of two clients") + FEW, Seeds.rounds(60));
+  @SeedSearch(seeds = 60)
+  void manyProgramsMatchTheModel(long seed) {
+    search(seed, 1);
   }
 }

@@ -1,9 +1,11 @@
 package dev.quoin.kv.consensus.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.quoin.kv.consensus.raft.simulation.RandomRun.Coverage;
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.internal.SeedSearch;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -14,9 +16,7 @@ class RandomFaultsTest {
   @Test
   void groupStaysSafeUnderRandomFaultsAndRecovers() {
     long first = Seeds.next("one Raft group");
-    // A scaled-down build runs 120 seeds rather than a fifth of the full run, to stay near 5 s.
-    boolean isFull = Double.parseDouble(System.getProperty("quoin.tck.scale", "1")) >= 1;
-    int seeds = Seeds.rounds(isFull ? 1_250 : 600);
+    int seeds = Seeds.rounds(600);
     Coverage total = Coverage.NONE;
     for (int i = 0; i < seeds; i++) {
       long seed = first + i;
@@ -33,8 +33,12 @@ class RandomFaultsTest {
     }
   }
 
-  private static void assertExercised(Coverage total, int seeds) {
+  @SeedSearch(seeds = 1_250)
+  void groupStaysSafeInManySeeds(long seed) {
+    assertThatCode(() -> RandomRun.run(seed)).doesNotThrowAnyException();
+  }
 
+  private static void assertExercised(Coverage total, int seeds) {
     assertThat(total.commits()).isGreaterThan(100L * seeds);
     assertThat(total.reads()).isGreaterThan(30 * seeds);
     assertThat(total.sharedReads()).isGreaterThan(30 * seeds);

@@ -14,6 +14,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** Checks that the conformance kit detects each deliberately broken log. */
 @Tag("campaign")
+@Tag("mutants")
 class LogMutantsTest {
   @ParameterizedTest
   @EnumSource(LogMutation.class)

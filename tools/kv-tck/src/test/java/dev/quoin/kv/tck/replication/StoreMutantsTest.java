@@ -13,6 +13,7 @@ import org.junit.platform.engine.DiscoverySelector;
 
 /** Runs the replication kit on defective stores, and checks that the named tests fail. */
 @Tag("campaign")
+@Tag("mutants")
 class StoreMutantsTest {
   private static final String TIMEOUT = "quoin.tck.patience";
 

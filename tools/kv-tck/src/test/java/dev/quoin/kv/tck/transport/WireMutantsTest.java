@@ -15,6 +15,7 @@ import org.junit.platform.engine.DiscoverySelector;
 
 /** Runs the transport kit on defective transports. A surviving mutant reveals an untested rule. */
 @Tag("campaign")
+@Tag("mutants")
 class WireMutantsTest {
   private static final String TIMEOUT = "quoin.tck.patience";
 
