@@ -117,6 +117,26 @@ final class SimulationMutants {
     return all;
   }
 
+  /** Returns the mutants that return right results, and that only the ordinary service detects. */
+  static Map<String, SimulationOptions> ofResources() {
+    SimulationOptions base = SimulationOptions.defaults();
+    Map<String, SimulationOptions> all = new LinkedHashMap<>();
+    all.put("tombstones are never purged", batches(base, "delete", keepingVisits()));
+    all.put(
+        "the log is never compacted", log(base, Map.of("dropBefore", (original, none) -> null)));
+    return all;
+  }
+
+  /**
+   * An eventual replica deletes a row only to purge it. Only the keys of visits begin with a tag.
+   */
+  private static Interceptor keepingVisits() {
+    return (original, arguments) ->
+        ((Bytes) Objects.requireNonNull(arguments[1])).toUtf8().matches("\\{\\d+}\\d+")
+            ? null
+            : original.call(arguments);
+  }
+
   /** Postpones only the snapshots of clients, not those of transfers or comparisons. */
   private static Map<String, Interceptor> lateSnapshots() {
     return Map.of(
@@ -182,8 +202,7 @@ final class SimulationMutants {
             Proxies.intercept(PhysicalLog.class, real.open(directory, platform), methods));
   }
 
-  private static SimulationOptions engine(
-      SimulationOptions base, Map<String, Interceptor> methods) {
+  static SimulationOptions engine(SimulationOptions base, Map<String, Interceptor> methods) {
     StorageEngineFactory real = new MmapEngineFactory();
     Interceptor open =
         (original, arguments) ->
@@ -196,11 +215,17 @@ final class SimulationMutants {
 
   /** Intercepts the puts of write batches. */
   private static SimulationOptions batches(SimulationOptions base, Interceptor put) {
+    return batches(base, "put", put);
+  }
+
+  private static SimulationOptions batches(
+      SimulationOptions base, String method, Interceptor interceptor) {
     Map<Object, Object> real = Collections.synchronizedMap(new IdentityHashMap<>());
     Interceptor make =
         (original, arguments) -> {
           WriteBatch batch = (WriteBatch) Objects.requireNonNull(original.call(arguments));
-          WriteBatch changed = Proxies.intercept(WriteBatch.class, batch, Map.of("put", put));
+          WriteBatch changed =
+              Proxies.intercept(WriteBatch.class, batch, Map.of(method, interceptor));
           real.put(changed, batch);
           return changed;
         };

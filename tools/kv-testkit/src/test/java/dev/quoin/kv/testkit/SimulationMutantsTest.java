@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.testkit.simulation.Simulation;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("campaign")
+@Tag("mutants")
 class SimulationMutantsTest {
   private static final int SEEDS = 200;
   private static final Duration LENGTH = Duration.ofSeconds(5);
@@ -36,6 +39,17 @@ class SimulationMutantsTest {
     check(mutant, new Simulation(options, LENGTH).clients(0, 4));
   }
 
+  static Iterable<String> mutantsOfResources() {
+    return SimulationMutants.ofResources().keySet();
+  }
+
+  @ParameterizedTest
+  @MethodSource("mutantsOfResources")
+  void ordinaryServiceDetectsEachLeak(String mutant) {
+    SimulationOptions options = SimulationMutants.ofResources().get(mutant);
+    check(mutant, new Simulation(options, LENGTH).scenario("ordinary"));
+  }
+
   @Test
   void clusterSimulationDetectsAWriteOutcomeWronglyGuessedFromItsErrorCode() {
     SimulationOptions options = SimulationTest.WIDE.door(SimulationMutants::inferringOutcomes);
@@ -43,15 +57,26 @@ class SimulationMutantsTest {
   }
 
   private static void check(String mutant, Simulation simulation) {
-    for (int seed = 1; seed <= SEEDS; seed++) {
-      try {
-        simulation.run(seed);
-      } catch (AssertionError e) {
-        String[] lines = String.valueOf(e.getMessage()).split("\n", 2);
-        System.out.printf("[simulation] %s: caught by %s%n", mutant, lines[0]);
-        return;
-      }
+    MutantSeeds seeds = new MutantSeeds();
+    long last = seeds.of(mutant);
+    OptionalLong catching =
+        LongStream.concat(LongStream.of(last), LongStream.rangeClosed(1, SEEDS))
+            .distinct()
+            .filter(seed -> catches(mutant, simulation, seed))
+            .findFirst();
+
+    assertThat(catching).as("a seed up to %d that catches \"%s\"", SEEDS, mutant).isPresent();
+    seeds.record(mutant, catching.getAsLong());
+  }
+
+  private static boolean catches(String mutant, Simulation simulation, long seed) {
+    try {
+      simulation.run(seed);
+      return false;
+    } catch (AssertionError e) {
+      String[] lines = String.valueOf(e.getMessage()).split("\n", 2);
+      System.out.printf("[simulation] %s: caught by %s%n", mutant, lines[0]);
+      return true;
     }
-    assertThat(mutant).as("mutant that survived %d seeds", SEEDS).isNull();
   }
 }

@@ -8,16 +8,21 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.storage.lmdb.LmdbEngineFactory;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.testkit.simulation.Simulation;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.VirtualCluster;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs whole simulated clusters under random faults. */
 class SimulationTest {
@@ -26,31 +31,63 @@ class SimulationTest {
   /** A cluster in which a fault often stops only some of the shards. */
   static final SimulationOptions WIDE = SimulationOptions.defaults().nodes(5).shards(4);
 
-  @Test
-  @Tag("campaign")
-  void sameSeedProducesAnIdenticalSimulationRun() {
-    Simulation simulation = new Simulation(SimulationOptions.defaults(), LENGTH);
+  @ParameterizedTest
+  @MethodSource("dev.quoin.kv.testkit.simulation.Simulation#scenarios")
+  @Tag("integration")
+  void scenarioRepeatsItsSeedAndUsesTheOptions(String scenario) {
+    Set<String> used = new HashSet<>();
+    SimulationOptions observed =
+        SimulationMutants.engine(
+                SimulationMutants.log(
+                    SimulationOptions.defaults(), Map.of("sync", noting("log", used))),
+                Map.of("write", noting("engine", used)))
+            .door(
+                handler ->
+                    (context, request, responder) -> {
+                      used.add("door");
+                      handler.handle(context, request, responder);
+                    });
+    Simulation simulation = new Simulation(observed, LENGTH).scenario(scenario);
     long seed = Seeds.next("a repeated run");
+
     Simulation.Outcome first = simulation.run(seed);
+
+    assertThat(first.calls()).isPositive();
+    assertThat(used).containsExactlyInAnyOrder("log", "engine", "door");
     assertThat(simulation.run(seed)).isEqualTo(first);
-    assertThat(simulation.run(seed + 1).digest()).isNotEqualTo(first.digest());
+    // Flipping one bit turns the users on or off.
+    assertThat(simulation.run(seed ^ 2).digest()).isNotEqualTo(first.digest());
+  }
+
+  private static Proxies.Interceptor noting(String part, Set<String> used) {
+    return (original, arguments) -> {
+      used.add(part);
+      return original.call(arguments);
+    };
+  }
+
+  @Test
+  void unknownScenarioIsRejectedWithTheKnownNames() {
+    assertThatThrownBy(
+            () -> new Simulation(SimulationOptions.defaults(), LENGTH).scenario("Repair"))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("Repair", "faults, ordinary", "sick-replica");
+  }
+
+  @Test
+  void scenarioThatChangesMmapFilesRejectsAnotherEngine() {
+    SimulationOptions options = SimulationOptions.defaults().engine(new LmdbEngineFactory());
+
+    assertThatThrownBy(() -> new Simulation(options, LENGTH).scenario("repair").run(1))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("needs the mmap engine");
   }
 
   @Test
   void clientHistoriesStayConsistentInAFewSeeds() {
-    runRandomFaults(3);
-  }
-
-  @Test
-  @Tag("campaign")
-  void clientHistoriesStayConsistentUnderRandomFaults() {
-    runRandomFaults(Seeds.rounds(30));
-  }
-
-  private static void runRandomFaults(int seeds) {
     long seed = Seeds.next("a simulated cluster");
     Simulation simulation = new Simulation(SimulationOptions.defaults(), LENGTH).shards(1, 4);
-    LongStream.range(0, seeds).parallel().forEach(i -> simulation.run(seed + i));
+    LongStream.range(0, 3).parallel().forEach(i -> simulation.run(seed + i));
   }
 
   @Test

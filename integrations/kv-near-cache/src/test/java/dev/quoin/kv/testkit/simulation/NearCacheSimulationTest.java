@@ -19,6 +19,7 @@ import dev.quoin.kv.spi.internal.cache.CallObserver;
 import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.tck.internal.SeedSearch;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -35,7 +36,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -156,8 +156,8 @@ class NearCacheSimulationTest {
     }
   }
 
-  private static Scenario faults() {
-    return new Scenario(
+  private static Mix faults() {
+    return new Mix(
         2,
         NodeLimits.TIGHT,
         MembershipChange.of(0),
@@ -177,7 +177,8 @@ class NearCacheSimulationTest {
         RequestFaults.Plan.NONE,
         RequestFaults.Plan.NONE,
         Duration.ofSeconds(1),
-        0);
+        0,
+        List.of());
   }
 
   private static void run(long seed, UnaryOperator<Keyspace> mutation) {
@@ -208,13 +209,7 @@ class NearCacheSimulationTest {
     run(1, UnaryOperator.identity());
   }
 
-  static LongStream seeds() {
-    return LongStream.rangeClosed(2, Long.getLong("quoin.near.seeds", 20));
-  }
-
-  @Tag("campaign")
-  @ParameterizedTest
-  @MethodSource("seeds")
+  @SeedSearch(seeds = 20)
   void boundHoldsInManySeeds(long seed) {
     run(seed, UnaryOperator.identity());
   }
@@ -293,6 +288,7 @@ class NearCacheSimulationTest {
   }
 
   @Tag("campaign")
+  @Tag("mutants")
   @ParameterizedTest
   @ValueSource(strings = {"confirmation", "placeholders"})
   void mutantIsFound(String missing) {

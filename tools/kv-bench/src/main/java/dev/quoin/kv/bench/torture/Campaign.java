@@ -6,22 +6,25 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates a range of seeds on several threads. Saves violations and progress in a directory, so
- * that an interrupted campaign resumes where it stopped. The seeds that had failed run again, and
- * so does a campaign that had finished.
+ * Simulates a range of seeds on several threads, each seed in one scenario. Saves violations and
+ * progress in a directory, so that an interrupted campaign resumes where it stopped. The seeds that
+ * had failed run again, and so does a campaign that had finished.
  */
 final class Campaign {
   private static final long PROGRESS_SECONDS = 5;
@@ -32,7 +35,25 @@ final class Campaign {
    */
   private static final Logger NODES = Logger.getLogger("dev.quoin");
 
-  private final LongFunction<Simulation.Outcome> simulation;
+  /** Runs one seed of a scenario, and throws for a violation. */
+  interface Simulator {
+    Simulation.Outcome run(String scenario, long seed);
+  }
+
+  /**
+   * Which seeds run.
+   *
+   * @param end the seed after the last, or {@link Long#MAX_VALUE} if only the time limits them
+   * @param time how long seeds start. Each scenario gets one even after that
+   */
+  record Limits(long first, long end, @Nullable Duration time) {}
+
+  private final Simulator simulation;
+  private final Rotation rotation;
+  private final @Nullable Duration time;
+  private final String replayCommand;
+  private final Tally tally;
+  private final Set<String> started = new HashSet<>();
   private final Supplier<List<String>> unreached;
   private final long first;
   private final long end;
@@ -50,23 +71,26 @@ final class Campaign {
 
   private long nextUnclaimed;
   private long skipped;
-  private long finished;
-  private long calls;
-  private long faults;
-  private int violations;
+  private long beganNanos;
 
+  /** Creates a campaign. {@code replayCommand} lacks only the scenario and the seed. */
   Campaign(
-      LongFunction<Simulation.Outcome> simulation,
+      Simulator simulation,
       Supplier<List<String>> unreached,
-      long first,
-      long seeds,
+      Rotation rotation,
+      Limits limits,
+      String replayCommand,
       Path directory) {
     this.simulation = simulation;
     this.unreached = unreached;
-    this.first = first;
-    this.end = first + seeds;
+    this.rotation = rotation;
+    this.first = limits.first();
+    this.end = limits.end();
+    this.time = limits.time();
+    this.replayCommand = replayCommand;
+    this.tally = new Tally(rotation.scenarios());
     this.directory = directory;
-    this.progressFile = directory.resolve("from-seed-" + first);
+    this.progressFile = directory.resolve("from-seed-" + first + rotation.suffix());
   }
 
   /** Runs all seeds, prints a summary, and returns whether there were no violations. */
@@ -83,7 +107,7 @@ final class Campaign {
     if (next > first) {
       progress.accept("resuming from seed " + next + ", saved in " + progressFile);
     }
-    long beganNanos = System.nanoTime();
+    beganNanos = System.nanoTime();
     List<Thread> workers = new ArrayList<>();
     for (int i = 0; i < threads; i++) {
       Thread worker = new Thread(() -> work(progress), "simulation-" + i);
@@ -98,7 +122,7 @@ final class Campaign {
         if (saved <= end) {
           save();
         }
-        progress.accept(summary(beganNanos));
+        progress.accept(summary());
       }
     }
     List<String> gaps = unreached.get();
@@ -112,7 +136,9 @@ final class Campaign {
           "%s of the seeds passed in an earlier run; to repeat them, delete %s%n",
           skipped, progressFile);
     }
-    out.println(summary(beganNanos));
+    tally.print(out);
+    out.println(summary());
+    int violations = tally.violations();
     out.println(violations == 0 ? "no violation" : violations + " violations; see " + directory);
     out.flush();
     return violations == 0;
@@ -120,28 +146,31 @@ final class Campaign {
 
   private void work(Consumer<String> progress) {
     for (long seed = take(); seed < end; seed = take()) {
+      String scenario = rotation.scenarioOf(seed);
+      long began = System.nanoTime();
       try {
-        Simulation.Outcome outcome = simulation.apply(seed);
-        count(outcome);
+        Simulation.Outcome outcome = simulation.run(scenario, seed);
+        tally.passed(scenario, System.nanoTime() - began, outcome);
         advancePast(seed);
       } catch (RuntimeException | Error e) {
-        recordViolation(seed, e, progress);
+        String replay =
+            "%s --scenario %s --seed %s --seeds 1".formatted(replayCommand, scenario, seed);
+        tally.failed(scenario, System.nanoTime() - began, replay);
+        recordViolation(seed, e, replay, progress);
       }
     }
   }
 
+  /** Returns the next seed, or {@link #end} if there is none or the time is over. */
   private synchronized long take() {
-    Long retry = retries.pollFirst();
-    if (retry != null) {
-      return retry;
+    boolean isLate = time != null && System.nanoTime() - beganNanos > time.toNanos();
+    if (isLate && started.containsAll(rotation.scenarios())) {
+      return end;
     }
-    return nextUnclaimed < end ? nextUnclaimed++ : end;
-  }
-
-  private synchronized void count(Simulation.Outcome outcome) {
-    finished++;
-    calls += outcome.calls();
-    faults += outcome.faults();
+    Long retry = retries.pollFirst();
+    long seed = retry != null ? retry : nextUnclaimed < end ? nextUnclaimed++ : end;
+    started.add(rotation.scenarioOf(seed));
+    return seed;
   }
 
   private synchronized void advancePast(long seed) {
@@ -152,10 +181,11 @@ final class Campaign {
   }
 
   private Path report(long seed) {
-    return directory.resolve("seed-" + seed + ".txt");
+    return directory.resolve("seed-" + seed + rotation.suffix() + ".txt");
   }
 
-  private void recordViolation(long seed, Throwable violation, Consumer<String> progress) {
+  private void recordViolation(
+      long seed, Throwable violation, String replay, Consumer<String> progress) {
     Path report = report(seed);
     StringWriter trace = new StringWriter();
     violation.printStackTrace(new PrintWriter(trace));
@@ -167,29 +197,22 @@ final class Campaign {
       progress.accept("error: cannot write " + report + ": " + e);
     }
     progress.accept(
-        "seed %s: found a violation; see %s; to replay it, run: kv torture --simulated --seed %s --seeds 1"
-            .formatted(seed, report, seed));
-    synchronized (this) {
-      violations++;
-      finished++;
-    }
+        "seed %s: found a violation; see %s; to replay it, run: %s"
+            .formatted(seed, report, replay));
   }
 
   private synchronized void save() throws IOException {
     Files.writeString(progressFile, next + "\n");
   }
 
-  private synchronized String summary(long beganNanos) {
-
+  private synchronized String summary() {
     double minutes = (System.nanoTime() - beganNanos) / 60e9;
     return String.format(
         Locale.ROOT,
-        "%d of %d seeds, %.0f per minute; %d calls, %d faults, %d violations",
-        skipped + finished,
-        end - first,
-        finished / minutes,
-        calls,
-        faults,
-        violations);
+        "%d%s seeds, %.0f per minute; %s",
+        skipped + tally.runs(),
+        end == Long.MAX_VALUE ? "" : " of " + (end - first),
+        tally.runs() / minutes,
+        tally.totals());
   }
 }

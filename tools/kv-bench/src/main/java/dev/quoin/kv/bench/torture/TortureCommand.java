@@ -11,12 +11,15 @@ import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -42,7 +45,8 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
   @Option(
       names = "--minutes",
       converter = Quantities.InMinutes.class,
-      description = "Duration of a run with real processes, in minutes (default: 20).")
+      description =
+          "Duration of a run with real processes, in minutes (default: 20). With --simulated, the time during which seeds start.")
   double minutes = 20;
 
   @Option(
@@ -67,6 +71,23 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
   boolean simulated;
 
   @Option(
+      names = "--scenario",
+      split = ",",
+      paramLabel = "NAME",
+      completionCandidates = ScenarioNames.class,
+      description =
+          "Scenarios to simulate: ${COMPLETION-CANDIDATES}. The seeds take turns among them (default: all).")
+  List<String> scenarios = new ArrayList<>();
+
+  /** The values of {@code --scenario}. */
+  static final class ScenarioNames implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return Simulation.scenarios().iterator();
+    }
+  }
+
+  @Option(
       names = "--aging",
       description =
           "Write short-lived data in ten rounds with crashes, and check that disk, memory, threads and open files level off.")
@@ -80,13 +101,16 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
           "Random seed, or the first seed with --simulated (default: random; 1 with --simulated).")
   @Nullable Long seed;
 
-  @Option(names = "--seeds", description = "Number of seeds to simulate (default: 100).")
+  @Option(
+      names = "--seeds",
+      description = "Number of seeds to simulate (default: 100, or no limit with --minutes).")
   long seeds = 100;
 
   @Option(
       names = "--seconds",
       converter = Quantities.InSeconds.class,
-      description = "Simulated seconds of fault injection per seed (default: 5).")
+      description =
+          "Simulated seconds of fault injection per seed, in the scenario faults (default: 5).")
   double seconds = 5;
 
   @Option(
@@ -132,6 +156,7 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
     if (namespaces && (bank || simulated || smallDisk != null)) {
       throw usage("--namespaces cannot be combined with --bank, --simulated or --small-disk");
     }
+    check(simulated || scenarios.isEmpty(), "%s needs --simulated", "--scenario");
     checkAgingOptions();
     try {
       if (aging) {
@@ -215,8 +240,45 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
         first <= Long.MAX_VALUE - seeds,
         "--seed: %s (expected: <= " + (Long.MAX_VALUE - seeds) + ")",
         first);
-    Campaign campaign = new Campaign(simulation::run, simulation::unreached, first, seeds, data);
+    List<String> selected =
+        scenarios.isEmpty()
+            ? Simulation.scenarios()
+            : select("--scenario", scenarios, Simulation.scenarios());
+    Rotation rotation = new Rotation(Simulation.scenarios(), selected);
+    Campaign.Limits limits =
+        new Campaign.Limits(
+            first,
+            isGiven("--minutes") && !isGiven("--seeds") ? Long.MAX_VALUE : first + seeds,
+            isGiven("--minutes") ? Duration.ofMillis((long) (minutes * 60_000)) : null);
+    Campaign campaign =
+        new Campaign(
+            (scenario, each) -> simulation.scenario(scenario).run(each),
+            simulation::unreached,
+            rotation,
+            limits,
+            replayCommand(),
+            data);
     return campaign.run(threads, spec.commandLine().getOut(), this::progress);
+  }
+
+  private boolean isGiven(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
+  }
+
+  /** Returns the start of a command that simulates with the settings of this one. */
+  private String replayCommand() {
+    String properties =
+        System.getProperties().stringPropertyNames().stream()
+            .filter(name -> name.startsWith("quoin.simulation."))
+            .sorted()
+            .map(name -> "-D" + name + "=" + System.getProperty(name))
+            .collect(Collectors.joining(" "));
+    return (properties.isEmpty() ? "" : "KV_JAVA_OPTS='" + properties + "' ")
+        + System.getProperty("quoin.kv.command", "kv")
+        + " torture --simulated"
+        + (isGiven("--seconds")
+            ? " --seconds " + BigDecimal.valueOf(seconds).stripTrailingZeros().toPlainString()
+            : "");
   }
 
   private boolean torture() throws IOException, InterruptedException {

@@ -16,6 +16,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,8 +34,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs scheduled backups and retention, with seconds in place of days, through the events that
  * threaten them. After each, every moment that the product calls restorable must restore exactly.
- *
- * <p>This needs a cluster of its own, because a rollback undoes writes that other checks rely on.
  */
 final class BackupDrill implements AutoCloseable {
   enum Step {
@@ -74,14 +73,18 @@ final class BackupDrill implements AutoCloseable {
 
   private Duration clockError = Duration.ZERO;
 
-  static boolean runsIn(long seed) {
-    return Math.floorMod(seed, 5) == 0;
+  /** Runs the random steps of a seed. */
+  static Simulation.Outcome run(SimulationOptions options, long seed) {
+    try (BackupDrill drill = new BackupDrill(options, seed)) {
+      Step[] all = Step.values();
+      return drill.run(drill.random.ints(STEPS, 0, all.length).mapToObj(i -> all[i]).toList());
+    }
   }
 
-  BackupDrill(long seed) {
+  BackupDrill(SimulationOptions common, long seed) {
     this.seed = seed;
     this.random = new SplittableRandom(seed).split();
-    this.options = SimulationOptions.defaults().shards(random.nextInt(1, 3));
+    this.options = common.nodes(3).shards(random.nextInt(1, 3));
     Duration period = Duration.ofSeconds(random.nextInt(3) == 0 ? 600 : random.nextInt(1, 5));
     Retention retention =
         new Retention(random.nextInt(3), 0, 0, 0, Duration.ofSeconds(random.nextInt(1, 15)));
@@ -97,12 +100,6 @@ final class BackupDrill implements AutoCloseable {
       this.owner = fork(founded, ClusterDisks.of(founded));
     }
     this.client = owner.client();
-  }
-
-  /** Runs random steps. */
-  Simulation.Outcome run() {
-    return run(
-        random.ints(STEPS, 0, Step.values().length).mapToObj(i -> Step.values()[i]).toList());
   }
 
   /** Counts the exact restores as calls. Throws an {@link AssertionError} for a violation. */
@@ -226,7 +223,7 @@ final class BackupDrill implements AutoCloseable {
   }
 
   private void injectFaults() {
-    RandomFaults faults = new RandomFaults(owner, Scenario.of(random.nextLong(), 1, 1));
+    RandomFaults faults = new RandomFaults(owner, Mix.of(random.nextLong(), 1, 1));
     // A copy of a corrupted disk would stop a node that no fault explains.
     faults.assumeNoRedundancy();
     faults.begin();
@@ -350,7 +347,11 @@ final class BackupDrill implements AutoCloseable {
   }
 
   private void write() {
-    List<String> keyspaces = owner.catalog().keyspaces().keySet().stream().sorted().toList();
+    List<String> keyspaces =
+        owner.catalog().keyspaces().keySet().stream()
+            .filter(name -> !name.equals(Identity.ACCOUNTS))
+            .sorted()
+            .toList();
     for (int i = random.nextInt(3, 12); i > 0; i--) {
       write(keyspaces.get(random.nextInt(keyspaces.size())));
     }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * Takes one backup after another. Each must hold exactly those of the {@link Replayer}'s keys that
  * were written by its moment.
  */
-final class BackupTaker implements Runnable {
+final class BackupTaker implements Workload {
   private static final int MAX_PAUSE_MILLIS = 600;
 
   private final VirtualCluster cluster;
@@ -44,17 +44,25 @@ final class BackupTaker implements Runnable {
 
   BackupTaker(VirtualCluster cluster) {
     this.cluster = cluster;
-    World world = cluster.world();
-    this.random = world.random().split();
+    this.random = cluster.world().random().split();
     this.backup = Backup.of(cluster.client());
+    this.backups = newLocation(cluster.world());
+  }
+
+  /** Opens an empty location, which only an application thread may use. */
+  static Backups newLocation(World world) {
+    SplittableRandom random = world.random().split();
     SimulatedProcess process = new SimulatedProcess(world.time(), random.split(), world::defect);
     Platform platform = new Platform(process, process, random::nextLong, new CrashableFiles());
-    this.backups =
-        Backups.open(Backups.target("/backups", Map.of(), platform), platform, warning -> {});
+    return Backups.open(Backups.target("/backups", Map.of(), platform), platform, warning -> {});
   }
 
   @Override
-  public void run() {
+  public void begin() {
+    cluster.thread("backups", this::run);
+  }
+
+  private void run() {
     while (!ending) {
       cluster.run(Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)));
       tryToTake();
@@ -95,12 +103,22 @@ final class BackupTaker implements Runnable {
     return new Taken(written, restore.moment().toEpochMilli());
   }
 
-  /** Has the thread take a last backup and end. The writes must have stopped. */
-  void end() {
+  /** Has the thread take a last backup and end. The replayer must have ended. */
+  @Override
+  public void end() {
+    // Its last write ends within its timeout, but a write that a fault has delayed may follow.
+    cluster.run(Duration.ofSeconds(1));
+    cluster.until("the delayed calls to arrive", cluster.world().peerFaults()::isDrained);
     ending = true;
   }
 
-  void check(Map<Bytes, Bytes> contents) {
+  @Override
+  public int calls() {
+    return taken.size();
+  }
+
+  @Override
+  public void check(Map<Bytes, Bytes> contents) {
     Map<Bytes, Long> last = taken.get(taken.size() - 1).written();
     compare("the last backup", last.keySet(), contents.keySet().stream().filter(Replayer::isOwn));
     for (Taken each : taken) {

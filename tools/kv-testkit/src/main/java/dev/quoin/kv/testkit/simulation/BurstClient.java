@@ -30,8 +30,8 @@ final class BurstClient extends ClientLoop {
   private long acknowledged;
   private long inDoubt;
 
-  BurstClient(VirtualCluster cluster, Scenario scenario) {
-    super("burst", cluster, scenario);
+  BurstClient(VirtualCluster cluster, Mix mix) {
+    super("burst", cluster, mix);
   }
 
   @Override

@@ -33,8 +33,8 @@ final class CacheClient extends ClientLoop {
   private final Set<Bytes> inDoubt = new HashSet<>();
 
   /** Sets the capacity, which needs a cluster without faults. */
-  CacheClient(VirtualCluster cluster, Scenario scenario) {
-    super("cache", cluster, scenario);
+  CacheClient(VirtualCluster cluster, Mix mix) {
+    super("cache", cluster, mix);
     cluster.setUp(new Request.SetCapacity(KEYSPACE, Capacity.ofEntries(capacity)));
   }
 

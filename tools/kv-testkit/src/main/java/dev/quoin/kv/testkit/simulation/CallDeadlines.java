@@ -1,10 +1,17 @@
 package dev.quoin.kv.testkit.simulation;
 
+import dev.quoin.kv.Acknowledgement;
 import dev.quoin.kv.AsyncKeyspace;
+import dev.quoin.kv.DeleteOptions;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Scheduler;
+import dev.quoin.kv.testkit.simulation.CallFailures.Kind;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -42,8 +49,17 @@ record CallDeadlines(World world) {
     return call;
   }
 
-  /** Returns a view that checks every call. */
+  /** Returns a view that checks every call, and reports its failure to the world. */
   AsyncKeyspace checked(AsyncKeyspace keyspace) {
+    return checked(keyspace, false);
+  }
+
+  /** Like {@link #checked(AsyncKeyspace)}, for a keyspace of an eventual pool. */
+  AsyncKeyspace checkedEventual(AsyncKeyspace keyspace) {
+    return checked(keyspace, true);
+  }
+
+  private AsyncKeyspace checked(AsyncKeyspace keyspace, boolean isEventual) {
     InvocationHandler handler =
         (proxy, method, arguments) -> {
           Object result;
@@ -54,11 +70,35 @@ record CallDeadlines(World world) {
           }
           if (result instanceof CompletableFuture<?> call) {
             var unused = track(method.getName(), keyspace.timeout(), call);
+            boolean isUnrepeatable = isEventual && isUnrepeatable(method, arguments);
+            reportFailure(
+                "a call of %s on %s".formatted(method.getName(), keyspace.name()),
+                isUnrepeatable ? Kind.UNREPEATABLE_WRITE : Kind.OTHER,
+                call);
           }
-          return result instanceof AsyncKeyspace view ? checked(view) : result;
+          return result instanceof AsyncKeyspace view ? checked(view, isEventual) : result;
         };
     Class<?>[] types = {AsyncKeyspace.class};
     return (AsyncKeyspace) Proxy.newProxyInstance(types[0].getClassLoader(), types, handler);
+  }
+
+  private static boolean isUnrepeatable(Method method, Object[] arguments) {
+    Object last = arguments[arguments.length - 1];
+    return method.getName().equals("deleteRange")
+        || (last instanceof PutOptions put && put.acknowledgement() == Acknowledgement.STRONG)
+        || (last instanceof DeleteOptions delete
+            && delete.acknowledgement() == Acknowledgement.STRONG);
+  }
+
+  private void reportFailure(String what, Kind kind, CompletableFuture<?> call) {
+    long began = world.time().nanos();
+    var unused =
+        call.whenComplete(
+            (result, failure) -> {
+              if (failure != null && Futures.unwrap(failure) instanceof KvException cause) {
+                world.callFailed(new CallFailures.Failure(what, kind, began, cause));
+              }
+            });
   }
 
   private Scheduler.Cancellable alarm(String what, Duration timeout) {

@@ -8,25 +8,29 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.ReadView;
 import dev.quoin.kv.client.KvClientBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A client that repeats rounds of blocking calls on its own thread, and checks their results. */
 abstract class ClientLoop {
   private static final int MAX_PAUSE_MILLIS = 60;
+  private static final int ORDINARY_PAUSE_MILLIS = 1_500;
 
   /** The rounds that must succeed after the faults, so that no check passes on an empty run. */
   private static final int FINAL_ROUNDS = 3;
 
   final VirtualCluster cluster;
-  final Scenario scenario;
+  final Mix mix;
   final SplittableRandom random;
   final SimulatedKv kv;
 
@@ -35,21 +39,27 @@ abstract class ClientLoop {
 
   private final String name;
   private int rounds;
+  private boolean isInSnapshot;
+  private boolean hasStopped;
   private int roundsLeft = Integer.MAX_VALUE;
 
-  ClientLoop(String name, VirtualCluster cluster, Scenario scenario) {
+  ClientLoop(String name, VirtualCluster cluster, Mix mix) {
     this.name = name;
     this.cluster = cluster;
-    this.scenario = scenario;
+    this.mix = mix;
     this.random = cluster.world().random().split();
     // Clients of the Redis protocol and of HTTP have no read tokens.
-    boolean sendsReadTokens = random.nextInt(5) > 0;
+    boolean sendsReadTokens = mix.isOrdinary() || random.nextInt(5) > 0;
     this.ownWrites =
         ReadOptions.of(sendsReadTokens ? Consistency.SEQUENTIAL : Consistency.LINEARIZABLE);
+    this.kv = mix.isOrdinary() ? mix.sharedClient(random) : newClient(sendsReadTokens);
+  }
+
+  private SimulatedKv newClient(boolean sendsReadTokens) {
     KvClientBuilder client = cluster.builder(cluster.world().network().client(), sendsReadTokens);
     // A node forwards the writes of a client that has no session in its own session.
-    client.timeout(scenario.timeout()).sessions(random.nextInt(4) > 0);
-    this.kv = new SimulatedKv(client.build(), cluster);
+    client.timeout(mix.timeout()).sessions(random.nextInt(4) > 0);
+    return new SimulatedKv(client.build(), cluster);
   }
 
   /** Runs one round, which a failed call may cut short. No other round has the same id. */
@@ -62,12 +72,24 @@ abstract class ClientLoop {
   abstract List<String> keyspaces();
 
   final void begin() {
-    cluster.thread(name, this::run);
+    cluster.thread(
+        name,
+        () -> {
+          try {
+            run();
+          } catch (RuntimeException | AssertionError e) {
+            cluster.world().invariants().broken(name + " failed: " + e, e);
+          }
+          hasStopped = true;
+        });
   }
 
   private void run() {
+    int maxPauseMillis = mix.isOrdinary() ? ORDINARY_PAUSE_MILLIS : MAX_PAUSE_MILLIS;
     while (roundsLeft > 0) {
       String id = name + "-" + ++rounds;
+      long began = cluster.world().time().nanos();
+      isInSnapshot = false;
       try {
         round(id);
         roundsLeft--;
@@ -76,18 +98,33 @@ abstract class ClientLoop {
           throw e;
         }
         cluster.world().trace().say("%s fails: %s, %s".formatted(id, e.code(), e.outcome()));
+        CallFailures.Kind kind =
+            isInSnapshot ? CallFailures.Kind.SNAPSHOT : CallFailures.Kind.OTHER;
+        cluster.world().callFailed(new CallFailures.Failure("a call of " + id, kind, began, e));
       }
-      cluster.run(Duration.ofMillis(random.nextInt(1, MAX_PAUSE_MILLIS)));
+      cluster.run(Duration.ofMillis(random.nextInt(1, maxPauseMillis)));
     }
   }
 
   final void end() {
-    roundsLeft = FINAL_ROUNDS;
+    roundsLeft = Math.min(roundsLeft, FINAL_ROUNDS);
   }
 
   /** Returns whether only the rounds after the faults remain. */
   final boolean hasEnded() {
     return roundsLeft <= FINAL_ROUNDS;
+  }
+
+  final boolean hasStopped() {
+    return hasStopped;
+  }
+
+  /** Reads a snapshot of some keyspaces. */
+  final <T extends @Nullable Object> T read(Set<String> keyspaces, Function<ReadView, T> work) {
+    isInSnapshot = true;
+    T result = kv.read(keyspaces, work);
+    isInSnapshot = false;
+    return result;
   }
 
   final int rounds() {
@@ -96,7 +133,7 @@ abstract class ClientLoop {
 
   /** Returns a value of random size that starts with {@code text}. Most values are small. */
   final Bytes value(String text) {
-    int padding = random.nextInt(8) == 0 ? random.nextInt(scenario.valueBytes() + 1) : 0;
+    int padding = random.nextInt(8) == 0 ? random.nextInt(mix.valueBytes() + 1) : 0;
     return utf8(text + ".".repeat(padding));
   }
 

@@ -11,7 +11,6 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.internal.Futures;
-import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,10 +36,10 @@ final class CrowdClient extends ClientLoop {
   /** The entry of each key, unless one of its writes is in doubt and may still be applied. */
   private final Map<Bytes, Optional<Entry>> known = new LinkedHashMap<>();
 
-  CrowdClient(VirtualCluster cluster, Scenario scenario) {
-    super("crowd", cluster, scenario);
+  CrowdClient(VirtualCluster cluster, Mix mix) {
+    super("crowd", cluster, mix);
     // The keys of a batch have different routes, so a split separates them.
-    cluster.setUp(new Request.CreateKeyspace(KEYSPACE, "", RouteRule.tag()));
+    cluster.createKeyspace(KEYSPACE, "", RouteRule.tag());
   }
 
   @Override
@@ -70,7 +69,7 @@ final class CrowdClient extends ClientLoop {
     List<Bytes> some = keys.subList(0, Math.min(3, keys.size()));
     switch (random.nextInt(4)) {
       case 0 -> kv.transact(transaction -> transaction.getAll(KEYSPACE, some));
-      case 1 -> kv.read(Set.of(KEYSPACE), view -> view.getAll(KEYSPACE, some));
+      case 1 -> read(Set.of(KEYSPACE), view -> view.getAll(KEYSPACE, some));
       default -> {}
     }
   }

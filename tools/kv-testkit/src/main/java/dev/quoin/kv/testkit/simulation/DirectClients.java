@@ -13,15 +13,18 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
  * Calls through every node, as Redis and HTTP clients do: without a shard map, a session or a
- * retry. A call through a member must succeed, unless that member stops first.
+ * retry. Once a member has accepted a login, a call through it must succeed, unless it stops first.
  */
 final class DirectClients {
   private static final int FIRST_ENTRIES = 60;
@@ -33,6 +36,8 @@ final class DirectClients {
 
   /** The keys whose writes were acknowledged. Each is written once, with itself as its value. */
   private final List<Bytes> written = new ArrayList<>();
+
+  private final Set<Cluster> loggedIn = new HashSet<>();
 
   private int calls;
   private int inFlight;
@@ -61,7 +66,13 @@ final class DirectClients {
     if (!isMember(node)) {
       return;
     }
-    if (random.nextBoolean()) {
+    Cluster process = Objects.requireNonNull(node.cluster());
+    if (!loggedIn.contains(process)) {
+      // With users, a node on an empty disk accepts no login until it has read the accounts.
+      var unused =
+          node.call(new Request.ListReplicas(), TIMEOUT, UnaryOperator.identity())
+              .thenRun(() -> loggedIn.add(process));
+    } else if (random.nextBoolean()) {
       Bytes key = utf8("key-" + calls);
       call(
           node,

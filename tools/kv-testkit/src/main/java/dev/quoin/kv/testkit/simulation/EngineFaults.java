@@ -5,6 +5,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.state.Cell;
+import dev.quoin.kv.core.state.RangeTombstone;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
@@ -19,6 +21,7 @@ import dev.quoin.kv.spi.storage.StorageReader;
 import dev.quoin.kv.spi.storage.Table;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -107,6 +110,31 @@ final class EngineFaults implements StorageEngineFactory {
       }
     }
     return wasFound;
+  }
+
+  /** Counts the range tombstones, and the tombstones of eventual keyspaces, in the open engines. */
+  long tombstones(List<Integer> keyspaces) {
+    long count = 0;
+    for (StorageEngine engine : open.values()) {
+      count += tombstones(engine, RangeTombstone.KEYSPACE);
+      for (int keyspace : keyspaces) {
+        count += tombstones(engine, keyspace);
+      }
+    }
+    return count;
+  }
+
+  private static long tombstones(StorageEngine engine, int keyspace) {
+    String name = StoreLayout.table(keyspace);
+    long count = 0;
+    if (engine.tableNames().contains(name)) {
+      try (Cursor cursor = engine.scan(engine.table(name), ScanRange.all())) {
+        while (cursor.next()) {
+          count += new Cell(keyspace, cursor.key(), cursor.value()).isDeletion() ? 1 : 0;
+        }
+      }
+    }
+    return count;
   }
 
   private final class Faulty extends ForwardingStorageEngine {

@@ -44,6 +44,7 @@ final class EventualClient {
   private int range;
   private long endNanos;
   private boolean isIdle = true;
+  private int maxPauseMillis = MAX_PAUSE_MILLIS;
 
   /** Creates a client of a keyspace that is routed by tag. */
   EventualClient(
@@ -54,6 +55,12 @@ final class EventualClient {
     this.world = world;
     this.model = model;
     this.random = world.random().split();
+  }
+
+  /** Multiplies the pauses between the calls, and returns this client. */
+  EventualClient slowedBy(int factor) {
+    maxPauseMillis = factor * MAX_PAUSE_MILLIS;
+    return this;
   }
 
   /** Starts calls for this long. */
@@ -159,7 +166,7 @@ final class EventualClient {
                       world
                           .time()
                           .schedule(
-                              this::next, Duration.ofMillis(random.nextInt(1, MAX_PAUSE_MILLIS)));
+                              this::next, Duration.ofMillis(random.nextInt(1, maxPauseMillis)));
                 });
   }
 }

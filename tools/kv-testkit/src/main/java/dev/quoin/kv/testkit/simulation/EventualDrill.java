@@ -35,8 +35,6 @@ import java.util.stream.IntStream;
  * Takes an eventual pool through faults that outlast its tombstones, whose grace period is scaled
  * down to seconds. Clients write the same keys before and during each fault, on both of its sides.
  * Afterwards, the replicas must converge on values that the {@link EventualModel} allows.
- *
- * <p>This needs a cluster of its own, because the other runs are over before a tombstone is.
  */
 final class EventualDrill {
   /** The faults, of which a run has two. */
@@ -74,17 +72,10 @@ final class EventualDrill {
   private final EventualModel model = new EventualModel();
   private final List<EventualClient> clients = new ArrayList<>();
 
-  static boolean runsIn(long seed) {
-    return Math.floorMod(seed, 3) == 0;
-  }
-
   /** Starts three nodes, or four of which one can replace another, with the pool. */
-  static VirtualCluster start(long seed) {
+  static VirtualCluster start(SimulationOptions options, long seed) {
     SplittableRandom random = new SplittableRandom(~seed);
-    return start(
-        SimulationOptions.defaults().nodes(random.nextInt(4) == 0 ? 3 : 4),
-        1 + random.nextInt(2),
-        seed);
+    return start(options.nodes(random.nextInt(4) == 0 ? 3 : 4), 1 + random.nextInt(2), seed);
   }
 
   static VirtualCluster start(SimulationOptions options, int shards, long seed) {

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -38,7 +39,7 @@ import java.util.function.Function;
  * must be linearizable. In the other, all writes are FAST, and an acknowledged write may disappear
  * only if another write supersedes it.
  */
-final class EventualPool {
+final class EventualPool implements Workload {
   static final String STRONG = "strong";
   static final String FAST = "fast";
 
@@ -55,6 +56,7 @@ final class EventualPool {
   private final List<RandomCalls> strong = new ArrayList<>();
   private final List<FastWriter> fast = new ArrayList<>();
   private final SoleWriter sole;
+  private final BooleanSupplier hasLostDisk;
 
   /** The highest acknowledged version of each key. */
   private final Map<Bytes, Version> latest = new HashMap<>();
@@ -66,9 +68,13 @@ final class EventualPool {
    * Creates the pool and its keyspaces.
    *
    * @param around creates the environment of the clients, given the consumer of their calls
+   * @param hasLostDisk whether a node has lost its disk, in which case FAST writes may be lost
    */
   EventualPool(
-      VirtualCluster cluster, Function<Consumer<Operation>, RandomCalls.Surroundings> around) {
+      VirtualCluster cluster,
+      Function<Consumer<Operation>, RandomCalls.Surroundings> around,
+      BooleanSupplier hasLostDisk) {
+    this.hasLostDisk = hasLostDisk;
     this.cluster = cluster;
     this.around = around.apply(history::add);
     cluster.until("the first node to load the catalog", () -> catalog().isBootstrapped());
@@ -107,7 +113,8 @@ final class EventualPool {
     return keys;
   }
 
-  void begin() {
+  @Override
+  public void begin() {
     for (int i = 0; i < CLIENTS; i++) {
       SplittableRandom random = cluster.world().random().split();
       AsyncKeyspace keyspace = cluster.asyncKeyspace(STRONG);
@@ -119,19 +126,21 @@ final class EventualPool {
     sole.next();
   }
 
-  void end() {
+  @Override
+  public void end() {
     strong.forEach(RandomCalls::end);
     sole.end();
     fast.forEach(writer -> writer.ending = true);
   }
 
-  boolean hasEnded() {
+  private boolean hasEnded() {
     return sole.hasEnded()
         && strong.stream().allMatch(RandomCalls::hasEnded)
         && fast.stream().allMatch(writer -> writer.ended);
   }
 
-  int calls() {
+  @Override
+  public int calls() {
     return sole.calls()
         + strong.stream().mapToInt(RandomCalls::calls).sum()
         + fast.stream().mapToInt(writer -> writer.calls).sum();
@@ -140,10 +149,11 @@ final class EventualPool {
   /**
    * Fails if the history is inconsistent, an acknowledged write is lost or a deleted key is back,
    * once the replicas have converged and again after they have purged tombstones.
-   *
-   * @param lostDisk whether a node has lost its disk, in which case FAST writes may be lost
    */
-  void check(boolean lostDisk) {
+  @Override
+  public void check(Map<Bytes, Bytes> contents) {
+    cluster.until("the clients of the eventual pool to stop", this::hasEnded);
+    boolean lostDisk = hasLostDisk.getAsBoolean();
     history.check();
     cluster.run(SoleWriter.MAX_LIFETIME);
     checkConverged(lostDisk);

@@ -8,7 +8,6 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
-import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -34,19 +33,18 @@ final class GuardedClient extends ClientLoop {
   private final boolean increments;
   private final Set<Bytes> guards = new LinkedHashSet<>();
 
-  private GuardedClient(
-      String name, boolean increments, VirtualCluster cluster, Scenario scenario) {
-    super(name, cluster, scenario);
+  private GuardedClient(String name, boolean increments, VirtualCluster cluster, Mix mix) {
+    super(name, cluster, mix);
     this.increments = increments;
   }
 
-  static List<ClientLoop> team(VirtualCluster cluster, Scenario scenario) {
+  static List<ClientLoop> team(VirtualCluster cluster, Mix mix) {
     String pool = cluster.shardMap().keyspace(Kv.DEFAULT_KEYSPACE).pool();
-    cluster.setUp(new Request.CreateKeyspace(KEYSPACE, pool, RouteRule.whole()));
+    cluster.createKeyspace(KEYSPACE, pool, RouteRule.whole());
     return List.of(
-        new GuardedClient("guarding", false, cluster, scenario),
-        new GuardedClient("guarded0", true, cluster, scenario),
-        new GuardedClient("guarded1", true, cluster, scenario));
+        new GuardedClient("guarding", false, cluster, mix),
+        new GuardedClient("guarded0", true, cluster, mix),
+        new GuardedClient("guarded1", true, cluster, mix));
   }
 
   @Override

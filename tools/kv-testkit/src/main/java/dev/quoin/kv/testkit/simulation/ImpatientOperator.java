@@ -3,7 +3,6 @@ package dev.quoin.kv.testkit.simulation;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Request.Action;
 import dev.quoin.kv.spi.message.Request.NodeChange;
@@ -14,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -23,8 +21,6 @@ import java.util.function.UnaryOperator;
 /**
  * Restarts, wipes, adds and drains nodes, each at the instant when the product calls it safe. No
  * call through a running node may fail meanwhile, and no entry may be lost.
- *
- * <p>This needs a cluster of its own, because under other faults no call is certain to succeed.
  */
 final class ImpatientOperator {
   /** What the operator waits for before stopping a node. */
@@ -62,14 +58,10 @@ final class ImpatientOperator {
   private final List<SimulatedNode> members = new ArrayList<>();
   private final Deque<SimulatedNode> spares = new ArrayDeque<>();
 
-  static boolean runsIn(long seed) {
-    return Math.floorMod(seed, 4) == 1;
-  }
-
-  static VirtualCluster start(long seed) {
-    SimulationOptions options =
-        SimulationOptions.defaults().nodes(FOUNDERS + SPARES).shards(1 + Math.floorMod(seed, 3));
-    return VirtualCluster.start(options, NodeLimits.TIGHT, FOUNDERS, seed);
+  static VirtualCluster start(SimulationOptions options, long seed) {
+    int shards = new SplittableRandom(~seed).nextInt(1, 4);
+    return VirtualCluster.start(
+        options.nodes(FOUNDERS + SPARES).shards(shards), NodeLimits.TIGHT, FOUNDERS, seed);
   }
 
   /** Creates an operator who waits for a random signal. */
@@ -153,16 +145,10 @@ final class ImpatientOperator {
 
   private void drain(SimulatedNode node) {
     command(new Request.ChangeNode(node.name, NodeChange.DRAIN, false));
-    await(node.name + " to be drained", () -> !holdsReplicas(node.name));
+    await(node.name + " to be drained", () -> !cluster.holdsReplicas(node.name));
     members.remove(node);
     cluster.kill(node.name);
     command(new Request.ChangeNode(node.name, NodeChange.REMOVE, false));
-  }
-
-  private boolean holdsReplicas(String node) {
-    CatalogState catalog = cluster.catalog();
-    String id = Objects.requireNonNull(catalog.nodes().get(node)).id();
-    return catalog.groups().keySet().stream().anyMatch(group -> catalog.member(group, id) != null);
   }
 
   /** A slow disk stands in for large shards, which take a while to copy. */

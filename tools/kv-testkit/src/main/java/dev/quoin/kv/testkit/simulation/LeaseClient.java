@@ -12,8 +12,8 @@ import java.util.Map;
 final class LeaseClient extends ClientLoop {
   private static final String KEYSPACE = "leased";
 
-  LeaseClient(VirtualCluster cluster, Scenario scenario) {
-    super("lease", cluster, scenario);
+  LeaseClient(VirtualCluster cluster, Mix mix) {
+    super("lease", cluster, mix);
   }
 
   @Override
@@ -24,7 +24,7 @@ final class LeaseClient extends ClientLoop {
   @Override
   void round(String id) {
     List<Bytes> keys = List.of(utf8(id + "-a"), utf8(id + "-b"));
-    boolean isHealed = hasEnded();
+    boolean isHealed = hasEnded() || mix.isOrdinary();
     Duration time = Duration.ofMillis(isHealed ? 6_000 : random.nextInt(100, 6_000));
     Renewals renewals = new Renewals(cluster);
     Lease lease = kv.lease(time, renewals);
@@ -34,7 +34,7 @@ final class LeaseClient extends ClientLoop {
       for (Bytes key : keys) {
         deadlines.run(
             "a leased put",
-            scenario.timeout().plus(LockClient.CLEANUP_WAIT),
+            mix.timeout().plus(LockClient.CLEANUP_WAIT),
             () -> lease.put(KEYSPACE, key, value));
       }
       if (!isHealed && random.nextInt(5) == 0) {
@@ -50,7 +50,7 @@ final class LeaseClient extends ClientLoop {
       }
 
     } finally {
-      deadlines.run("close", scenario.timeout(), lease::close);
+      deadlines.run("close", mix.timeout(), lease::close);
     }
     if (isHealed) {
       expect("the entries of a closed lease", kv.keyspace(KEYSPACE).getAll(keys), Map.of());

@@ -3,7 +3,6 @@ package dev.quoin.kv.testkit.simulation;
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.spi.lease.Leases;
-import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,23 +48,22 @@ final class LockClient extends ClientLoop {
   private final CallDeadlines deadlines = cluster.world().deadlines();
   private final Lease lasting = kv.lease(Duration.ofHours(1));
 
-  private LockClient(
-      String name, Kind kind, Holders holders, VirtualCluster cluster, Scenario scenario) {
-    super(name, cluster, scenario);
+  private LockClient(String name, Kind kind, Holders holders, VirtualCluster cluster, Mix mix) {
+    super(name, cluster, mix);
     this.kind = kind;
     this.holders = holders;
   }
 
   /** Returns two rivals of each kind. Their queues are sometimes spread over the shards. */
-  static List<LockClient> rivals(VirtualCluster cluster, Scenario scenario) {
+  static List<LockClient> rivals(VirtualCluster cluster, Mix mix) {
     if (cluster.world().random().nextBoolean()) {
-      cluster.setUp(new Request.CreateKeyspace(Leases.KEYSPACE, "", RouteRule.tag()));
+      cluster.createKeyspace(Leases.KEYSPACE, "", RouteRule.tag());
     }
     List<LockClient> all = new ArrayList<>();
     for (Kind kind : Kind.values()) {
       Holders holders = new Holders(cluster.world(), kind.name(), kind.permits);
       for (int i = 0; i < 2; i++) {
-        all.add(new LockClient("lock" + all.size(), kind, holders, cluster, scenario));
+        all.add(new LockClient("lock" + all.size(), kind, holders, cluster, mix));
       }
     }
     return all;
@@ -78,7 +76,7 @@ final class LockClient extends ClientLoop {
 
   @Override
   void round(String id) {
-    if (hasEnded() || random.nextBoolean()) {
+    if (hasEnded() || mix.isOrdinary() || random.nextBoolean()) {
       acquire(lasting).ifPresent(hold -> use(hold, hold::close));
       return;
     }
@@ -91,7 +89,7 @@ final class LockClient extends ClientLoop {
       hold = acquire(lease);
     } finally {
       if (hold.isEmpty()) {
-        deadlines.run("close", scenario.timeout(), lease::close);
+        deadlines.run("close", mix.timeout(), lease::close);
       }
     }
     if (random.nextBoolean()) {
@@ -104,11 +102,12 @@ final class LockClient extends ClientLoop {
   private Optional<Hold> acquire(Lease lease) {
     Optional<Hold> hold;
     if (kind == Kind.LOCK && !hasEnded() && random.nextBoolean()) {
-      hold =
-          deadlines.call(
-              "tryLock", scenario.timeout().plus(CLEANUP_WAIT), lease.lock(NAME)::tryLock);
+      hold = deadlines.call("tryLock", mix.timeout().plus(CLEANUP_WAIT), lease.lock(NAME)::tryLock);
     } else {
-      Duration timeout = Duration.ofMillis(random.nextInt(1, random.nextBoolean() ? 200 : 3_000));
+      Duration timeout =
+          mix.isOrdinary()
+              ? mix.timeout()
+              : Duration.ofMillis(random.nextInt(1, random.nextBoolean() ? 200 : 3_000));
       hold =
           Optional.of(
               deadlines.call(
@@ -123,7 +122,7 @@ final class LockClient extends ClientLoop {
   private void use(Hold hold, Runnable close) {
     cluster.run(Duration.ofMillis(random.nextInt(200)));
     try {
-      deadlines.run("close", scenario.timeout(), close);
+      deadlines.run("close", mix.timeout(), close);
     } finally {
       holders.remove(hold);
     }
@@ -135,5 +134,8 @@ final class LockClient extends ClientLoop {
         "abandoned tickets to disappear",
         Leases.KEYSPACE,
         contents -> contents.keySet().stream().noneMatch(key -> key.toUtf8().contains("/")));
+    if (mix.isOrdinary()) {
+      lasting.close();
+    }
   }
 }

@@ -58,8 +58,8 @@ final class OrderClient extends ClientLoop {
   private final Map<Bytes, Version> versions = new HashMap<>();
 
   /** Creates a client that shares its flags with the others of its team. */
-  OrderClient(String name, int team, VirtualCluster cluster, Scenario scenario) {
-    super(name, cluster, scenario);
+  OrderClient(String name, int team, VirtualCluster cluster, Mix mix) {
+    super(name, cluster, mix);
     this.team = team + "-";
     this.flagKeys = keys(this.team, 3);
   }
@@ -95,7 +95,7 @@ final class OrderClient extends ClientLoop {
             checks, steps(id, then), otherwise.isEmpty() ? List.of() : steps(id, otherwise));
     Response.Transacted response;
     try {
-      response = kv.commit(request, scenario.timeout().toNanos());
+      response = kv.commit(request, mix.timeout().toNanos());
     } catch (KvException e) {
       orders.add(
           new Order(

@@ -53,17 +53,17 @@ final class OutboxClient extends ClientLoop {
 
   private @Nullable Watch watch;
 
-  private OutboxClient(String name, Calls calls, VirtualCluster cluster, Scenario scenario) {
-    super(name, cluster, scenario);
+  private OutboxClient(String name, Calls calls, VirtualCluster cluster, Mix mix) {
+    super(name, cluster, mix);
     this.calls = calls;
   }
 
-  static List<OutboxClient> team(VirtualCluster cluster, Scenario scenario) {
-    cluster.setUp(new Request.CreateKeyspace(KEYSPACE, "", RouteRule.tag()));
+  static List<OutboxClient> team(VirtualCluster cluster, Mix mix) {
+    cluster.createKeyspace(KEYSPACE, "", RouteRule.tag());
     Calls calls = new Calls();
     return List.of(
-        new OutboxClient("outbox0", calls, cluster, scenario),
-        new OutboxClient("outbox1", calls, cluster, scenario));
+        new OutboxClient("outbox0", calls, cluster, mix),
+        new OutboxClient("outbox1", calls, cluster, mix));
   }
 
   @Override
@@ -110,7 +110,7 @@ final class OutboxClient extends ClientLoop {
     if (routes == 1) {
       kv.keyspace(KEYSPACE).put(keys.get(0), Bytes.EMPTY);
     } else {
-      kv.commit(new Request.Transact(List.of(), puts, List.of()), scenario.timeout().toNanos());
+      kv.commit(new Request.Transact(List.of(), puts, List.of()), mix.timeout().toNanos());
     }
     keys.forEach(key -> calls.returned.put(key, ++calls.ticks));
     awaited.addAll(keys);

@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * or disks, and clients load it until writes are rejected, in some runs while a node loses power or
  * a split begins. The smallest node must warn first and stay within its headroom. Reads, locks and
  * deletes must work on the full cluster, and writes must resume after the deletes.
- *
- * <p>This needs a cluster of its own, because the other workloads write too little to fill one.
  */
 final class Overfill {
   /** The resource that runs out. */
@@ -69,13 +67,9 @@ final class Overfill {
   private int batchesInDoubt;
   private boolean hasWarned;
 
-  static boolean runsIn(long seed) {
-    return Math.floorMod(seed, 4) == 2;
-  }
-
   /** Starts a cluster in which every node holds every shard. */
-  static VirtualCluster start(long seed) {
-    return VirtualCluster.start(SimulationOptions.defaults(), seed);
+  static VirtualCluster start(SimulationOptions options, long seed) {
+    return VirtualCluster.start(options.nodes(3).shards(2), seed);
   }
 
   /** Creates the check, in which a random one of the two resources runs out. */

@@ -35,8 +35,8 @@ final class OwnWritesClient extends ClientLoop {
   private final Set<Bytes> expiring = new HashSet<>();
   private final Keyspace keyspace = kv.keyspace(KEYSPACE);
 
-  OwnWritesClient(VirtualCluster cluster, Scenario scenario) {
-    super("own", cluster, scenario);
+  OwnWritesClient(VirtualCluster cluster, Mix mix) {
+    super("own", cluster, mix);
   }
 
   @Override

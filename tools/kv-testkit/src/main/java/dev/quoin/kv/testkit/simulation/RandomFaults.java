@@ -37,7 +37,7 @@ final class RandomFaults {
   private static final long MAX_STEP_SECONDS = 86_400;
 
   private final VirtualCluster cluster;
-  private final Scenario scenario;
+  private final Mix mix;
   private final World world;
   private final SplittableRandom random;
   private int faults;
@@ -47,8 +47,8 @@ final class RandomFaults {
   private boolean isClockWrong;
   private boolean over;
 
-  RandomFaults(VirtualCluster cluster, Scenario scenario) {
-    this.scenario = scenario;
+  RandomFaults(VirtualCluster cluster, Mix mix) {
+    this.mix = mix;
     this.cluster = cluster;
     this.world = cluster.world();
     this.random = world.random().split();
@@ -70,9 +70,9 @@ final class RandomFaults {
   }
 
   void begin() {
-    world.clientFaults().follow(scenario.clientFaults());
-    world.peerFaults().follow(scenario.peerFaults());
-    if (!scenario.nodeFaults().isEmpty()) {
+    world.clientFaults().follow(mix.clientFaults());
+    world.peerFaults().follow(mix.peerFaults());
+    if (!mix.nodeFaults().isEmpty()) {
       next();
     }
   }
@@ -82,7 +82,7 @@ final class RandomFaults {
     if (!over) {
       faults++;
       injectFault(cluster.node(pick(cluster.nodes())));
-      after(random.nextInt(1, scenario.faultPauseMillis()), this::next);
+      after(random.nextInt(1, mix.faultPauseMillis()), this::next);
     }
   }
 
@@ -107,7 +107,7 @@ final class RandomFaults {
     }
     // A third of the faults are so short that they end while messages are still in flight.
     int durationMillis = random.nextInt(1, random.nextInt(3) == 0 ? 60 : MAX_FAULT_MILLIS);
-    switch (pick(scenario.nodeFaults())) {
+    switch (pick(mix.nodeFaults())) {
       case POWER_LOSS -> {
         cluster.losePower(node.name);
         after(durationMillis, () -> start(node));

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  * range is written before the faults begin and deleted by one call, so its final content shows
  * whether that call's count and outcome were true.
  */
-final class RangeDeleter {
+final class RangeDeleter implements Workload {
   private static final int RANGES = 24;
   private static final int RANGES_PER_CLIENT = 6;
   private static final int KEYS = 6;
@@ -36,12 +36,16 @@ final class RangeDeleter {
   private final VirtualCluster cluster;
   private final SplittableRandom random;
   private final int largeRange;
+  private final Duration length;
   private final Map<Integer, KvException> failures = new HashMap<>();
   private AsyncKeyspace keyspace;
   private int ended;
 
-  /** Writes the ranges, which needs a cluster without faults. */
-  RangeDeleter(VirtualCluster cluster, boolean hasLargeRange) {
+  /**
+   * Writes the ranges, which needs a cluster without faults. The calls will take {@code length}.
+   */
+  RangeDeleter(VirtualCluster cluster, boolean hasLargeRange, Duration length) {
+    this.length = length;
     this.cluster = cluster;
     this.random = cluster.world().random().split();
     this.keyspace = cluster.asyncKeyspace(Kv.DEFAULT_KEYSPACE);
@@ -75,8 +79,8 @@ final class RangeDeleter {
     return "range-" + range + "-";
   }
 
-  /** Spreads the calls over this much time. */
-  void begin(Duration length) {
+  @Override
+  public void begin() {
     IntStream.range(0, RANGES)
         .forEach(range -> cluster.after(length.toMillis() * range / RANGES, () -> start(range)));
   }
@@ -142,11 +146,18 @@ final class RangeDeleter {
             null);
   }
 
-  boolean hasEnded() {
-    return ended == RANGES;
+  @Override
+  public void end() {
+    cluster.until("the range deletions to end", () -> ended == RANGES);
   }
 
-  void check(Map<Bytes, Bytes> contents) {
+  @Override
+  public int calls() {
+    return 2 * ended;
+  }
+
+  @Override
+  public void check(Map<Bytes, Bytes> contents) {
     for (int range = 0; range < RANGES; range++) {
       long left = keys(range).stream().filter(contents::containsKey).count();
       KvException failure = failures.get(range);
@@ -169,10 +180,11 @@ final class RangeDeleter {
             failure);
       }
     }
+    deleteRest(contents);
   }
 
   /** Deletes what the failed calls have left. This must succeed now that the faults have ended. */
-  void deleteRest(Map<Bytes, Bytes> contents) {
+  private void deleteRest(Map<Bytes, Bytes> contents) {
     KeyRange all = KeyRange.prefix(Bytes.utf8("range-"));
     long left = contents.keySet().stream().filter(all::contains).count();
     long count = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE).deleteRange(all);

@@ -37,8 +37,8 @@ final class RawSessionClient extends ClientLoop {
   private final Map<Bytes, Bounds> counters = new HashMap<>();
 
   /** Creates the keyspaces, which needs a cluster without faults. */
-  RawSessionClient(VirtualCluster cluster, Scenario scenario) {
-    super("raw", cluster, scenario);
+  RawSessionClient(VirtualCluster cluster, Mix mix) {
+    super("raw", cluster, mix);
     String pool = cluster.shardMap().keyspace(SimulatedKv.DEFAULT_KEYSPACE).pool();
     cluster.setUp(new Request.CreateKeyspace(KEYSPACE, pool, RouteRule.whole()));
     cluster.setUp(new Request.CreateKeyspace(DROPPED, pool, RouteRule.whole()));

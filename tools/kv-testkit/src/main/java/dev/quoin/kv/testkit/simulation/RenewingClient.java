@@ -25,17 +25,17 @@ final class RenewingClient extends ClientLoop {
   private final History history;
   private final RecordedKeyspace keyspace;
 
-  private RenewingClient(String name, History history, VirtualCluster cluster, Scenario scenario) {
-    super(name, cluster, scenario);
+  private RenewingClient(String name, History history, VirtualCluster cluster, Mix mix) {
+    super(name, cluster, mix);
     this.history = history;
     this.keyspace = new RecordedKeyspace(kv.keyspace(KEYSPACE), history, name);
   }
 
-  static List<ClientLoop> team(VirtualCluster cluster, Scenario scenario) {
+  static List<ClientLoop> team(VirtualCluster cluster, Mix mix) {
     History history = new History();
     return List.of(
-        new RenewingClient("renewing0", history, cluster, scenario),
-        new RenewingClient("renewing1", history, cluster, scenario));
+        new RenewingClient("renewing0", history, cluster, mix),
+        new RenewingClient("renewing1", history, cluster, mix));
   }
 
   @Override

@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * fault, and then restarts, pauses, maintenance or nearly full disks before it has healed. An
  * {@link Operator} follows the runbook. No node may stop, the shard must serve whenever a majority
  * runs and one of them is intact, and every acknowledged write must be on every replica in the end.
- *
- * <p>This needs a cluster of its own, because under random faults no replica is certain to be
- * intact.
  */
 final class RepairDrill {
   /** The hard fault. */
@@ -63,15 +60,11 @@ final class RepairDrill {
   private boolean writes;
   private boolean isWriting;
 
-  static boolean runsIn(long seed) {
-    return Math.floorMod(seed, 2) == 0;
-  }
-
   /** Starts a cluster in which the shard has one node that the catalog lacks. */
-  static VirtualCluster start(long seed) {
+  static VirtualCluster start(SimulationOptions options, long seed) {
     int snapshotEvery = new SplittableRandom(seed).nextBoolean() ? 20 : 100;
     return VirtualCluster.start(
-        SimulationOptions.defaults().nodes(NODES).shards(1),
+        options.nodes(NODES).shards(1),
         new NodeLimits(NodeLimits.TIGHT.bytes(), snapshotEvery),
         NODES,
         seed);

@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
  * been lost. A repetition must get the first result, and every acknowledged key must exist in the
  * end.
  */
-final class Replayer {
+final class Replayer implements Workload {
   private static final String PREFIX = "once-";
   private static final long SESSION = 0x5E5510;
   private static final int MAX_PAUSE_MILLIS = 10;
@@ -38,7 +38,12 @@ final class Replayer {
     cluster.await(cluster.call(new Request.OpenSession(SESSION), UnaryOperator.identity()));
   }
 
-  void next() {
+  @Override
+  public void begin() {
+    next();
+  }
+
+  private void next() {
     if (ending) {
       return;
     }
@@ -78,11 +83,18 @@ final class Replayer {
     return key.startsWith(Bytes.utf8(PREFIX));
   }
 
-  void end() {
+  @Override
+  public void end() {
     ending = true;
   }
 
-  void check(Map<Bytes, Bytes> contents) {
+  @Override
+  public int calls() {
+    return results.size();
+  }
+
+  @Override
+  public void check(Map<Bytes, Bytes> contents) {
     for (long sequence : results.keySet()) {
       if (!contents.containsKey(key(sequence))) {
         throw new AssertionError("the acknowledged write of " + key(sequence) + " was lost");

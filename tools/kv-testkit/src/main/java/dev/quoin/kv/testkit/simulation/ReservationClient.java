@@ -49,17 +49,17 @@ final class ReservationClient extends ClientLoop {
 
   private final Team team;
 
-  private ReservationClient(String name, Team team, VirtualCluster cluster, Scenario scenario) {
-    super(name, cluster, scenario);
+  private ReservationClient(String name, Team team, VirtualCluster cluster, Mix mix) {
+    super(name, cluster, mix);
     this.team = team;
   }
 
-  static List<ClientLoop> team(VirtualCluster cluster, Scenario scenario) {
+  static List<ClientLoop> team(VirtualCluster cluster, Mix mix) {
     String pool = cluster.shardMap().keyspace(Kv.DEFAULT_KEYSPACE).pool();
-    cluster.setUp(new Request.CreateKeyspace(KEYSPACE, pool, RouteRule.whole()));
+    cluster.createKeyspace(KEYSPACE, pool, RouteRule.whole());
     Team team = new Team();
     return IntStream.range(0, 3)
-        .<ClientLoop>mapToObj(i -> new ReservationClient("reserving" + i, team, cluster, scenario))
+        .<ClientLoop>mapToObj(i -> new ReservationClient("reserving" + i, team, cluster, mix))
         .toList();
   }
 
@@ -141,7 +141,7 @@ final class ReservationClient extends ClientLoop {
       found.add(kv.keyspace(KEYSPACE).get(utf8(keys.get(0))).orElse(null));
       return found;
     } else if (appended.isEmpty() && random.nextInt(4) == 0) {
-      return kv.read(
+      return read(
           Set.of(KEYSPACE),
           view -> {
             keys.forEach(key -> found.add(view.get(KEYSPACE, utf8(key)).orElse(null)));
@@ -159,8 +159,7 @@ final class ReservationClient extends ClientLoop {
   }
 
   private List<Response> commit(List<Request> steps) {
-    return kv.commit(
-            new Request.Transact(List.of(), steps, List.of()), scenario.timeout().toNanos())
+    return kv.commit(new Request.Transact(List.of(), steps, List.of()), mix.timeout().toNanos())
         .responses();
   }
 

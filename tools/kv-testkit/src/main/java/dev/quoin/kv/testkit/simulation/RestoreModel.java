@@ -10,6 +10,7 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.spi.transport.Identity;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -156,7 +157,8 @@ final class RestoreModel {
           Bytes stored = row.stored();
           if (stored == null) {
             contents.remove(key);
-          } else if (isDecided(keyspace, restore.moment().toEpochMilli())) {
+          } else if (!keyspace.equals(Identity.ACCOUNTS)
+              && isDecided(keyspace, restore.moment().toEpochMilli())) {
             contents.put(
                 key,
                 Objects.requireNonNull(ValueHeader.readUnexpired(keyspace, row.key(), stored, 0))

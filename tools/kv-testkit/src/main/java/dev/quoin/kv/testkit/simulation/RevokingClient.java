@@ -34,8 +34,8 @@ final class RevokingClient extends ClientLoop {
   private final List<String> removed = new ArrayList<>();
   private int openProbes;
 
-  RevokingClient(VirtualCluster cluster, Scenario scenario) {
-    super("revoker", cluster, scenario);
+  RevokingClient(VirtualCluster cluster, Mix mix) {
+    super("revoker", cluster, mix);
     // During the faults, a delayed copy of a put could create its user again.
     Batch.Builder all = Batch.builder();
     for (int i = 0; i < USERS; i++) {

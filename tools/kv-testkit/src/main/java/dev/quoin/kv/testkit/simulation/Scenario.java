@@ -1,144 +1,98 @@
 package dev.quoin.kv.testkit.simulation;
 
-import dev.quoin.kv.consensus.cluster.ClusterOptions;
-import dev.quoin.kv.core.session.SessionOptions;
+import dev.quoin.kv.storage.mmap.MmapEngineFactory;
+import dev.quoin.kv.testkit.simulation.Simulation.Outcome;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.SplittableRandom;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
- * What a seed chooses for its run. It leaves out many faults and workloads, because they suppress
- * each other: a cluster that is mostly down resends few commits. See Groce et al., "Swarm Testing"
- * (ISSTA 2012).
- *
- * @param orderTeams the number of pairs of {@link OrderClient}s
- * @param slowdown the factor on the pauses of the plain clients, whose calls cost most of a run's
- *     CPU time
- * @param nodeFaults the kinds of faults of nodes, disks and links
- * @param faultPauseMillis the maximum time between two of those faults
- * @param timeout the timeout of the calls of a {@link ClientLoop}
- * @param valueBytes the maximum padding of its values
+ * The kinds of simulated runs. Each takes the engine, the log and the request handlers from its
+ * options. All but {@link #FAULTS} choose their own numbers of nodes and shards.
  */
-record Scenario(
-    int shards,
-    NodeLimits limits,
-    MembershipChange membership,
-    List<Workload> workloads,
-    int plainClients,
-    int transactionClients,
-    int orderTeams,
-    int slowdown,
-    List<RandomFaults.Fault> nodeFaults,
-    int faultPauseMillis,
-    RequestFaults.Plan clientFaults,
-    RequestFaults.Plan peerFaults,
-    Duration timeout,
-    int valueBytes) {
-  /** The optional activities of a run. */
-  enum Workload {
-    WATCH,
-    OWN_WRITES,
-    BURSTS,
-    LEASES,
-    CACHE,
-    RAW_SESSIONS,
-    LOCKS,
-    EVENTUAL_POOL,
-    SPLITS,
-    BACKUPS,
-    RENEWALS,
-    RESERVATIONS,
-    GUARDS,
-    SNAPSHOTS
+enum Scenario {
+  FAULTS(FaultSearch::run),
+  ORDINARY(OrdinaryService::run),
+  OUTAGE(run -> run.drill(ShardOutage::start, it -> ShardOutage.of(it).run())),
+  OPERATOR(run -> run.drill(ImpatientOperator::start, it -> ImpatientOperator.of(it).run())),
+  SICK_REPLICA(run -> run.onMmap().drill(SickReplica::start, it -> SickReplica.of(it).run())),
+  REPAIR(run -> run.onMmap().drill(RepairDrill::start, it -> RepairDrill.of(it).run())),
+  OVERFILL(run -> run.onMmap().drill(Overfill::start, it -> new Overfill(it).run())),
+  EVENTUAL(run -> run.onMmap().drill(EventualDrill::start, it -> new EventualDrill(it).run())),
+  BACKUP(run -> BackupDrill.run(run.options(), run.seed()));
+
+  /** Starts the cluster that a scenario needs. */
+  interface Starter {
+    VirtualCluster start(SimulationOptions options, long seed);
   }
 
-  static Scenario of(long seed, int minShards, int maxShards) {
-    // Inverted, because the cluster draws from the seed itself.
-    SplittableRandom random = new SplittableRandom(~seed);
-    int shards = minShards + random.split().nextInt(maxShards - minShards + 1);
-    NodeLimits limits = limits(random);
-    List<Workload> workloads = some(random, Workload.values(), oneOf(random, List.of(25, 50, 75)));
-    // Only leases need a majority of the clocks to stay within the accepted skew.
-    if (workloads.contains(Workload.LOCKS) || workloads.contains(Workload.LEASES)) {
-      limits =
-          limits.withClockSkew(Duration.ofMillis(oneOf(random, List.of(500, 1_000, 2_000, 5_000))));
+  /**
+   * The parameters of one run.
+   *
+   * @param length how long {@link #FAULTS} injects faults
+   * @param maxShards the most shards that it chooses; the options have the fewest
+   * @param overrides replaces its choices with those that the caller has made
+   */
+  record Run(
+      SimulationOptions options,
+      long seed,
+      Duration length,
+      int maxShards,
+      UnaryOperator<Mix> overrides,
+      Reach reach) {
+
+    /** Rejects other engines, for a scenario that depends on the files and sizes of mmap. */
+    Run onMmap() {
+      if (!options.engine().name().equals(new MmapEngineFactory().name())) {
+        throw new IllegalArgumentException(
+            "this scenario needs the mmap engine, but the options have " + options.engine().name());
+      }
+      return this;
     }
-    return new Scenario(
-        shards,
-        workloads.contains(Workload.EVENTUAL_POOL) ? limits.withShortGrace() : limits,
-        MembershipChange.of(seed),
-        workloads,
-        oneOf(random, List.of(0, 1, 2, 5)),
-        oneOf(random, List.of(1, 2, 3)),
-        random.nextInt(5),
-        oneOf(random, List.of(1, 4, 8, 16)),
-        some(random, RandomFaults.Fault.values(), oneOf(random, List.of(10, 20, 50, 100))),
-        oneOf(random, List.of(400, 900, 900, 2_500)),
-        requestFaults(random),
-        requestFaults(random),
-        Duration.ofMillis(oneOf(random, List.of(150, 1_000, 10_000, 30_000))),
-        oneOf(random, List.of(0, 100, 2_000, 20_000)));
+
+    /** Runs a check that injects one fault and returns its number of calls. */
+    Outcome drill(Starter starter, ToIntFunction<VirtualCluster> check) {
+      return on(
+          starter.start(options, seed),
+          cluster -> new Outcome(seed, check.applyAsInt(cluster), 1, cluster.digest()));
+    }
+
+    /** Runs a check and closes its cluster. */
+    Outcome on(VirtualCluster cluster, Function<VirtualCluster, Outcome> check) {
+      cluster.world().measure(reach);
+      return Simulation.explained(cluster, seed, () -> check.apply(cluster));
+    }
   }
 
-  private static NodeLimits limits(SplittableRandom random) {
-    // Frequent snapshots also limit a Raft request to 10 entries, instead of 250.
-    int snapshotEvery =
-        oneOf(
-            random,
-            List.of(ClusterOptions.DEFAULT_SNAPSHOT_EVERY, NodeLimits.TIGHT.snapshotEvery()));
-    SessionOptions sessions =
-        switch (random.nextInt(6)) {
-          case 0 -> SessionOptions.defaults().idle(Duration.ofMillis(random.nextInt(300, 2_000)));
-          case 1 -> SessionOptions.defaults().limit(random.nextInt(16, 32));
-          default -> SessionOptions.defaults();
-        };
-    return new NodeLimits(
-        oneOf(random, List.of(64 << 10, 64 << 10, 1 << 20)), snapshotEvery, sessions, null);
+  @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
+  private final Function<Run, Outcome> body;
+
+  Scenario(Function<Run, Outcome> body) {
+    this.body = body;
   }
 
-  private static RequestFaults.Plan requestFaults(SplittableRandom random) {
-    List<RequestFaults.Fault> faults = some(random, RequestFaults.Fault.values(), 60);
-    int percent = oneOf(random, List.of(0, 5, 20, 30, 40));
-    // The longest delay exceeds the 10 s within which a transaction must be decided.
-    int maxDelayMillis = oneOf(random, List.of(20, 300, 4_000, 15_000));
-    return faults.isEmpty() || percent == 0
-        ? RequestFaults.Plan.NONE
-        : new RequestFaults.Plan(faults, percent, maxDelayMillis, random.nextBoolean());
+  static List<String> labels() {
+    return Stream.of(values()).map(Scenario::label).toList();
   }
 
-  private static <T> T oneOf(SplittableRandom random, List<T> choices) {
-    return choices.get(random.nextInt(choices.size()));
+  static Scenario labelled(String label) {
+    int at = labels().indexOf(label);
+    if (at < 0) {
+      throw new IllegalArgumentException(
+          "scenario: %s (expected: one of %s)".formatted(label, labels()));
+    }
+    return values()[at];
   }
 
-  private static <T> List<T> some(SplittableRandom random, T[] all, int percent) {
-    return Arrays.stream(all).filter(each -> random.nextInt(100) < percent).toList();
+  private String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  boolean has(Workload workload) {
-    return workloads.contains(workload);
-  }
-
-  /** Returns whether no session can expire or be evicted during the run. */
-  boolean keepsSessions() {
-    return limits.sessions().equals(SessionOptions.defaults());
-  }
-
-  Scenario withClients(int plain, int transacting) {
-    return new Scenario(
-        shards,
-        limits,
-        membership,
-        workloads,
-        plain,
-        transacting,
-        transacting == 0 ? 0 : orderTeams,
-        slowdown,
-        nodeFaults,
-        faultPauseMillis,
-        clientFaults,
-        peerFaults,
-        timeout,
-        valueBytes);
+  Outcome run(Run run) {
+    return body.apply(run);
   }
 }

@@ -21,9 +21,6 @@ import java.util.stream.IntStream;
  * Checks that one fault stays one fault. Two of five nodes fail, so that some shards lose their
  * majority, while a client with default settings calls all shards. Every call to a shard that keeps
  * its majority must succeed, and the breakers of the other three nodes must stay closed.
- *
- * <p>This needs a cluster of its own: on three nodes all shards fail together, and under
- * overlapping random faults no call is certain to succeed.
  */
 final class ShardOutage {
   private static final int NODES = 5;
@@ -46,13 +43,13 @@ final class ShardOutage {
   private int pendingHealthyCalls;
   private int failedLostCalls;
 
-  static boolean runsIn(long seed) {
-    return Math.floorMod(seed, 4) == 0;
-  }
-
   /** Starts a cluster on which some pair of nodes holds the majority of only some shards. */
   static VirtualCluster start(SimulationOptions options, long seed) {
     return VirtualCluster.start(options.nodes(NODES).shards(SHARDS), seed);
+  }
+
+  static ShardOutage of(VirtualCluster cluster) {
+    return new ShardOutage(cluster, UnaryOperator.identity());
   }
 
   /** Creates the check. {@code transport} wraps the client's transport. */

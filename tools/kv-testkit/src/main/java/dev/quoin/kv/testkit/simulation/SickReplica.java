@@ -22,9 +22,6 @@ import java.util.function.UnaryOperator;
  * change, while a client with default settings appends to entries and reads them, also through that
  * node. Every call must return the right value within three seconds. The node must report the fault
  * and keep running, and all replicas must end up healthy and equal.
- *
- * <p>This needs a cluster of its own, because under overlapping faults no call is certain to
- * succeed.
  */
 final class SickReplica {
   /** What happens to the node. */
@@ -57,13 +54,9 @@ final class SickReplica {
 
   private boolean wasReported;
 
-  static boolean runsIn(long seed) {
-    return Math.floorMod(seed, 4) == 3;
-  }
-
   /** Starts a cluster in which every node holds every shard, and most lead one. */
-  static VirtualCluster start(long seed) {
-    return VirtualCluster.start(SimulationOptions.defaults(), seed);
+  static VirtualCluster start(SimulationOptions options, long seed) {
+    return VirtualCluster.start(options.nodes(3).shards(2), seed);
   }
 
   /** Creates the check with a random fault on a random node. */

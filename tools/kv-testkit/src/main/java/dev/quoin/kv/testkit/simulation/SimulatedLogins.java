@@ -43,26 +43,30 @@ final class SimulatedLogins implements UnaryOperator<RequestHandler> {
   /** Enables security for half of the seeds, or as {@code quoin.simulation.users} says. */
   static SimulationOptions choose(SimulationOptions options, long seed) {
     String forced = System.getProperty("quoin.simulation.users");
-    // The parity of all bits is independent of the remainders that choose a seed's other checks.
+    // The parity of all bits is independent of the remainders that choose the membership change.
     boolean isOn = forced == null ? Long.bitCount(seed) % 2 == 0 : Boolean.parseBoolean(forced);
     return isOn ? enable(options) : options;
   }
 
-  /** Returns the options for one cluster with security. Call {@link #setUp} once it runs. */
+  /** Returns the options for one cluster with security. */
   static SimulationOptions enable(SimulationOptions options) {
     return options.door(new SimulatedLogins(options.door()));
   }
 
+  static boolean isOn(SimulationOptions options) {
+    return options.door() instanceof SimulatedLogins;
+  }
+
   static SecurityConfig security(SimulationOptions options) {
-    boolean isOn = options.door() instanceof SimulatedLogins;
+    boolean isOn = isOn(options);
     return new SecurityConfig(
         isOn, ADMIN, isOn ? ADMIN : "", new SecurityConfig.Audit(null, false, 1, 1));
   }
 
-  /** Creates the user as whom clients access data. Returns false if the cluster has no security. */
-  static boolean setUp(VirtualCluster cluster, SimulationOptions options) {
+  /** Creates the user as whom clients access data, if a new cluster has security. */
+  static void setUp(VirtualCluster cluster, SimulationOptions options) {
     if (!(options.door() instanceof SimulatedLogins logins)) {
-      return false;
+      return;
     }
     cluster.world().trace().say("security is on");
     awaitUser(cluster, ADMIN);
@@ -71,7 +75,13 @@ final class SimulatedLogins implements UnaryOperator<RequestHandler> {
     accounts.put(key(APPLICATION), account(APPLICATION));
     awaitUser(cluster, APPLICATION);
     logins.hasApplicationUser = true;
-    return true;
+  }
+
+  /** Waits until a cluster that has started on existing disks accepts its clients. */
+  static void awaitUsers(VirtualCluster cluster, SimulationOptions options) {
+    if (isOn(options)) {
+      awaitUser(cluster, APPLICATION);
+    }
   }
 
   /** Waits until every running node accepts a user. */

@@ -161,6 +161,10 @@ final class SimulatedNode {
     return disk.exists(path);
   }
 
+  long usedDiskBytes() {
+    return disk.usedBytes();
+  }
+
   /** Returns a snapshot of the disk. */
   CrashableFiles copyDisk() {
     return disk.snapshot();

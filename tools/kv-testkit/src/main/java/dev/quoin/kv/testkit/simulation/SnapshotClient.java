@@ -9,7 +9,6 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.TransactionRequest;
-import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,26 +32,22 @@ final class SnapshotClient extends ClientLoop {
   private int audits;
 
   private SnapshotClient(
-      String name,
-      VirtualCluster cluster,
-      Scenario scenario,
-      boolean reads,
-      List<Bytes> acknowledged) {
-    super(name, cluster, scenario);
+      String name, VirtualCluster cluster, Mix mix, boolean reads, List<Bytes> acknowledged) {
+    super(name, cluster, mix);
     this.reads = reads;
     this.acknowledged = acknowledged;
   }
 
   /** Creates the keyspaces, and returns two writers and a reader. */
-  static List<ClientLoop> team(VirtualCluster cluster, Scenario scenario) {
+  static List<ClientLoop> team(VirtualCluster cluster, Mix mix) {
     String pool = cluster.shardMap().keyspace(Kv.DEFAULT_KEYSPACE).pool();
-    cluster.setUp(new Request.CreateKeyspace(ACCOUNTS, pool, RouteRule.whole()));
-    cluster.setUp(new Request.CreateKeyspace(CHAINS, pool, RouteRule.whole()));
+    cluster.createKeyspace(ACCOUNTS, pool, RouteRule.whole());
+    cluster.createKeyspace(CHAINS, pool, RouteRule.whole());
     List<Bytes> acknowledged = new ArrayList<>();
     return List.of(
-        new SnapshotClient("teller0", cluster, scenario, false, acknowledged),
-        new SnapshotClient("teller1", cluster, scenario, false, acknowledged),
-        new SnapshotClient("auditor", cluster, scenario, true, acknowledged));
+        new SnapshotClient("teller0", cluster, mix, false, acknowledged),
+        new SnapshotClient("teller1", cluster, mix, false, acknowledged),
+        new SnapshotClient("auditor", cluster, mix, true, acknowledged));
   }
 
   @Override
@@ -87,7 +82,7 @@ final class SnapshotClient extends ClientLoop {
 
   private void audit() {
     List<Bytes> earlier = List.copyOf(acknowledged);
-    kv.read(
+    read(
         Set.of(ACCOUNTS, CHAINS),
         view -> {
           // One account at a time, so that the shards are first read at different times.

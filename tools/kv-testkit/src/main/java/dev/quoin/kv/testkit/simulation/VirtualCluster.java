@@ -17,6 +17,7 @@ import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.ClientTransport;
@@ -129,6 +130,7 @@ public final class VirtualCluster implements AutoCloseable {
     cluster.nodes.values().stream().limit(founding).forEach(SimulatedNode::start);
     cluster.checkReplicas();
     cluster.until("every shard to have a leader", cluster::isServing);
+    SimulatedLogins.setUp(cluster, options);
     return cluster;
   }
 
@@ -162,6 +164,7 @@ public final class VirtualCluster implements AutoCloseable {
     }
     next.checkReplicas();
     next.until("every shard to have a leader", next::isServing);
+    SimulatedLogins.awaitUsers(next, options);
     return next;
   }
 
@@ -263,6 +266,11 @@ public final class VirtualCluster implements AutoCloseable {
     SimulatedThread thread = new SimulatedThread(world.time()::execute, name, body);
     threads.add(thread);
     world.time().execute(thread::resume);
+  }
+
+  /** Runs a blocking task on an application thread, and the simulation until the task has ended. */
+  void runOnThread(String name, Runnable task) {
+    await(CompletableFuture.runAsync(task, body -> thread(name, body)));
   }
 
   /** Runs the simulation until all application threads have ended, and fails if any threw. */
@@ -435,6 +443,13 @@ public final class VirtualCluster implements AutoCloseable {
     return settled;
   }
 
+  /** Returns whether the newest catalog assigns a replica to a node. */
+  boolean holdsReplicas(String node) {
+    CatalogState catalog = catalog();
+    String id = Objects.requireNonNull(catalog.nodes().get(node)).id();
+    return catalog.groups().keySet().stream().anyMatch(group -> catalog.member(group, id) != null);
+  }
+
   /** Sends a request to a random node, bypassing the client. */
   CompletableFuture<Response> call(Request request, UnaryOperator<RequestContext> context) {
     List<SimulatedNode> all = List.copyOf(nodes.values());
@@ -443,11 +458,20 @@ public final class VirtualCluster implements AutoCloseable {
     return choices.get(world.random().nextInt(choices.size())).call(request, CALL_TIMEOUT, context);
   }
 
-  /** Executes an administrative request on the first node, before the faults begin. */
+  /** Executes an administrative request on the first running node, while no fault is active. */
   void setUp(Request request) {
-    Cluster first = Objects.requireNonNull(node("n1").cluster());
+    SimulatedNode node =
+        nodes.values().stream().filter(SimulatedNode::isRunning).findFirst().orElseThrow();
+    Cluster first = Objects.requireNonNull(node.cluster());
     until("the first node to serve", () -> first.shardMap().serves(Kv.DEFAULT_KEYSPACE));
-    await(node("n1").call(request, TIMEOUT, UnaryOperator.identity()));
+    await(node.call(request, TIMEOUT, UnaryOperator.identity()));
+  }
+
+  /** Creates a keyspace unless it exists, while no fault is active. */
+  void createKeyspace(String name, String pool, RouteRule rule) {
+    if (!catalog().keyspaces().containsKey(name)) {
+      setUp(new Request.CreateKeyspace(name, pool, rule));
+    }
   }
 
   /** Reads all entries of a keyspace through a new client. */

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The time, randomness, network and trace that all nodes and clients of a simulation share. */
@@ -35,6 +36,8 @@ final class World {
   private final PeerExchanges peerExchanges = new PeerExchanges(peerFaults);
   private @Nullable Reach reach;
   private boolean expectsDifferences;
+  private long ticks;
+  private Consumer<CallFailures.Failure> failedCalls = failure -> {};
 
   World(long seed) {
     this.random = new SplittableRandom(seed);
@@ -117,6 +120,20 @@ final class World {
 
   boolean expectsDifferences() {
     return expectsDifferences;
+  }
+
+  /** Returns the next value of the logical clock that orders calls and responses. */
+  long tick() {
+    return ++ticks;
+  }
+
+  /** Passes the later failures of the workloads' calls to a judge. By default, all are accepted. */
+  void onFailedCall(Consumer<CallFailures.Failure> judge) {
+    failedCalls = judge;
+  }
+
+  void callFailed(CallFailures.Failure failure) {
+    failedCalls.accept(failure);
   }
 
   CallDeadlines deadlines() {

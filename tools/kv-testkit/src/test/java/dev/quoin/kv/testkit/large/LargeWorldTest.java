@@ -1,22 +1,18 @@
 package dev.quoin.kv.testkit.large;
 
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.internal.SeedSearch;
 import dev.quoin.kv.testkit.large.World.Subject;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,8 +20,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the {@link Search} on an embedded store, a standalone node and a cluster. */
 class LargeWorldTest {
-  private static final int CAMPAIGN_SECONDS = 180;
-
   /** How long a world may run beyond its deadline before it counts as hung. */
   private static final Duration OVERTIME = Duration.ofMinutes(5);
 
@@ -39,38 +33,27 @@ class LargeWorldTest {
     run(world, directory, Plan.brief());
   }
 
-  @Tag("campaign")
-  @Test
+  @SeedSearch(seeds = 1)
   @Timeout(value = 1, unit = TimeUnit.DAYS)
-  void campaignOnAnEmbeddedStore() throws Exception {
-    campaign(Subject.EMBEDDED);
+  void campaignOnAnEmbeddedStore(long seed, Instant deadline) throws Exception {
+    campaign(Subject.EMBEDDED, seed, deadline);
   }
 
-  @Tag("campaign")
-  @Test
+  @SeedSearch(seeds = 1)
   @Timeout(value = 1, unit = TimeUnit.DAYS)
-  void campaignOnAStandaloneNode() throws Exception {
-    campaign(Subject.STANDALONE);
+  void campaignOnAStandaloneNode(long seed, Instant deadline) throws Exception {
+    campaign(Subject.STANDALONE, seed, deadline);
   }
 
-  @Tag("campaign")
-  @Test
+  @SeedSearch(seeds = 1)
   @Timeout(value = 1, unit = TimeUnit.DAYS)
-  void campaignOnACluster() throws Exception {
-    campaign(Subject.CLUSTER);
+  void campaignOnACluster(long seed, Instant deadline) throws Exception {
+    campaign(Subject.CLUSTER, seed, deadline);
   }
 
-  /** Runs the worlds of consecutive seeds for {@code -Dquoin.large.seconds}. */
-  private void campaign(Subject subject) throws Exception {
-    Instant deadline =
-        Instant.now().plusSeconds(Seeds.rounds("quoin.large.seconds", CAMPAIGN_SECONDS));
-    long seed = Seeds.next("the large world");
-    do {
-      Path home = Files.createDirectory(directory.resolve("world" + seed));
-      World world = World.of(subject, seed++);
-      run(world, home, Plan.thorough(world, deadline));
-      delete(home);
-    } while (Instant.now().isBefore(deadline));
+  private void campaign(Subject subject, long seed, Instant deadline) throws Exception {
+    World world = World.of(subject, seed);
+    run(world, directory, Plan.thorough(world, deadline));
   }
 
   static void run(World world, Path home, Plan plan) throws InterruptedException {
@@ -119,14 +102,6 @@ class LargeWorldTest {
       report.append(Journal.report(home));
       children.get().forEach(child -> report.append(child.report()));
       throw new AssertionError(report.toString(), cause);
-    }
-  }
-
-  private static void delete(Path home) throws IOException {
-    try (Stream<Path> files = Files.walk(home)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.testkit.search;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.spi.event.StorageListener;
@@ -11,6 +12,7 @@ import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.storage.rocks.RocksEngineFactory;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.CrashableFiles;
+import dev.quoin.kv.tck.internal.SeedSearch;
 import dev.quoin.kv.tck.reference.ReferenceEngine;
 import dev.quoin.kv.tck.search.ApiSearch;
 import dev.quoin.kv.tck.search.Capability;
@@ -23,7 +25,6 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,9 +33,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Runs the same random programs on every kind of store, and compares each with the model. */
 class ApiSearchTest {
   private static final Set<Capability> ALL = EnumSet.allOf(Capability.class);
-
-  /** How many times more programs the long test runs. */
-  private static final int LONG_FACTOR = 30;
 
   private static long seed;
 
@@ -78,12 +76,13 @@ class ApiSearchTest {
     new ApiSearch(ALL, each -> open(subject, each)).run(seed, subject.programs);
   }
 
-  @Tag("campaign")
-  @ParameterizedTest
-  @EnumSource
-  void manyProgramsMatchTheModel(Subject subject) {
-    new ApiSearch(ALL, each -> open(subject, each))
-        .run(seed + subject.programs, Seeds.rounds(LONG_FACTOR * subject.programs));
+  @SeedSearch(seeds = 60)
+  void manyProgramsMatchTheModel(long programSeed) {
+    for (Subject subject : Subject.values()) {
+      assertThatCode(() -> new ApiSearch(ALL, each -> open(subject, each)).run(programSeed, 1))
+          .as("%s", subject)
+          .doesNotThrowAnyException();
+    }
   }
 
   @Test

@@ -24,7 +24,6 @@ final class AccountOutageTest {
 
   @BeforeEach
   void createUsers() {
-    SimulatedLogins.setUp(cluster, options);
     accounts.put(SimulatedLogins.key("ann"), SimulatedLogins.account("ann"));
     SimulatedLogins.awaitUser(cluster, "ann");
   }

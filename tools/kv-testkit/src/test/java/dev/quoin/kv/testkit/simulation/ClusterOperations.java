@@ -49,7 +49,8 @@ final class ClusterOperations {
     World world = cluster.world();
     return new EventualPool(
         cluster,
-        history -> new RandomCalls.Surroundings(world.time(), () -> 0, history, world::defect));
+        history -> new RandomCalls.Surroundings(world.time(), () -> 0, history, world::defect),
+        () -> false);
   }
 
   static Response call(VirtualCluster cluster, Request request) {

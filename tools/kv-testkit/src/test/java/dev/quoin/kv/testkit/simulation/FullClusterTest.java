@@ -90,7 +90,8 @@ class FullClusterTest {
   @EnumSource
   @Tag("integration")
   void loadStopsAtTheSmallestNodeAndResumesAfterDeletes(Overfill.Resource resource) {
-    try (VirtualCluster cluster = Overfill.start(Seeds.next("a simulated cluster"))) {
+    try (VirtualCluster cluster =
+        Overfill.start(SimulationOptions.defaults(), Seeds.next("a simulated cluster"))) {
       assertThat(new Overfill(cluster, resource).run()).as("batches").isGreaterThan(100);
     }
   }

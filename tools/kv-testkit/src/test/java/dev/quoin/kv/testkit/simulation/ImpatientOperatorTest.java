@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class ImpatientOperatorTest {
   private static int run(long seed, Function<VirtualCluster, ImpatientOperator> operator) {
-    VirtualCluster cluster = ImpatientOperator.start(seed);
+    VirtualCluster cluster = ImpatientOperator.start(SimulationOptions.defaults(), seed);
     return Simulation.explained(cluster, seed, () -> operator.apply(cluster).run());
   }
 
@@ -39,15 +38,7 @@ class ImpatientOperatorTest {
 
   @Test
   @Tag("campaign")
-  void noCallFailsInManySeeds() {
-    long first = Seeds.next("a simulated cluster");
-    LongStream.range(first, first + Seeds.rounds(100))
-        .parallel()
-        .forEach(seed -> run(seed, ImpatientOperator::of));
-  }
-
-  @Test
-  @Tag("campaign")
+  @Tag("mutants")
   void operatorFindsAReadinessRuleThatIgnoresReplacedDisks() {
     long first = Seeds.next("a simulated cluster");
 

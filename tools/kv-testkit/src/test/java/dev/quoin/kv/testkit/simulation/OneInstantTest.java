@@ -62,8 +62,8 @@ class OneInstantTest {
     return ((Response.Found) cluster.await(read).response()).entry() != null;
   }
 
-  private void check(BiFunction<VirtualCluster, Scenario, List<ClientLoop>> workload) {
-    List<ClientLoop> team = workload.apply(cluster, Scenario.of(Seeds.next("clients"), 6, 6));
+  private void check(BiFunction<VirtualCluster, Mix, List<ClientLoop>> workload) {
+    List<ClientLoop> team = workload.apply(cluster, Mix.of(Seeds.next("clients"), 6, 6));
     team.forEach(ClientLoop::begin);
     cluster.run(Duration.ofSeconds(5));
     team.forEach(ClientLoop::end);

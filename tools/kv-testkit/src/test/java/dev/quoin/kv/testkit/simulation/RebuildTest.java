@@ -264,7 +264,7 @@ class RebuildTest {
   @ParameterizedTest
   @EnumSource
   void repairSurvivesASecondFault(RepairDrill.Fault fault) {
-    cluster = RepairDrill.start(Seeds.next("a repair drill"));
+    cluster = RepairDrill.start(SimulationOptions.defaults(), Seeds.next("a repair drill"));
     assertThat(new RepairDrill(cluster, fault).run()).isPositive();
   }
 }

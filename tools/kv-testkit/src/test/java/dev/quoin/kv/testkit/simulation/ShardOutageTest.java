@@ -35,6 +35,7 @@ class ShardOutageTest {
   }
 
   @Tag("campaign")
+  @Tag("mutants")
   @Test
   void simulationDetectsAClientThatCountsEveryFailedCallAgainstItsNode() {
     long first = Seeds.next("a client that blames nodes");

@@ -57,7 +57,7 @@ class SickReplicaTest {
 
   @Test
   void followerThatLosesItsLeaderWhileItsSyncsHangForwardsReads() {
-    try (VirtualCluster cluster = SickReplica.start(8959)) {
+    try (VirtualCluster cluster = SickReplica.start(SimulationOptions.defaults(), 8959)) {
       assertThat(SickReplica.of(cluster).run()).isPositive();
     }
   }
