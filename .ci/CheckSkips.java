@@ -11,19 +11,20 @@ import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
 /**
- * Fails if a test was skipped for a reason that is not listed, and did not run on the other JDK
- * either. Usage: {@code java CheckSkips.java EXPECTED_SKIPS PROJECT_DIRECTORY}.
+ * Fails if no test ran, or if one was skipped for a reason that is not listed and did not run on
+ * the other JDK either. Usage: {@code java CheckSkips.java EXPECTED_SKIPS PROJECT_DIRECTORY}.
  */
 final class CheckSkips {
   public static void main(String[] arguments) throws Exception {
     List<String> expected = Files.readAllLines(Path.of(arguments[0]));
     Map<String, String> skipped = new TreeMap<>();
     Set<String> ranOnSecondJdk = new HashSet<>();
-    List<Path> reports = reports(Path.of(arguments[1]));
+    int count = 0;
     var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
-    for (Path report : reports) {
+    for (Path report : reports(Path.of(arguments[1]))) {
       String suite = report.getFileName().toString().replaceAll(".*\\.([^.]+)\\.xml", "$1");
       NodeList tests = parser.parse(report.toFile()).getElementsByTagName("testcase");
+      count += tests.getLength();
       for (int i = 0; i < tests.getLength(); i++) {
         Element test = (Element) tests.item(i);
         String name = suite + "." + test.getAttribute("name");
@@ -38,10 +39,8 @@ final class CheckSkips {
     }
     skipped.keySet().removeAll(ranOnSecondJdk);
     skipped.forEach((name, reason) -> System.out.println("Skipped " + name + ": " + reason));
-    System.out.printf(
-        "%d test reports, %d skips not listed in %s%n",
-        reports.size(), skipped.size(), arguments[0]);
-    System.exit(reports.isEmpty() || !skipped.isEmpty() ? 1 : 0);
+    System.out.printf("%d tests, %d skips not listed in %s%n", count, skipped.size(), arguments[0]);
+    System.exit(count == 0 || !skipped.isEmpty() ? 1 : 0);
   }
 
   private static List<Path> reports(Path project) throws Exception {

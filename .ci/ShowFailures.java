@@ -10,7 +10,8 @@ import org.xml.sax.SAXException;
 
 /**
  * Prints the failed tests in Surefire's reports, each with its message, line, seeds and output
- * file. Usage: {@code java ShowFailures.java PROJECT_DIRECTORY}.
+ * file, and exits with 1 if there are any. Usage: {@code java ShowFailures.java
+ * PROJECT_DIRECTORY}.
  */
 final class ShowFailures {
   private static final int MAX_FAILURES = 3;
@@ -38,10 +39,13 @@ final class ShowFailures {
       }
     }
     failures.stream().limit(MAX_FAILURES).forEach(System.out::println);
-    System.out.println(
-        failures.isEmpty()
-            ? "No test reported a failure. The first [ERROR] above has the cause."
-            : "\nFailed tests: " + failures.size());
+    failures.stream()
+        .skip(MAX_FAILURES)
+        .forEach(failure -> System.out.println(failure.strip().lines().findFirst().orElseThrow()));
+    if (!failures.isEmpty()) {
+      System.out.println("\nFailed tests: " + failures.size());
+      System.exit(1);
+    }
   }
 
   private static String describe(Element test, List<String> trace, Path report) {

@@ -23,13 +23,20 @@ shorten() {
   done
 }
 
-# verify ARGUMENT...: runs "mvn verify", without the test reports of earlier runs.
-verify() {
+# maven ARGUMENT...: runs Maven, without the test reports of earlier runs.
+maven() {
   find . -type d -path '*/target/*-reports' -prune -exec rm -r {} +
-  mvn -B verify "-Dquoin.test.flags=$flags" "$@" 2>&1 | shorten
+  mvn -B "-Dquoin.test.flags=$flags" "$@" 2>&1 | shorten
+}
+
+# show_build_errors LOG
+show_build_errors() {
+  # With -Werror, javac reports the cause of a failure as a warning.
+  grep -E -m 100 '^\[(ERROR|FATAL)]|^\[WARNING].*\.java:' "$1" || tail -n 50 "$1"
 }
 
 # Repeats the failed tests, because modules that are built in parallel interleave their output.
+# Fails if there are any.
 show_failures() {
   java .ci/ShowFailures.java . | shorten
 }
