@@ -2,6 +2,7 @@ package dev.quoin.kv.examples;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.inject.AbstractModule;
@@ -301,7 +302,7 @@ class LayerChoicesTest {
   }
 
   @Test
-  void standaloneNodeJudgesAPeerTransportByWhatItsModuleBindsAndNotByItsName() {
+  void standaloneNodeStartsWithTheModuleOfATransport() {
     class PeerTransportModule extends AbstractModule {
       @Override
       protected void configure() {
@@ -315,8 +316,8 @@ class LayerChoicesTest {
         bind(ServerTransportFactory.class).toInstance(new HttpTransport());
       }
     }
-    assertRefused(
-        "PeerTransportModule", "standalone", Stack.NODE, Map.of(), new PeerTransportModule());
+    assertThatCode(() -> run(Stack.NODE, Map.of(), new PeerTransportModule()))
+        .doesNotThrowAnyException();
     assertUsed("transport plain-http", Stack.NODE, new Wiring());
     used.clear();
     Module server = bind(ServerTransportFactory.class, new HttpTransport());

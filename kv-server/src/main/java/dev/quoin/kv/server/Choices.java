@@ -114,7 +114,12 @@ final class Choices {
     }
     Layer.Chosen<?> peers = code.peers.chosen();
     if (peers != null && !peers.isIncidental()) {
-      throw needsCluster(peers.source(), "transport between nodes");
+      KvException noEffect = needsCluster(peers.source(), "transport between nodes");
+      // Earlier releases started with a module of such a name, so its programs must keep working.
+      if (!peers.source().endsWith("TransportModule")) {
+        throw noEffect;
+      }
+      LOG.log(System.Logger.Level.WARNING, noEffect.getMessage());
     }
     if (code.clusterListenerSource != null) {
       throw needsCluster(code.clusterListenerSource, "replication to listen to");
