@@ -2,6 +2,8 @@ package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Change;
 import dev.quoin.kv.Watch;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CacheWatch {
   private static final Duration REWATCH_DELAY = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
   private static final Duration MAX_PAUSE = Duration.ofMillis(10);
 
   /** Receives the changes, one at a time. */
@@ -36,10 +39,14 @@ final class CacheWatch {
   private final String cache;
   private final Supplier<Watch> source;
   private final Scheduler scheduler;
+  private final Clock clock;
   private final Receiver receiver;
 
   /** Guarded by this. */
   private @Nullable Watch watch;
+
+  /** When a watch last failed. Guarded by this. */
+  private long failedNanos;
 
   /** Guards the following fields. Unlike this, it is never held during a call of the store. */
   private final Object pacing = new Object();
@@ -47,10 +54,12 @@ final class CacheWatch {
   private Scheduler.@Nullable Cancellable pause;
   private Flow.@Nullable Subscription postponed;
 
-  CacheWatch(String cache, Supplier<Watch> source, Scheduler scheduler, Receiver receiver) {
+  CacheWatch(String cache, Supplier<Watch> source, Platform platform, Receiver receiver) {
     this.cache = cache;
     this.source = source;
-    this.scheduler = scheduler;
+    this.scheduler = platform.scheduler();
+    this.clock = platform.clock();
+    this.failedNanos = clock.nanos() - REWATCH_DELAY.toNanos();
     this.receiver = receiver;
   }
 
@@ -79,7 +88,11 @@ final class CacheWatch {
   private synchronized void failed(Watch failed) {
     if (failed.equals(watch)) {
       receiver.ended();
-      scheduler.schedule(() -> replace(failed), REWATCH_DELAY);
+      // Changes are lost until the next watch opens, so only repeated failures are paced.
+      long now = clock.nanos();
+      boolean isRepeated = now - failedNanos < REWATCH_DELAY.toNanos();
+      failedNanos = now;
+      scheduler.schedule(() -> replace(failed), isRepeated ? REWATCH_DELAY : Duration.ZERO);
     }
   }
 
@@ -90,7 +103,7 @@ final class CacheWatch {
         open();
       }
     } catch (CacheException e) {
-      scheduler.schedule(() -> replace(failed), REWATCH_DELAY);
+      scheduler.schedule(() -> replace(failed), RETRY_DELAY);
     }
   }
 

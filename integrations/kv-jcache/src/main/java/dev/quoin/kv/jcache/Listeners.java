@@ -42,8 +42,7 @@ final class Listeners<K, V> implements AutoCloseable {
     this.cache = cache;
     this.entries = entries;
     Platform platform = Platform.system();
-    this.watch =
-        new CacheWatch(cache.getName(), entries::watch, platform.scheduler(), new Changes());
+    this.watch = new CacheWatch(cache.getName(), entries::watch, platform, new Changes());
     this.events = new OrderedEvents(platform, watch, this::warn);
   }
 
