@@ -31,6 +31,15 @@ public final class GrpcTransport {
     return new GrpcClientTransport(options);
   }
 
+  /**
+   * Returns a new client transport that makes each call an RPC of its own, instead of sending small
+   * calls on a shared stream. That costs more CPU time, but lets a proxy route, authorize or count
+   * each call. The caller must close it.
+   */
+  public static ClientTransport unaryClient(GrpcOptions options) {
+    return new GrpcClientTransport(options, false);
+  }
+
   /** Returns a server transport with the default options. */
   public static ServerTransport server() {
     return server(GrpcOptions.defaults());

@@ -37,7 +37,7 @@ public final class GrpcClientTransport implements ClientTransport {
   }
 
   /** Without {@code multiplex}, every call is an RPC of its own, as it is with an older node. */
-  GrpcClientTransport(GrpcOptions options, boolean multiplex) {
+  public GrpcClientTransport(GrpcOptions options, boolean multiplex) {
     this.multiplex = multiplex;
     this.options = options;
     this.loops = new EventLoops("quoin-grpc-client", options.threads());

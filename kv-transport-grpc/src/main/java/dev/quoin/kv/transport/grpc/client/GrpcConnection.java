@@ -153,9 +153,8 @@ final class GrpcConnection implements Connection {
       if (current != null && !current.hasEnded()) {
         return current;
       }
-      MultiplexStream created = new MultiplexStream(channel, link.loop(), limits);
+      MultiplexStream created = new MultiplexStream(channel, this::headers, link.loop(), limits);
       if (stream.compareAndSet(current, created)) {
-        created.start(headers());
         return created;
       }
     }

@@ -15,6 +15,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -25,15 +26,20 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client side of one Multiplex stream. Thread-safe.
+ * The client side of a Multiplex stream. Thread-safe.
  *
  * <p>A call waits until the event loop gets to it and flow control allows a message. All calls that
  * are waiting then share that message. A call that ends while it waits is never sent.
+ *
+ * <p>To a proxy, the requests on a stream are the body of one HTTP request, whose size it may
+ * limit. So the stream continues in a new RPC before it reaches nginx's default limit. It ends when
+ * its latest RPC does.
  */
-final class MultiplexStream extends ClientCall.Listener<CallParts> {
+final class MultiplexStream {
   /**
    * The size limits of a connection, in bytes.
    *
@@ -47,9 +53,16 @@ final class MultiplexStream extends ClientCall.Listener<CallParts> {
   /** Further calls wait here, so that a burst does not exhaust the node's memory for calls. */
   static final int MAX_CALLS = 8_192;
 
+  /** The request bytes of one RPC: 1 MiB, less a margin for cancellations. */
+  private static final int MAX_RPC_BYTES = 960 << 10;
+
+  /** The prefix of a gRPC message. */
+  private static final int FRAME_BYTES = 5;
+
   private final SendTracer tracer = new SendTracer();
   private final AtomicLong ids = new AtomicLong();
-  private final ClientCall<CallParts, CallParts> stream;
+  private final Channel channel;
+  private final Supplier<Metadata> headers;
   private final Executor loop;
   private final LoopTask sender;
   private final Limits limits;
@@ -58,38 +71,23 @@ final class MultiplexStream extends ClientCall.Listener<CallParts> {
   @GuardedBy("this")
   private final Set<MultiplexedCall<?>> waiting = new LinkedHashSet<>();
 
+  /** The RPCs that have not closed. The last one takes new calls. */
   @GuardedBy("this")
-  private final Map<Long, MultiplexedCall<?>> sent = new HashMap<>();
+  private final Deque<Rpc> rpcs = new ArrayDeque<>();
 
+  /** The calls that are sent and unanswered, in all RPCs. */
   @GuardedBy("this")
-  private final Queue<Long> cancellations = new ArrayDeque<>();
+  private int sentCalls;
 
-  @GuardedBy("this")
-  private boolean started;
-
-  @GuardedBy("this")
-  private boolean hasSentMessage;
-
-  /** Creates the stream without starting it. {@code loop} is the channel's event loop. */
-  MultiplexStream(Channel channel, Executor loop, Limits limits) {
+  /**
+   * Creates the stream, which starts with its first call. {@code loop} is the channel's event loop.
+   */
+  MultiplexStream(Channel channel, Supplier<Metadata> headers, Executor loop, Limits limits) {
+    this.channel = channel;
+    this.headers = headers;
     this.loop = loop;
     this.limits = limits;
     this.sender = new LoopTask(loop, this::sendWaiting);
-    this.stream =
-        channel.newCall(
-            Multiplex.METHOD,
-            CallOptions.DEFAULT
-                .withStreamTracerFactory(tracer)
-                .withMaxInboundMessageSize(Multiplex.MAX_MESSAGE_BYTES));
-  }
-
-  void start(Metadata headers) {
-    stream.start(this, headers);
-    stream.request(1);
-    synchronized (this) {
-      started = true;
-    }
-    sender.schedule();
   }
 
   long nextId() {
@@ -130,12 +128,16 @@ final class MultiplexStream extends ClientCall.Listener<CallParts> {
 
   /** Removes a call, and cancels it on the node if it was sent. Returns false if it has ended. */
   synchronized boolean withdraw(MultiplexedCall<?> call) {
-    if (sent.remove(call.id()) == null) {
-      return waiting.remove(call);
+    for (Rpc rpc : rpcs) {
+      if (rpc.sent.remove(call.id()) != null) {
+        sentCalls--;
+        // An earlier RPC can send nothing more. The node ends its calls at their deadlines.
+        rpc.cancellations.add(call.id());
+        sender.schedule();
+        return true;
+      }
     }
-    cancellations.add(call.id());
-    sender.schedule();
-    return true;
+    return waiting.remove(call);
   }
 
   /** Runs a task on the event loop, or on this thread if the loop has stopped. */
@@ -147,83 +149,132 @@ final class MultiplexStream extends ClientCall.Listener<CallParts> {
     }
   }
 
-  /** Sends as much as flow control allows. The first message need not wait for the headers. */
+  /** Sends as much as flow control allows. An RPC's first message need not wait for the headers. */
   synchronized void sendWaiting() {
-    while (started && end == null && (!hasSentMessage || stream.isReady())) {
-      CallParts.Builder message = nextMessage();
+    while (end == null) {
+      Rpc rpc = rpcs.peekLast();
+      if (rpc != null && rpc.bytes > 0 && !rpc.call.isReady()) {
+        return;
+      }
+      if (!waiting.isEmpty() && (rpc == null || rpc.bytes + limits.messageBytes > MAX_RPC_BYTES)) {
+        startRpc(rpc);
+        continue;
+      }
+      if (rpc == null) {
+        return;
+      }
+      CallParts message = nextMessage(rpc);
       if (message.getPartsCount() == 0) {
         return;
       }
-      hasSentMessage = true;
-      stream.sendMessage(message.build());
+      rpc.bytes += message.getSerializedSize() + FRAME_BYTES;
+      rpc.call.sendMessage(message);
     }
   }
 
   @GuardedBy("this")
-  private CallParts.Builder nextMessage() {
+  private void startRpc(@Nullable Rpc previous) {
+    Rpc rpc = new Rpc();
+    rpcs.add(rpc);
+    if (previous != null) {
+      previous.call.halfClose();
+    }
+    rpc.call.start(rpc, headers.get());
+    rpc.call.request(1);
+  }
+
+  @GuardedBy("this")
+  private CallParts nextMessage(Rpc rpc) {
     CallParts.Builder message = CallParts.newBuilder();
     int room = limits.messageBytes;
-    while (room >= Multiplex.PART_OVERHEAD_BYTES && !cancellations.isEmpty()) {
-      message.addParts(CallPart.newBuilder().setId(cancellations.remove()).setCancel(true));
+    while (room >= Multiplex.PART_OVERHEAD_BYTES && !rpc.cancellations.isEmpty()) {
+      message.addParts(CallPart.newBuilder().setId(rpc.cancellations.remove()).setCancel(true));
       room -= Multiplex.PART_OVERHEAD_BYTES;
     }
     for (Iterator<MultiplexedCall<?>> calls = waiting.iterator(); calls.hasNext(); ) {
       MultiplexedCall<?> call = calls.next();
-      if (call.partBytes() > room || sent.size() >= MAX_CALLS) {
+      if (call.partBytes() > room || sentCalls >= MAX_CALLS) {
         break;
       }
       long remaining = call.remainingNanos();
       // An overdue call stays until its timer removes it.
       if (remaining > 0) {
         calls.remove();
-        sent.put(call.id(), call);
+        rpc.sent.put(call.id(), call);
+        sentCalls++;
         room -= call.partBytes();
         message.addParts(call.send(remaining));
       }
     }
-    return message;
+    return message.build();
   }
 
-  @Override
-  public void onReady() {
-    sender.schedule();
-  }
+  /** One RPC of the stream. The stream's lock guards its fields. */
+  private final class Rpc extends ClientCall.Listener<CallParts> {
+    final Map<Long, MultiplexedCall<?>> sent = new HashMap<>();
+    final Queue<Long> cancellations = new ArrayDeque<>();
+    final ClientCall<CallParts, CallParts> call =
+        channel.newCall(
+            Multiplex.METHOD,
+            CallOptions.DEFAULT
+                .withStreamTracerFactory(tracer)
+                .withMaxInboundMessageSize(Multiplex.MAX_MESSAGE_BYTES));
+    long bytes;
 
-  @Override
-  public void onMessage(CallParts message) {
-    for (CallPart part : message.getPartsList()) {
-      boolean last = part.hasFailure() || !part.getMore();
-      MultiplexedCall<?> call;
-      synchronized (this) {
-        call = last ? sent.remove(part.getId()) : sent.get(part.getId());
-      }
-      if (call != null) {
-        call.received(part, last, limits.responseBytes);
-      }
+    @Override
+    public void onReady() {
+      sender.schedule();
     }
-    stream.request(1);
-    // Also sends the calls that the listeners have just made.
-    sendWaiting();
-  }
 
-  @Override
-  public void onClose(Status status, Metadata trailers) {
-    End known =
-        new End(
-            status,
-            status.getCode() == Status.Code.UNIMPLEMENTED
-                ? KvException.notApplied(
-                    ErrorCode.UNAVAILABLE,
-                    "the Multiplex stream was refused; further calls will use the unary methods")
-                : Failures.read(trailers));
-    List<MultiplexedCall<?>> unanswered;
-    synchronized (this) {
-      end = known;
-      unanswered = new ArrayList<>(sent.values());
-      unanswered.addAll(waiting);
-      sent.clear();
-      waiting.clear();
+    @Override
+    public void onMessage(CallParts message) {
+      for (CallPart part : message.getPartsList()) {
+        boolean last = part.hasFailure() || !part.getMore();
+        MultiplexedCall<?> answered;
+        synchronized (MultiplexStream.this) {
+          answered = last ? sent.remove(part.getId()) : sent.get(part.getId());
+          sentCalls -= last && answered != null ? 1 : 0;
+        }
+        if (answered != null) {
+          answered.received(part, last, limits.responseBytes);
+        }
+      }
+      call.request(1);
+      // Also sends the calls that the listeners have just made.
+      sendWaiting();
     }
-    unanswered.forEach(call -> call.streamClosed(status, known.reported));
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      End known =
+          new End(
+              status,
+              status.getCode() == Status.Code.UNIMPLEMENTED
+                  ? KvException.notApplied(
+                      ErrorCode.UNAVAILABLE,
+                      "the Multiplex stream was refused; further calls will use the unary methods")
+                  : Failures.read(trailers));
+      List<MultiplexedCall<?>> unanswered = new ArrayList<>();
+      synchronized (MultiplexStream.this) {
+        unanswered.addAll(sent.values());
+        sentCalls -= sent.size();
+        sent.clear();
+        if (end == null && rpcs.peekLast() == this) {
+          end = known;
+          unanswered.addAll(waiting);
+          waiting.clear();
+        }
+        rpcs.remove(this);
+      }
+      Runnable failAll =
+          () -> unanswered.forEach(each -> each.streamClosed(status, known.reported));
+      // An RPC on a closed channel fails as it starts, and listeners must not run under the lock.
+      if (Thread.holdsLock(MultiplexStream.this)) {
+        onLoop(failAll);
+      } else {
+        failAll.run();
+      }
+      sender.schedule();
+    }
   }
 }

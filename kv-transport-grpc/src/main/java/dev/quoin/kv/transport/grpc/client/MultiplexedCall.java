@@ -8,14 +8,21 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.transport.AnswerListener;
 import dev.quoin.kv.transport.grpc.mapping.Contexts;
+import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.mapping.Multiplex;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
 import dev.quoin.kv.transport.grpc.v1.CallPart;
 import io.grpc.Status;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A call on a {@link MultiplexStream}. Whoever removes it from the stream ends it. */
 final class MultiplexedCall<A extends Message> extends PendingCall<A> {
+  /** The statuses of a stream that a proxy has ended, for example at a limit or a timeout. */
+  private static final Set<Status.Code> LOST =
+      Set.of(
+          Status.Code.OK, Status.Code.INTERNAL, Status.Code.UNKNOWN, Status.Code.DEADLINE_EXCEEDED);
+
   private final MultiplexStream stream;
   private final long id;
   private final boolean isWrite;
@@ -113,10 +120,16 @@ final class MultiplexedCall<A extends Message> extends PendingCall<A> {
 
   /** Fails the call because its stream has ended, with the node's failure if it reported one. */
   void streamClosed(Status status, @Nullable KvException reported) {
-    if (status.isOk()) {
-      succeed(null);
-    } else if (reported == null) {
-      fail(failure(status));
+    if (reported == null) {
+      // The status is about the stream. A proxy that resets it says nothing about this call.
+      boolean isLost = LOST.contains(status.getCode());
+      fail(
+          failure(
+              isLost
+                  ? Status.UNAVAILABLE
+                      .withDescription("the stream has ended: " + Failures.describe(status))
+                      .withCause(status.getCause())
+                  : status));
     } else {
       Outcome outcome = mayHaveBeenApplied() ? reported.outcome() : Outcome.NOT_APPLIED;
       fail(new KvException(reported.code(), outcome, String.valueOf(reported.getMessage())));

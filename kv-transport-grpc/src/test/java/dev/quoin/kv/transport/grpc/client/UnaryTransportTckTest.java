@@ -19,7 +19,7 @@ final class UnaryTransportTckTest extends TransportTck {
 
   @Override
   protected ClientTransport newClient() {
-    return new GrpcClientTransport(GrpcOptions.defaults(), false);
+    return GrpcTransport.unaryClient(GrpcOptions.defaults());
   }
 
   @Override
