@@ -5,8 +5,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
@@ -15,9 +13,8 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.internal.EscapedWrites;
-import dev.quoin.kv.spi.internal.ResponseSize;
 import dev.quoin.kv.spi.internal.call.AcceptedCalls;
-import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.spi.internal.call.SharedValues;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -37,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  * started is never abandoned halfway.
  */
 final class EmbeddedAsyncKeyspace implements Edits.Async {
-  /** The approximate size of an exception with its stack trace. */
-  private static final int FAILURE_BYTES = 1 << 10;
-
   private final EmbeddedStore store;
   private final EmbeddedKeyspace blocking;
 
@@ -78,19 +72,18 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
 
   @Override
   public CompletableFuture<Version> put(Bytes key, Bytes value, PutOptions options) {
-    return write(bytes(key) + value.length(), keyspace -> keyspace.put(key, value, options));
+    return writeValue(key, value, keyspace -> keyspace.put(key, value, options));
   }
 
   @Override
   public CompletableFuture<Optional<Version>> putIfAbsent(Bytes key, Bytes value) {
-    return write(bytes(key) + value.length(), keyspace -> keyspace.putIfAbsent(key, value));
+    return writeValue(key, value, keyspace -> keyspace.putIfAbsent(key, value));
   }
 
   @Override
   public CompletableFuture<Optional<Version>> compareAndSet(
       Bytes key, Version expected, Bytes value) {
-    return write(
-        bytes(key) + value.length(), keyspace -> keyspace.compareAndSet(key, expected, value));
+    return writeValue(key, value, keyspace -> keyspace.compareAndSet(key, expected, value));
   }
 
   @Override
@@ -102,24 +95,23 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
   public <T> CompletableFuture<T> update(
       Bytes key, Edit edit, Function<Response.Updated, T> result) {
     return write(
-        AcceptedCalls.bytesOf(new Request.Update(name(), key, edit)),
+        new Request.Update(name(), key, edit),
         keyspace -> result.apply(keyspace.update(key, edit)));
   }
 
   @Override
   public CompletableFuture<Boolean> delete(Bytes key, DeleteOptions options) {
-    return write(bytes(key), keyspace -> keyspace.delete(key, options));
+    return write(bytes(key), List.of(), keyspace -> keyspace.delete(key, options));
   }
 
   @Override
   public CompletableFuture<Long> deleteRange(KeyRange range) {
-    return write(AcceptedCalls.CALL_BYTES, keyspace -> keyspace.deleteRange(range));
+    return write(AcceptedCalls.CALL_BYTES, List.of(), keyspace -> keyspace.deleteRange(range));
   }
 
   @Override
   public CompletableFuture<Version> batch(Batch batch) {
-    return write(
-        AcceptedCalls.bytesOf(new Request.Batch(name(), batch)), keyspace -> keyspace.batch(batch));
+    return write(new Request.Batch(name(), batch), keyspace -> keyspace.batch(batch));
   }
 
   @Override
@@ -141,81 +133,22 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
     return (long) AcceptedCalls.CALL_BYTES + key.length();
   }
 
-  private <T> CompletableFuture<T> write(long bytes, Function<EmbeddedKeyspace, T> operation) {
+  private <T> CompletableFuture<T> writeValue(
+      Bytes key, Bytes value, Function<EmbeddedKeyspace, T> operation) {
+    return write(bytes(key) + value.length(), SharedValues.of(value), operation);
+  }
+
+  private <T> CompletableFuture<T> write(Request request, Function<EmbeddedKeyspace, T> operation) {
+    return write(AcceptedCalls.bytesOf(request), SharedValues.of(request), operation);
+  }
+
+  private <T> CompletableFuture<T> write(
+      long bytes, List<Bytes> values, Function<EmbeddedKeyspace, T> operation) {
     EscapedWrites.checkWrite(name());
-    return call(bytes, operation);
+    return new AsyncCall<>(store, blocking, bytes, values, operation).start();
   }
 
   private <T> CompletableFuture<T> call(long bytes, Function<EmbeddedKeyspace, T> operation) {
-    CompletableFuture<T> future = new CompletableFuture<>();
-    Deadline deadline = new Deadline(store.clock, timeout());
-    KvException refusal = checkRoom();
-    if (refusal == null) {
-      refusal =
-          store.execute(
-              isForLeases() ? AcceptedCalls.EXEMPT : bytes, () -> run(operation, deadline, future));
-    }
-    if (refusal != null) {
-      future.completeExceptionally(refusal);
-    }
-    return future;
-  }
-
-  /**
-   * The small reads with which a lease checks its locks are never rejected, or it would be lost.
-   */
-  private boolean isForLeases() {
-    return name().equals(Leases.KEYSPACE);
-  }
-
-  private @Nullable KvException checkRoom() {
-    return isForLeases() ? null : store.callbacks.checkRoom();
-  }
-
-  private <T> void run(
-      Function<EmbeddedKeyspace, T> operation, Deadline deadline, CompletableFuture<T> future) {
-    if (future.isDone()) {
-      return;
-    }
-    T result;
-    try {
-      deadline.check(Outcome.NOT_APPLIED);
-      KvException noRoom = checkRoom();
-      if (noRoom != null) {
-        throw noRoom;
-      }
-      Duration remaining = Duration.ofNanos(Math.max(1, deadline.remainingNanos()));
-      result = operation.apply(blocking.withTimeout(remaining));
-    } catch (RuntimeException | Error e) {
-      fail(future, e);
-      return;
-    }
-    try {
-      store.callbacks.execute(() -> future.complete(result), heapBytes(result));
-    } catch (RuntimeException | Error noThread) {
-      // Occupying the executor is better than never completing.
-      future.complete(result);
-    }
-  }
-
-  private static long heapBytes(@Nullable Object result) {
-    if (result instanceof Entry entry) {
-      return ResponseSize.heapBytes(List.of(entry));
-    } else if (result instanceof Page page) {
-      return ResponseSize.heapBytes(page.entries());
-    } else if (result instanceof ResultPage<?> page) {
-      return page.entries().stream().mapToLong(EmbeddedAsyncKeyspace::heapBytes).sum();
-    } else if (result instanceof Map<?, ?> entries) {
-      return entries.values().stream().mapToLong(EmbeddedAsyncKeyspace::heapBytes).sum();
-    }
-    return result instanceof Optional<?> found ? heapBytes(found.orElse(null)) : 0;
-  }
-
-  private void fail(CompletableFuture<?> future, Throwable failure) {
-    try {
-      store.callbacks.execute(() -> future.completeExceptionally(failure), FAILURE_BYTES);
-    } catch (RuntimeException | Error noThread) {
-      future.completeExceptionally(failure);
-    }
+    return new AsyncCall<>(store, blocking, bytes, List.of(), operation).start();
   }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.core;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.MetaRecord;
@@ -14,6 +15,7 @@ import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -82,37 +84,28 @@ final class EmbeddedStore {
     evictions.start();
   }
 
-  /** Submits an asynchronous call, which must not throw, and returns null. Or returns why not. */
-  @Nullable KvException execute(long bytes, Runnable call) {
-    KvException refusal = accepted.accept(bytes);
-    if (refusal != null) {
-      return refusal;
-    }
-    if (asyncCalls.incrementAndGet() > maxAsyncCalls) {
-      finish(bytes);
+  /**
+   * Accepts an asynchronous call and returns null, or returns why not. Follow with {@link #finish}.
+   */
+  @Nullable KvException accept(long bytes, List<Bytes> values) {
+    KvException refusal = accepted.accept(bytes, values);
+    if (refusal == null && asyncCalls.incrementAndGet() > maxAsyncCalls) {
+      finish(bytes, values);
       return KvException.notApplied(
           ErrorCode.OVERLOADED,
           "more than %s asynchronous calls are queued".formatted(options.asyncQueue()));
     }
-    try {
-      executor.execute(
-          () -> {
-            try {
-              call.run();
-            } finally {
-              finish(bytes);
-            }
-          });
-    } catch (RuntimeException | Error e) {
-      finish(bytes);
-      throw e;
-    }
-    return null;
+    return refusal;
   }
 
-  private void finish(long bytes) {
+  /** Runs a step of an accepted call, which must not throw. */
+  void execute(Runnable step) {
+    executor.execute(step);
+  }
+
+  void finish(long bytes, List<Bytes> values) {
     asyncCalls.decrementAndGet();
-    accepted.finish(bytes);
+    accepted.finish(bytes, values);
   }
 
   void checkOpen() {

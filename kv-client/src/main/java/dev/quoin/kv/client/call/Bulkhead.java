@@ -162,7 +162,7 @@ public final class Bulkhead implements Interceptor {
 
   private Pending dispatchCommon(RequestContext context, Request request, Reply reply) {
     if (leaderless.taken() > 0 && lacksLeader.test(request)) {
-      common.release();
+      common.release(0);
       return leaderless.await(context, request, reply);
     }
     return dispatch(common, next, context, request, reply);
@@ -176,6 +176,7 @@ public final class Bulkhead implements Interceptor {
   private Pending dispatch(
       Slots slots, Interceptor chain, RequestContext context, Request request, Reply reply) {
     Admitted call = new Admitted(slots, context, request, reply);
+    slots.hold(call.bytes);
     calls.add(call);
     if (closing) {
       call.failed(closed());
@@ -225,6 +226,7 @@ public final class Bulkhead implements Interceptor {
   private final class Admitted extends StagedCall implements Reply {
     private final RequestContext context;
     private final Request request;
+    private final long bytes;
     private final Reply reply;
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean evicted;
@@ -237,6 +239,7 @@ public final class Bulkhead implements Interceptor {
       this.slots = slots;
       this.context = context;
       this.request = request;
+      this.bytes = request.bytes();
       this.reply = reply;
     }
 
@@ -258,8 +261,9 @@ public final class Bulkhead implements Interceptor {
         }
         slots = leaderless;
         leaderless.take();
+        leaderless.hold(bytes);
       }
-      common.release();
+      common.release(bytes);
     }
 
     void releaseSlot() {
@@ -269,7 +273,7 @@ public final class Bulkhead implements Interceptor {
         slots = null;
       }
       if (held != null) {
-        held.release();
+        held.release(bytes);
       }
     }
 

@@ -1,10 +1,14 @@
 package dev.quoin.kv.client.call;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.internal.ResponseSize;
 import dev.quoin.kv.spi.internal.call.AcceptedCalls;
+import dev.quoin.kv.spi.internal.call.LargeResults;
+import dev.quoin.kv.spi.internal.call.SharedValues;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
@@ -12,6 +16,8 @@ import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Callbacks;
 import dev.quoin.kv.spi.runtime.Clock;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -22,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  * call, but the node may still execute it.
  *
  * <p>The future is completed on the callback executor, so that the application's dependent actions
- * never run on an I/O thread. While the queue of that executor is full, new calls and the results
- * of reads fail with {@code OVERLOADED}, except for the small reads with which a lease checks its
- * locks.
+ * never run on an I/O thread. While the queue of that executor is full, new calls fail with {@code
+ * OVERLOADED}, and a read with a large result {@linkplain LargeResults waits for room}. Neither
+ * applies to the small reads with which a lease checks its locks.
  */
 public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
-  /** The approximate size of a failure, so replacing a smaller result by one would save nothing. */
-  private static final int SMALL_BYTES = 1 << 10;
+  /** The approximate size of an exception with its stack trace. */
+  private static final int FAILURE_BYTES = 1 << 10;
 
   private final StagedCall call = new StagedCall();
   private final Function<Response, T> decoder;
@@ -40,7 +46,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
    */
   private @Nullable Thread startingThread = Thread.currentThread();
 
-  // For the thread that starts the call and waits for it. Null if the call has no deadline.
+  // Set before the call starts. Null if the call has no deadline.
   private @Nullable Clock clock;
   private long deadlineNanos;
   private boolean isRead;
@@ -50,6 +56,14 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
 
   /** Positive while the client counts this call as unfinished. */
   private long acceptedBytes;
+
+  private List<Bytes> acceptedValues = List.of();
+
+  /** Sends the request. Null for a write, which is never repeated here. */
+  private @Nullable Function<Reply, Pending> reader;
+
+  /** Set before a read is repeated. */
+  private volatile LargeResults.@Nullable Reservation reservation;
 
   /**
    * Creates the future of a call that has not started.
@@ -81,11 +95,13 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
         callbacks == Calls.DIRECT || Bulkhead.isKeepAlive(request)
             ? AcceptedCalls.EXEMPT
             : AcceptedCalls.bytesOf(request);
+    List<Bytes> values = bytes == AcceptedCalls.EXEMPT ? List.of() : SharedValues.of(request);
     KvException refusal = checkRoom();
-    refusal = refusal != null ? refusal : calls.accept(bytes);
+    refusal = refusal != null ? refusal : calls.accept(bytes, values);
     if (refusal == null) {
       accepted = calls;
       acceptedBytes = bytes;
+      acceptedValues = values;
     }
     if (RequestType.of(request).isLongPoll()) {
       // Closing the client must not wait for the next change.
@@ -101,7 +117,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
       acceptedBytes = 0;
     }
     if (accepted != null && bytes > 0) {
-      accepted.finish(bytes);
+      accepted.finish(bytes, acceptedValues);
     }
   }
 
@@ -110,6 +126,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
    * being sent if the thread is already interrupted.
    */
   public CallFuture<T> start(Function<Reply, Pending> sender) {
+    reader = isRead ? sender : null;
     if (callbacks == Calls.DIRECT && Thread.currentThread().isInterrupted()) {
       failed(KvException.notApplied(ErrorCode.CANCELLED, "the call was not sent"));
     } else {
@@ -131,11 +148,6 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   @Override
   public void answered(Response response) {
     long bytes = callbacks == Calls.DIRECT ? 0 : ResponseSize.heapBytes(response);
-    KvException noRoom = isRead && bytes > SMALL_BYTES ? checkRoom() : null;
-    if (noRoom != null) {
-      failed(noRoom);
-      return;
-    }
     T result;
     try {
       result = decoder.apply(response);
@@ -148,7 +160,40 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
               ErrorCode.INTERNAL, Outcome.IN_DOUBT, "cannot decode the response: " + e, e));
       return;
     }
-    end(() -> complete(result), bytes);
+    Runnable completion = () -> complete(result);
+    AcceptedCalls calls = accepted;
+    boolean mayWait =
+        reader != null
+            && !isOfLease
+            && reservation == null
+            && Thread.currentThread() != startingThread;
+    if (calls == null || !mayWait || bytes <= LargeResults.MAX_SMALL_BYTES) {
+      end(completion, bytes);
+    } else if (calls.largeResults().offer(completion, bytes, valuesOf(response))) {
+      finish();
+    } else {
+      long leftNanos = deadlineNanos - Objects.requireNonNull(clock).nanos();
+      calls.largeResults().await(bytes, leftNanos, this::repeat, this::failed);
+    }
+  }
+
+  /** The gets of one key that were sent in one batch share its value. */
+  private static List<Bytes> valuesOf(Response response) {
+    Entry entry = response instanceof Response.Found found ? found.entry() : null;
+    return entry == null ? List.of() : SharedValues.of(entry.value());
+  }
+
+  private void repeat(LargeResults.Reservation granted) {
+    reservation = granted;
+    if (isDone()) {
+      end(() -> {}, 0);
+      return;
+    }
+    try {
+      call.attach(call.nextStage(), Objects.requireNonNull(reader).apply(this));
+    } catch (RuntimeException | Error e) {
+      end(() -> completeExceptionally(e), FAILURE_BYTES);
+    }
   }
 
   @Override
@@ -161,12 +206,15 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
       // A continuation that retries during an outage would otherwise overflow the stack.
       calls.defer(() -> failed(failure));
     } else {
-      end(() -> completeExceptionally(failure), SMALL_BYTES);
+      end(() -> completeExceptionally(failure), FAILURE_BYTES);
     }
   }
 
   private void end(Runnable completion, long bytes) {
-    if (Thread.currentThread() == startingThread) {
+    LargeResults.Reservation reserved = reservation;
+    if (reserved != null) {
+      reserved.complete(completion);
+    } else if (Thread.currentThread() == startingThread) {
       completion.run();
     } else if (callbacks instanceof Callbacks queue) {
       queue.execute(completion, bytes);

@@ -4,22 +4,31 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A limited number of slots for calls in flight, and the calls that wait for one. Thread-safe. */
 final class Slots {
+  /**
+   * A transport may copy each request, so the calls in flight can need far more memory than waiting
+   * ones that share a value.
+   */
+  private static final int SHARE_OF_BUDGET = 4;
+
   private final int limit;
-  private final boolean postponesLate;
+  private final boolean queuesAll;
   private final Interceptor holder;
   private final WaitingCalls waiting;
   private final AtomicInteger taken = new AtomicInteger();
+  private final AtomicLong heldBytes = new AtomicLong();
   private final SerialTask admit = new SerialTask(this::admitWaiting);
 
   /** {@code holder} receives each waiting call once it has a slot, and must release that slot. */
-  Slots(int limit, boolean postponesLate, String awaited, Interceptor holder, Platform platform) {
+  Slots(int limit, boolean queuesAll, String awaited, Interceptor holder, Platform platform) {
     this.limit = limit;
-    this.postponesLate = postponesLate;
+    this.queuesAll = queuesAll;
     this.holder = holder;
     this.waiting = new WaitingCalls(platform, awaited);
   }
@@ -49,7 +58,14 @@ final class Slots {
     return pending;
   }
 
-  void release() {
+  /** Records the size of a request that has a slot. */
+  void hold(long bytes) {
+    heldBytes.addAndGet(bytes);
+  }
+
+  /** Frees a slot, and the bytes that it holds. */
+  void release(long bytes) {
+    heldBytes.addAndGet(-bytes);
     taken.decrementAndGet();
     if (waiting.size() > 0) {
       admit.run();
@@ -61,6 +77,9 @@ final class Slots {
   }
 
   private boolean takeFree() {
+    if (queuesAll && heldBytes.get() > ProcessMemory.limitBytes() / SHARE_OF_BUDGET) {
+      return false;
+    }
     for (int count = taken.get(); count < limit; count = taken.get()) {
       if (taken.compareAndSet(count, count + 1)) {
         return true;
@@ -71,7 +90,7 @@ final class Slots {
 
   private void admitWaiting() {
     while (waiting.size() > 0 && takeFree()) {
-      if (postponesLate) {
+      if (queuesAll) {
         waiting.postponeLate();
       }
       if (!waiting.startFirst(holder)) {

@@ -10,6 +10,7 @@ import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.client.BulkheadOptions;
 import dev.quoin.kv.client.ClientFixture;
 import dev.quoin.kv.client.RetryOptions;
@@ -77,11 +78,12 @@ class BulkheadTest {
 
   /** Starts puts of 1 MiB that together fill the memory budget, and returns the last. */
   private static CompletableFuture<?> putMoreThanFits(AsyncKeyspace keyspace) {
-    Bytes value = Bytes.copyOf(new byte[1 << 20]);
-    for (long bytes = 0; bytes < ProcessMemory.limitBytes(); bytes += value.length()) {
-      ClientFixture.ignore(keyspace.put(KEY, value));
+    // Values that share an array count as separate ones, and spare the test's heap.
+    byte[] value = new byte[1 << 20];
+    for (long bytes = 0; bytes < ProcessMemory.limitBytes(); bytes += value.length) {
+      ClientFixture.ignore(keyspace.put(KEY, UnsafeBytes.wrap(value)));
     }
-    return keyspace.put(KEY, value);
+    return keyspace.put(KEY, UnsafeBytes.wrap(value));
   }
 
   @Test
@@ -92,6 +94,24 @@ class BulkheadTest {
     fixture.answerAllCalls();
     fixture.advanceMillis(1_000);
     assertThat(async.get(KEY)).isNotDone();
+  }
+
+  @Test
+  void putsOfOneValueAreAcceptedAndWaitWhileTooManyBytesAreInFlight() {
+    AsyncKeyspace async = fixture.client().keyspace("users").async();
+    Bytes value = Bytes.copyOf(new byte[1 << 20]);
+    int fitting = (int) (ProcessMemory.limitBytes() / 4 / value.length());
+    List<CompletableFuture<?>> puts = new ArrayList<>();
+    for (int i = 0; i < 4 * fitting; i++) {
+      puts.add(async.put(KEY, value));
+    }
+    fixture.advanceMillis(100);
+    assertThat(fixture.node.calls).hasSizeBetween(fitting - 1, fitting + 1);
+
+    fixture.answerAllCalls();
+    List.copyOf(fixture.node.calls).forEach(ClientFixture::answer);
+    fixture.advanceMillis(100);
+    puts.forEach(ClientFixture::assertAnswered);
   }
 
   @Test

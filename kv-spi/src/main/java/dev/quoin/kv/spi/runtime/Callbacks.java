@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>The queue has a limit in bytes, a quarter of {@link ProcessMemory#limitBytes}. It never drops
- * a task, so its owner must {@linkplain #checkRoom check for room} before it starts a call, and
- * before it queues the result of a read.
+ * a task, so its owner must {@linkplain #checkRoom check for room} before it starts a call.
  */
 public final class Callbacks implements Executor {
   private static final Duration STALL_INTERVAL = Duration.ofMillis(10);

@@ -1,5 +1,6 @@
 package dev.quoin.kv.spi.internal.call;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.RequestKeys;
@@ -11,6 +12,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -46,6 +48,8 @@ public final class AcceptedCalls {
   private final boolean limitsBytes;
   private final Platform platform;
   private final Callbacks callbacks;
+  private final LargeResults largeResults;
+  private final SharedValues shared = new SharedValues();
   private final Executor transactions;
 
   /** Zero exactly if no call is unfinished, because every call has a positive size. */
@@ -71,6 +75,7 @@ public final class AcceptedCalls {
     this.limitsBytes = limitsBytes;
     this.platform = platform;
     this.callbacks = new Callbacks(platform);
+    this.largeResults = new LargeResults(callbacks, platform.scheduler());
     this.transactions = new BoundedExecutor(platform.scheduler()::execute, MAX_TRANSACTION_THREADS);
   }
 
@@ -84,16 +89,25 @@ public final class AcceptedCalls {
     return callbacks;
   }
 
-  /** Accepts a call and returns null, or returns why not. Follow with {@link #finish}. */
+  public LargeResults largeResults() {
+    return largeResults;
+  }
+
+  /** Accepts a call and returns null, or returns why not. Follow with {@link #finish(long)}. */
   public @Nullable KvException accept(long bytes) {
-    long before = heldBytes.getAndAdd(bytes);
+    return accept(bytes, List.of());
+  }
+
+  /** Accepts a call whose {@code bytes} include {@code values}, which other calls may hold too. */
+  public @Nullable KvException accept(long bytes, List<Bytes> values) {
+    long before = heldBytes.getAndAdd(bytes - shared.hold(values));
     if (isClosed()) {
-      finish(bytes);
+      finish(bytes, values);
       return closed();
     }
     long limit = ProcessMemory.limitBytes() / SHARE_OF_BUDGET;
     if (limitsBytes && bytes != EXEMPT && before >= limit) {
-      finish(bytes);
+      finish(bytes, values);
       return KvException.notApplied(
           ErrorCode.OVERLOADED,
           "unfinished asynchronous calls hold "
@@ -105,7 +119,12 @@ public final class AcceptedCalls {
 
   /** Ends a call, before its continuations run. */
   public void finish(long bytes) {
-    if (heldBytes.addAndGet(-bytes) == 0 && closing) {
+    finish(bytes, List.of());
+  }
+
+  /** Ends a call that was accepted with values. */
+  public void finish(long bytes, List<Bytes> values) {
+    if (heldBytes.addAndGet(shared.release(values) - bytes) == 0 && closing) {
       // Behind the results, so that their futures complete first.
       callbacks.execute(finished::countDown);
     }

@@ -1,12 +1,11 @@
 package dev.quoin.kv.testkit.search;
 
+import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
@@ -16,19 +15,20 @@ import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Bursts of asynchronous calls whose values are several times the memory budget. */
 class SlowCallbacksTest {
-  private static final Bytes KEY = Bytes.utf8("key");
-  private static final int VALUE_BYTES = 500_000;
-
-  /** Without a limit, the results of this many calls would take 250 MB. */
-  private static final int MAX_CALLS = 500;
+  private static final Bytes KEY = utf8("key");
+  private static final Bytes VALUE = Bytes.copyOf(new byte[200_000]);
+  private static final int CALLS = 200;
+  private static final int BUDGET_BYTES = 8 << 20;
 
   private final long budgetBytes = ProcessMemory.limitBytes();
 
@@ -39,47 +39,55 @@ class SlowCallbacksTest {
     ProcessMemory.setLimitBytes(budgetBytes);
   }
 
+  private Stack open(boolean isEmbedded) {
+    return isEmbedded
+        ? new EmbeddedStack(new MmapEngineFactory(), directory)
+        : new NodeStack(NettyTransport.NAME, directory);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void callsAreRejectedWhileTooManyResultsWait(boolean isEmbedded) throws Exception {
-    try (Stack stack =
-        isEmbedded
-            ? new EmbeddedStack(new MmapEngineFactory(), directory)
-            : new NodeStack(NettyTransport.NAME, directory)) {
+  void readsWaitWhileTheirContinuationsAreBlocked(boolean isEmbedded) throws Exception {
+    try (Stack stack = open(isEmbedded)) {
       Keyspace keyspace = stack.kv().keyspace("pages");
-      keyspace.put(KEY, Bytes.copyOf(new byte[VALUE_BYTES]));
-      ProcessMemory.setLimitBytes(4 << 20);
+      keyspace.put(KEY, VALUE);
+      ProcessMemory.setLimitBytes(BUDGET_BYTES);
       CompletableFuture<Boolean> release = new CompletableFuture<>();
-      AtomicInteger rejected = new AtomicInteger();
       List<CompletableFuture<Boolean>> calls = new ArrayList<>();
       Thread caller = Thread.currentThread();
 
-      while (rejected.get() == 0 && calls.size() < MAX_CALLS) {
+      for (int i = 0; i < CALLS; i++) {
         calls.add(
             keyspace
                 .async()
                 .get(KEY)
-                .handle(
-                    (entry, failure) -> {
-                      if (failure instanceof KvException why) {
-                        assertThat(why.code()).isEqualTo(ErrorCode.OVERLOADED);
-                        assertThat(why.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-                        return rejected.incrementAndGet() > 0;
-                      }
-                      return caller.equals(Thread.currentThread()) || release.join();
-                    }));
-        // Paces the loop, and shows that blocking calls keep working.
-        assertThat(keyspace.get(KEY)).isPresent();
+                .thenApply(
+                    entry ->
+                        (caller.equals(Thread.currentThread()) || release.join())
+                            && entry.map(Entry::value).equals(Optional.of(VALUE))));
       }
-      // A lease makes this call after each renewal.
+      // Blocking calls keep working, and so does the call that a lease makes after each renewal.
+      assertThat(keyspace.get(KEY)).isPresent();
       var tickets = stack.kv().keyspace(Leases.KEYSPACE).async().getAll(List.of(KEY));
       release.complete(true);
-      assertThat(tickets.join()).isEmpty();
 
-      assertThat(rejected).hasPositiveValue();
+      assertThat(tickets.join()).isEmpty();
       Awaits.until(() -> calls.stream().allMatch(CompletableFuture::isDone));
       assertThat(calls).allMatch(CompletableFuture::join);
-      assertThat(keyspace.async().get(KEY).join()).isPresent();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void putsOfOneValueCountItOnce(boolean isEmbedded) {
+    try (Stack stack = open(isEmbedded)) {
+      Keyspace keyspace = stack.kv().keyspace("pages");
+      keyspace.put(KEY, VALUE);
+      ProcessMemory.setLimitBytes(BUDGET_BYTES);
+
+      var puts = IntStream.range(0, CALLS).mapToObj(i -> keyspace.async().put(KEY, VALUE)).toList();
+
+      assertThat(puts.stream().map(CompletableFuture::join)).doesNotHaveDuplicates().hasSize(CALLS);
     }
   }
 }

@@ -1,0 +1,144 @@
+package dev.quoin.kv.spi.internal.call;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.runtime.Callbacks;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the memory of the results of reads that wait for slow continuations. Thread-safe.
+ *
+ * <p>The size of a result is known only when it arrives. So a result that does not fit is dropped,
+ * and its read waits for room, which is then reserved for its only repetition.
+ */
+public final class LargeResults {
+  /** A result up to this size is no larger than the read that would wait in its place. */
+  public static final int MAX_SMALL_BYTES = AcceptedCalls.CALL_BYTES;
+
+  private static final int SHARE_OF_BUDGET = 4;
+
+  private final Callbacks callbacks;
+  private final Scheduler scheduler;
+  private final SharedValues shared = new SharedValues();
+
+  // Guarded by this.
+  private final Set<Reservation> waiting = new LinkedHashSet<>();
+  private long heldBytes;
+
+  LargeResults(Callbacks callbacks, Scheduler scheduler) {
+    this.callbacks = callbacks;
+    this.scheduler = scheduler;
+  }
+
+  /**
+   * Queues the completion of a read, unless there is no room for its result.
+   *
+   * @param values the parts of the result that other results may have too; see {@link SharedValues}
+   */
+  public boolean offer(Runnable completion, long bytes, List<Bytes> values) {
+    synchronized (this) {
+      long added = bytes - shared.hold(values);
+      if (added == bytes && !hasRoom()) {
+        shared.release(values);
+        return false;
+      }
+      heldBytes += added;
+    }
+    queue(completion, bytes, values);
+    return true;
+  }
+
+  /**
+   * Lets a read whose result was refused wait for room.
+   *
+   * @param repeat starts the read again without blocking. The read must end through the reservation
+   * @param fail ends the read if its time runs out first
+   */
+  public void await(
+      long bytes, long timeoutNanos, Consumer<Reservation> repeat, Consumer<KvException> fail) {
+    Reservation reservation = new Reservation(bytes, repeat);
+    synchronized (this) {
+      reservation.timer =
+          scheduler.schedule(
+              () -> expire(reservation, fail), Duration.ofNanos(Math.max(0, timeoutNanos)));
+      waiting.add(reservation);
+    }
+    release(0, List.of());
+  }
+
+  private boolean hasRoom() {
+    return heldBytes < ProcessMemory.limitBytes() / SHARE_OF_BUDGET;
+  }
+
+  private void queue(Runnable completion, long bytes, List<Bytes> values) {
+    callbacks.execute(
+        () -> {
+          try {
+            release(bytes, values);
+          } finally {
+            completion.run();
+          }
+        });
+  }
+
+  private void release(long bytes, List<Bytes> values) {
+    List<Reservation> granted = new ArrayList<>(0);
+    synchronized (this) {
+      heldBytes -= bytes - shared.release(values);
+      for (Iterator<Reservation> first = waiting.iterator(); first.hasNext() && hasRoom(); ) {
+        Reservation reservation = first.next();
+        first.remove();
+        heldBytes += reservation.bytes;
+        granted.add(reservation);
+      }
+    }
+    granted.forEach(Reservation::start);
+  }
+
+  private void expire(Reservation reservation, Consumer<KvException> fail) {
+    synchronized (this) {
+      if (!waiting.remove(reservation)) {
+        return;
+      }
+    }
+    fail.accept(
+        KvException.notApplied(
+            ErrorCode.DEADLINE_EXCEEDED,
+            "the deadline passed while earlier results were waiting for slow continuations of"
+                + " asynchronous calls; start fewer calls at a time, or raise the timeout"));
+  }
+
+  /** The room for the result of a repeated read. */
+  public final class Reservation {
+    private final long bytes;
+    private final Consumer<Reservation> repeat;
+    private Scheduler.@Nullable Cancellable timer;
+
+    private Reservation(long bytes, Consumer<Reservation> repeat) {
+      this.bytes = bytes;
+      this.repeat = repeat;
+    }
+
+    private void start() {
+      if (timer != null) {
+        timer.cancel();
+      }
+      repeat.accept(this);
+    }
+
+    /** Queues the completion of the read, also if it has failed. Must be called exactly once. */
+    public void complete(Runnable completion) {
+      queue(completion, bytes, List.of());
+    }
+  }
+}
