@@ -292,6 +292,10 @@ public final class Router implements Interceptor, FailFast.Targets {
       // redirecting it. It may know of a split, so only its response identifies the group that
       // served the call.
       isForwarded = table == null || !isTarget(node, table);
+      if (isForwarded && !isForAnyReplica(request) && group.leader() == null) {
+        // A forwarded call succeeds without naming the leader, so only a new map can.
+        maps.refresh(null);
+      }
       RequestContext routed =
           table == null || isForwarded
               ? forwarded(context, request, table)
