@@ -5,12 +5,13 @@ import java.time.Duration;
 /**
  * Options for batching the gets, puts and deletes of concurrent callers. Immutable.
  *
- * <p>Once {@code sends} requests are in flight to a shard, further gets wait for a response, and
- * then go as one read. Unconditional puts and deletes likewise go as one write, in nodes that
- * support it. Each call keeps its own result, error and metrics. A call may fail up to a
- * sixty-fourth of its timeout early, because a batch has one deadline. With the default {@code
- * linger}, a call to an idle shard is sent at once. Traced calls and calls to eventual pools are
- * not batched.
+ * <p>These options replace the {@linkplain KvClientBuilder#batching automatic batching} of a
+ * client. Once {@code sends} requests are in flight to a shard, further gets wait for a response,
+ * for at most 50 ms, and then go as one read. Unconditional puts and deletes likewise go as one
+ * write, in nodes that support it. Each call keeps its own result, error and metrics. A call may
+ * fail up to a sixty-fourth of its timeout early, because a batch has one deadline. With the
+ * default {@code linger}, a call to an idle shard is sent at once. Traced calls and calls to
+ * eventual pools are not batched.
  *
  * @param maxCalls the maximum number of calls in a batch; 1 turns batching off; 512 by default
  * @param maxBytes the maximum total size of the keys and values in a batch; a larger call is sent

@@ -2,6 +2,7 @@ package dev.quoin.kv.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.batching.BatchPolicy;
 import dev.quoin.kv.client.batching.Batcher;
 import dev.quoin.kv.client.call.Bulkhead;
 import dev.quoin.kv.client.call.CallTimer;
@@ -37,7 +38,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +60,8 @@ public final class KvClientBuilder {
   private BreakerOptions breaker = BreakerOptions.defaults();
   private RetryOptions retry = RetryOptions.defaults();
   private BulkheadOptions bulkhead = BulkheadOptions.defaults();
-  private @Nullable BatcherOptions batching;
+  private BatchPolicy batching = BatchPolicy.AUTOMATIC;
+  private boolean failsFast = true;
   private @Nullable Duration hedgeAfter;
   private boolean sessions = true;
   private boolean countsOverloads = true;
@@ -174,6 +175,17 @@ public final class KvClientBuilder {
     return this;
   }
 
+  /**
+   * Sets whether calls fail at once during an outage that has outlasted their timeout, which keeps
+   * an application's threads from piling up. Enabled by default. The client notices the end of such
+   * an outage up to a second late, so disable this if a call must succeed as soon as the nodes are
+   * back, as in a test that restarts them. Each call then waits for its whole timeout.
+   */
+  public KvClientBuilder failFast(boolean enabled) {
+    failsFast = enabled;
+    return this;
+  }
+
   /** Sets how failed calls are retried. */
   public KvClientBuilder retry(RetryOptions options) {
     retry = Objects.requireNonNull(options, "retry");
@@ -188,11 +200,12 @@ public final class KvClientBuilder {
 
   /**
    * Sets how concurrent gets, puts and deletes are batched; {@link BatcherOptions#never} turns that
-   * off. Unless this method is called, the client uses the default options for a cluster, and does
-   * not batch for a standalone node, which can execute single calls on more threads.
+   * off. Unless this method is called, the client batches only while more than 64 calls of one kind
+   * are in flight to a shard of a cluster. With any options, also the default ones, calls wait as
+   * soon as {@link BatcherOptions#sends} requests are in flight, also to a standalone node.
    */
   public KvClientBuilder batching(BatcherOptions options) {
-    batching = Objects.requireNonNull(options, "batching");
+    batching = BatchPolicy.of(Objects.requireNonNull(options, "batching"));
     return this;
   }
 
@@ -319,13 +332,12 @@ public final class KvClientBuilder {
     Router router = new Router(nodes, effective.name(), tokens, platform);
     AcceptedCalls accepted = new AcceptedCalls("client", Bulkhead.queuesAll(bulkhead), platform);
     Bulkhead admission =
-        new Bulkhead(
-            chain(router, effective, accepted.callbacks(), listener),
-            bulkhead,
-            router::lacksLeader,
-            platform);
+        new Bulkhead(chain(router, effective, listener), bulkhead, router::lacksLeader, platform);
     Interceptor guarded =
-        new FailFast(admission, router, Arguments.nanos(retry.longestPause()), platform.clock());
+        failsFast
+            ? new FailFast(
+                admission, router, Arguments.nanos(retry.longestPause()), platform.clock())
+            : admission;
     Interceptor timed =
         listener == ClientListener.NONE
             ? guarded
@@ -345,8 +357,7 @@ public final class KvClientBuilder {
   }
 
   /** Builds the interceptor chain between the bulkhead and the router. */
-  private Interceptor chain(
-      Router router, ClientTransport effective, Executor callbacks, ClientListener listener) {
+  private Interceptor chain(Router router, ClientTransport effective, ClientListener listener) {
     boolean hedging = endpoints.size() > 1 || pool.maxConnections() > 1;
     Interceptor chain =
         hedgeAfter != null && hedging
@@ -358,18 +369,10 @@ public final class KvClientBuilder {
         sessions
             ? new Sessions(retrying, retrying::callEach, router::sessionKey, platform, listener)
             : retrying;
-    BatcherOptions batches = batching == null ? BatcherOptions.defaults() : batching;
     Interceptor batched =
-        batches.maxCalls() == 1
+        batching.maxCalls() == 1
             ? strict
-            : new Batcher(
-                strict,
-                router,
-                batches,
-                batching != null,
-                effective.carriesWriteAll(),
-                callbacks,
-                platform);
+            : new Batcher(strict, router, batching, effective.carriesWriteAll(), platform);
     return new EventualCalls(batched, retrying, router, platform);
   }
 

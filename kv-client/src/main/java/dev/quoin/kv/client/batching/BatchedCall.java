@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,9 @@ final class BatchedCall implements Pending, Reply {
   final RequestContext context;
   final Request request;
   private final Reply reply;
+
+  /** Completes when this call has ended or been sent by itself, so that no batch delays it. */
+  final CompletableFuture<Boolean> released = new CompletableFuture<>();
 
   @GuardedBy("this")
   private boolean isWaiting = true;
@@ -75,6 +79,7 @@ final class BatchedCall implements Pending, Reply {
       return false;
     }
     Pending sent = next.call(context, request, this);
+    released.complete(true);
     synchronized (this) {
       own = sent;
       if (!isCancelled) {
@@ -132,17 +137,13 @@ final class BatchedCall implements Pending, Reply {
   }
 
   private boolean end() {
-    CallBatch joined;
     synchronized (this) {
       if (hasEnded) {
         return false;
       }
       hasEnded = true;
-      joined = batch;
     }
-    if (joined != null) {
-      joined.callEnded();
-    }
+    released.complete(true);
     return true;
   }
 }

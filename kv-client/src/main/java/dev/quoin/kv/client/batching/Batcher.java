@@ -1,7 +1,6 @@
 package dev.quoin.kv.client.batching;
 
 import dev.quoin.kv.Consistency;
-import dev.quoin.kv.client.BatcherOptions;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
@@ -12,12 +11,11 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Puts each get, and each unconditional put and delete, into the {@link Lane} of its shard. Other
- * calls pass through.
+ * calls pass through, except that {@link WriteOrder} holds a write that would overtake another.
  *
  * <p>This stage precedes sessions, retries and routing. To them and to the node, a batch is one
  * operation, so their costs are paid once for all its calls. In particular, a batch of writes has
@@ -33,9 +31,8 @@ public final class Batcher implements Interceptor {
 
   private final Interceptor next;
   private final Router router;
-  private final BatcherOptions options;
-  private final boolean batchesStandalone;
-  private final Executor callbacks;
+  private final BatchPolicy policy;
+  private final WriteOrder order;
   private final Platform platform;
   private final WriteAllSupport support;
   private final Map<Key, Lane> lanes = new ConcurrentHashMap<>();
@@ -43,29 +40,28 @@ public final class Batcher implements Interceptor {
   /**
    * Creates the interceptor.
    *
-   * @param batchesStandalone whether calls to a standalone node are batched too
    * @param carriesWriteAll whether the transport can send a batch of writes
-   * @param callbacks runs the continuations of asynchronous calls, in order
    */
   public Batcher(
       Interceptor next,
       Router router,
-      BatcherOptions options,
-      boolean batchesStandalone,
+      BatchPolicy policy,
       boolean carriesWriteAll,
-      Executor callbacks,
       Platform platform) {
-    this.callbacks = callbacks;
     this.next = next;
     this.router = router;
-    this.options = options;
-    this.batchesStandalone = batchesStandalone;
+    this.policy = policy;
+    this.order = new WriteOrder(next, platform);
     this.platform = platform;
     this.support = new WriteAllSupport(router, carriesWriteAll, platform.clock());
   }
 
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
+    Pending behind = request.isWrite() ? order.follow(context, request, reply) : null;
+    if (behind != null) {
+      return behind;
+    }
     Object shard = mayBatch(context, request) ? shardOf(request) : null;
     if (shard == null) {
       return next.call(context, request, reply);
@@ -83,13 +79,13 @@ public final class Batcher implements Interceptor {
     return isBatchable
         && context.trace() == null
         && context.stamp() == RequestContext.NO_STAMP
-        && request.bytes() <= options.maxBytes()
+        && request.bytes() <= policy.options().maxBytes()
         && !Leases.KEYSPACE.equals(request.keyspace());
   }
 
   private @Nullable Object shardOf(Request request) {
     if (router.maps().isStandalone()) {
-      return batchesStandalone ? router : null;
+      return policy.batchesStandalone() ? router : null;
     }
     return router.servingRaftGroup(request);
   }
@@ -103,9 +99,10 @@ public final class Batcher implements Interceptor {
         absent ->
             new Lane(
                 next,
-                key.isWrite ? new WriteBatching(options, support) : new GetBatching(options),
-                options,
-                callbacks,
+                key.isWrite
+                    ? new WriteBatching(policy.options(), support, order)
+                    : new GetBatching(policy.options()),
+                policy,
                 platform));
   }
 }

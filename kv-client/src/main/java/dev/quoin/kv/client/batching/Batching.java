@@ -7,8 +7,8 @@ import java.util.List;
 
 /** How the calls of one {@link Lane} become a request, and its response becomes theirs. */
 interface Batching {
-  /** Called when a call is the first to wait. */
-  default void prepare(BatchedCall first) {}
+  /** Called when a call has begun to wait, before its caller continues. */
+  default void waits(BatchedCall call) {}
 
   /** Returns how many calls may share a request now. */
   int maxCalls();

@@ -9,13 +9,14 @@ import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ final class CallBatch extends StagedCall implements Reply {
 
   private final Batching batching;
   private final Interceptor next;
+  private final Platform platform;
   private final int maxCalls;
   private final long maxSpreadNanos;
   private final List<BatchedCall> calls = new ArrayList<>();
@@ -46,15 +48,16 @@ final class CallBatch extends StagedCall implements Reply {
   /** The number of calls that are not cancelled. Never positive before the batch is sent. */
   private final AtomicInteger wanted = new AtomicInteger();
 
-  private final AtomicInteger ended = new AtomicInteger();
-  private final AtomicBoolean isDissolved = new AtomicBoolean();
   private long earliestNanos;
   private long latestNanos;
   private long bytes;
   private @Nullable Request combined;
+  private Scheduler.Cancellable halfTime = () -> {};
 
   /** Creates an empty batch that has room for {@code first}. */
-  CallBatch(Batching batching, Interceptor next, BatchedCall first, long nowNanos) {
+  private CallBatch(Batching batching, Interceptor next, BatchedCall first, Platform platform) {
+    long nowNanos = platform.clock().nanos();
+    this.platform = platform;
     this.batching = batching;
     this.next = next;
     this.maxCalls = batching.maxCalls();
@@ -64,8 +67,23 @@ final class CallBatch extends StagedCall implements Reply {
     this.latestNanos = earliestNanos;
   }
 
+  /** Divides calls into batches, in order and without those that have been cancelled. */
+  static List<CallBatch> of(
+      List<BatchedCall> calls, Batching batching, Interceptor next, Platform platform) {
+    List<CallBatch> batches = new ArrayList<>();
+    for (BatchedCall call : calls) {
+      if (batches.isEmpty() || !batches.get(batches.size() - 1).offer(call)) {
+        CallBatch batch = new CallBatch(batching, next, call, platform);
+        batch.offer(call);
+        batches.add(batch);
+      }
+    }
+    batches.removeIf(batch -> batch.size() == 0);
+    return batches;
+  }
+
   /** Adds a call, or drops it if it has been cancelled. Returns false if it does not fit. */
-  boolean offer(BatchedCall call) {
+  private boolean offer(BatchedCall call) {
     long deadline = call.context.deadlineNanos();
     long earliest = deadline - earliestNanos < 0 ? deadline : earliestNanos;
     long latest = deadline - latestNanos > 0 ? deadline : latestNanos;
@@ -88,10 +106,6 @@ final class CallBatch extends StagedCall implements Reply {
     return true;
   }
 
-  long deadlineNanos() {
-    return earliestNanos;
-  }
-
   int size() {
     return calls.size();
   }
@@ -109,6 +123,12 @@ final class CallBatch extends StagedCall implements Reply {
     }
     Request request = batching.combine(requests);
     combined = request;
+    if (!request.isWrite()) {
+      // One locked key holds up the whole read. The others must not time out with it.
+      long leftNanos = earliestNanos - platform.clock().nanos();
+      halfTime =
+          platform.scheduler().schedule(this::cancel, Duration.ofNanos(Math.max(0, leftNanos / 2)));
+    }
     attach(nextStage(), chain.call(RequestContext.until(earliestNanos), request, this));
     return true;
   }
@@ -125,44 +145,19 @@ final class CallBatch extends StagedCall implements Reply {
     return isLast;
   }
 
-  /**
-   * Also sends each call of a batch of gets by itself, because one locked key holds up the whole
-   * read. The batch continues, in case the shard is only slow.
-   */
-  void hedgeGets() {
-    if (!requests.get(0).isWrite() && calls.size() > 1) {
-      dissolve();
-    }
-  }
-
-  /** Records that a call has ended, and cancels a hedged request that none waits for any more. */
-  void callEnded() {
-    if (ended.incrementAndGet() == size() && isDissolved.get()) {
-      cancel();
-    }
-  }
-
-  private void dissolve() {
-    if (isDissolved.compareAndSet(false, true)) {
-      calls.forEach(call -> call.sendAlone(next));
-    }
-  }
-
   @Override
   public List<Request> calls(Request sent) {
-    // Calls that were sent by themselves report their own retries.
-    return isDissolved.get() ? List.of() : requests;
+    return requests;
   }
 
   @Override
   public void attemptFailed(KvException failure) {
-    if (!isDissolved.get()) {
-      calls.forEach(call -> call.attemptFailed(failure));
-    }
+    calls.forEach(call -> call.attemptFailed(failure));
   }
 
   @Override
   public void answered(Response response) {
+    halfTime.cancel();
     List<Response> responses;
     try {
       responses = batching.separate(Objects.requireNonNull(combined), requests, response);
@@ -184,12 +179,13 @@ final class CallBatch extends StagedCall implements Reply {
 
   @Override
   public void failed(KvException failure) {
+    halfTime.cancel();
     batching.failed(failure);
     boolean hadNoEffect = failure.outcome() == Outcome.NOT_APPLIED || !requests.get(0).isWrite();
     // The retries are used up for all calls alike, but any other failure may be due to one of them.
     if (hadNoEffect && !failure.code().isRetryable()) {
-      dissolve();
-    } else if (!isDissolved.get()) {
+      calls.forEach(call -> call.sendAlone(next));
+    } else {
       // Each caller gets an exception of its own, to which it may add suppressed ones.
       calls.forEach(
           call ->

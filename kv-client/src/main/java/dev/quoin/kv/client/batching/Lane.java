@@ -2,89 +2,74 @@ package dev.quoin.kv.client.batching;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.client.BatcherOptions;
 import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.spi.internal.Burst;
-import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The calls that may share a request: the writes, or the gets of one consistency, to one keyspace
  * in one shard. Thread-safe.
  *
- * <p>A call is sent at once unless {@link BatcherOptions#sends} requests are in flight. Then it
- * waits for a response, upon which all waiting calls are sent, in as many batches as they need. So
- * a call waits for about one round trip, and the lane never limits the throughput.
- *
- * <p>The callers of a batch often make their next calls at once. If the first of those were sent,
- * the others would wait a whole round trip for them. So after a batch's response, new calls wait
- * until the continuations of its calls have run.
- *
- * <p>A timer acts only if responses are missing. A request that takes much longer than usual, for
- * example because its key is locked, no longer counts as in flight. And no call waits here for more
- * than a quarter of its remaining time, so later stages enforce all deadlines.
+ * <p>Each call is sent at once until the lane is <em>crowded</em>, with more calls than {@link
+ * BatchPolicy#directCalls}. Then a call waits while {@link BatchPolicy#sends} requests are in
+ * flight. When fewer are, or the first call has waited long enough, all waiting calls are sent in
+ * order.
  */
 final class Lane implements Interceptor {
-  /** A request is stalled after this multiple of the usual latency, and the following minimum. */
-  private static final int STALL_FACTOR = 4;
+  /**
+   * A lane stays crowded for this many responses without a crowd. A batch's callers all leave at
+   * once, and the first to return would otherwise go by themselves.
+   */
+  private static final int CROWDED_RESPONSES = 8;
 
-  private static final long MIN_STALL_NANOS = Duration.ofMillis(20).toNanos();
-
-  /** A call spends at most this part of its remaining time in the lane, and in a stalled batch. */
+  /**
+   * A call spends at most this part of its remaining time here, so later stages enforce deadlines.
+   */
   private static final int WAIT_DIVISOR = 4;
-
-  /** How many of the latest batches a call tries to join, which keeps sorting them linear. */
-  private static final int OPEN_BATCHES = 4;
 
   private final Interceptor next;
   private final Batching batching;
-  private final BatcherOptions options;
-  private final long lingerNanos;
-  private final Executor callbacks;
-  private final Clock clock;
-  private final Scheduler scheduler;
-
-  /** The requests that count as in flight, oldest first. */
-  @GuardedBy("this")
-  private final ArrayDeque<Flight> inFlight = new ArrayDeque<>();
+  private final BatchPolicy policy;
+  private final Platform platform;
 
   @GuardedBy("this")
   private List<BatchedCall> waiting = new ArrayList<>();
 
-  /** The batch whose continuations new calls wait for, or null. It still counts as in flight. */
+  /** The calls that wait or are in flight. */
   @GuardedBy("this")
-  private @Nullable Flight completing;
+  private int calls;
 
-  /** When the first of the waiting calls arrived. */
+  /** Positive while the lane is crowded. */
   @GuardedBy("this")
-  private long waitingSinceNanos;
+  private int crowdedFor;
 
-  /** When the waiting calls are sent regardless of the requests in flight. */
+  /** The requests in flight that were sent in the current {@link #period}. */
+  @GuardedBy("this")
+  private int requests;
+
+  /** Advances when calls have waited in vain, so that a stuck request delays no further ones. */
+  @GuardedBy("this")
+  private int period;
+
+  /** When the waiting calls may be sent. */
+  @GuardedBy("this")
+  private long lingerEndNanos;
+
+  /** When they are sent regardless of the requests in flight. */
   @GuardedBy("this")
   private long dueNanos;
-
-  /** The moving average of the latency. */
-  @GuardedBy("this")
-  private long usualNanos = MIN_STALL_NANOS / STALL_FACTOR;
-
-  /** When a stalled request last counted toward the average. */
-  @GuardedBy("this")
-  private long lastStallNanos;
 
   @GuardedBy("this")
   private boolean isTimerSet;
@@ -92,240 +77,136 @@ final class Lane implements Interceptor {
   @GuardedBy("this")
   private long timerNanos;
 
-  Lane(
-      Interceptor next,
-      Batching batching,
-      BatcherOptions options,
-      Executor callbacks,
-      Platform platform) {
-    this.callbacks = callbacks;
+  Lane(Interceptor next, Batching batching, BatchPolicy policy, Platform platform) {
     this.next = next;
     this.batching = batching;
-    this.options = options;
-    this.lingerNanos = Arguments.nanos(options.linger());
-    this.clock = platform.clock();
-    this.scheduler = platform.scheduler();
-    this.lastStallNanos = clock.nanos();
+    this.policy = policy;
+    this.platform = platform;
   }
 
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
     Flight alone = null;
-    BatchedCall call = new BatchedCall(context, request, reply);
-    boolean isFirst = false;
+    BatchedCall call = null;
     synchronized (this) {
-      if (waiting.isEmpty() && hasRoom() && lingerNanos == 0) {
-        alone = startFlight(null);
+      if (++calls > policy.directCalls()) {
+        crowdedFor = CROWDED_RESPONSES;
+      }
+      if (waiting.isEmpty() && hasRoom() && policy.lingerNanos() == 0) {
+        alone = startFlight(1);
       } else {
-        isFirst = enqueue(call);
+        call = new BatchedCall(context, request, reply);
+        enqueue(call);
       }
     }
-    if (alone != null) {
-      return alone.call(context, request, reply);
+    if (call == null) {
+      return Objects.requireNonNull(alone).call(context, request, reply);
     }
-    if (isFirst) {
-      batching.prepare(call);
-    }
-    if (lingerNanos != 0) {
+    batching.waits(call);
+    if (policy.lingerNanos() != 0) {
       sendIfReady();
     }
     return call;
   }
 
-  /** Returns whether no other call was waiting. */
   @GuardedBy("this")
-  private boolean enqueue(BatchedCall call) {
-    long now = clock.nanos();
-    long due = now + call.context.remainingNanos(now) / WAIT_DIVISOR;
-    boolean isFirst = waiting.isEmpty();
-    waiting.add(call);
-    if (isFirst) {
-      waitingSinceNanos = now;
+  private boolean hasRoom() {
+    return crowdedFor == 0 || requests < policy.sends();
+  }
+
+  @GuardedBy("this")
+  private void enqueue(BatchedCall call) {
+    long now = platform.clock().nanos();
+    long due =
+        now + Math.min(policy.maxWaitNanos(), call.context.remainingNanos(now) / WAIT_DIVISOR);
+    if (waiting.isEmpty()) {
+      lingerEndNanos = now + policy.lingerNanos();
     }
-    if (isFirst || due - dueNanos < 0) {
+    if (waiting.isEmpty() || due - dueNanos < 0) {
       dueNanos = due;
       setTimer(now);
     }
-    return isFirst;
+    waiting.add(call);
   }
 
-  @GuardedBy("this")
-  private Flight startFlight(@Nullable CallBatch batch) {
-    Flight flight = new Flight(batch);
-    inFlight.add(flight);
-    return flight;
-  }
-
-  private void sendIfReady() {
-    List<Flight> flights = new ArrayList<>();
-    synchronized (this) {
-      long now = clock.nanos();
-      if (!isReady(now)) {
-        return;
-      }
-      for (CallBatch batch : sort(waiting, now)) {
-        if (batch.size() > 0) {
-          flights.add(startFlight(batch));
-        }
-      }
-      waiting = new ArrayList<>();
-      setTimer(now);
-    }
-    // In one burst, the batches reach the node together, and so share a log entry or a read round.
-    Burst.run(() -> flights.forEach(Flight::sendBatch));
-  }
-
-  @GuardedBy("this")
-  private boolean isReady(long now) {
-    if (waiting.isEmpty()) {
-      return false;
-    }
-    boolean hasLingered =
-        now - waitingSinceNanos >= lingerNanos || waiting.size() >= options.maxCalls();
-    return (hasRoom() && hasLingered) || now - dueNanos >= 0;
-  }
-
-  @GuardedBy("this")
-  private boolean hasRoom() {
-    return completing == null && inFlight.size() < options.sends();
-  }
-
-  private List<CallBatch> sort(List<BatchedCall> calls, long now) {
-    List<CallBatch> batches = new ArrayList<>();
-    for (BatchedCall call : calls) {
-      int open = Math.max(0, batches.size() - OPEN_BATCHES);
-      while (open < batches.size() && !batches.get(open).offer(call)) {
-        open++;
-      }
-      if (open == batches.size()) {
-        CallBatch batch = new CallBatch(batching, next, call, now);
-        batch.offer(call);
-        batches.add(batch);
-      }
-    }
-    return batches;
-  }
-
-  @GuardedBy("this")
-  private long stallNanos() {
-    return Math.max(MIN_STALL_NANOS, STALL_FACTOR * usualNanos);
-  }
-
-  /** Sets the timer for the next event that no response will cause, unless it is set earlier. */
+  /** A timer that is set early enough is reused, so a busy lane needs few. */
   @GuardedBy("this")
   private void setTimer(long now) {
-    long delay = Long.MAX_VALUE;
-    if (!waiting.isEmpty()) {
-      long lingerLeft = lingerNanos - (now - waitingSinceNanos);
-      delay = Math.min(dueNanos - now, lingerLeft > 0 ? lingerLeft : Long.MAX_VALUE);
-    }
-    for (Flight flight : inFlight) {
-      if (!waiting.isEmpty() || flight.batch != null) {
-        delay = Math.min(delay, nanosUntilStalled(flight, now));
-      }
-    }
-
-    if (delay != Long.MAX_VALUE && (!isTimerSet || delay < timerNanos - now)) {
-      long at = now + delay;
-      scheduler.schedule(() -> onTimer(at), Duration.ofNanos(Math.max(0, delay)));
+    long at = lingerEndNanos - now > 0 && lingerEndNanos - dueNanos < 0 ? lingerEndNanos : dueNanos;
+    if (!isTimerSet || at - timerNanos < 0) {
+      platform.scheduler().schedule(() -> onTimer(at), Duration.ofNanos(Math.max(0, at - now)));
       isTimerSet = true;
       timerNanos = at;
     }
   }
 
-  /** A batch stalls in time for its calls to succeed by themselves. */
-  @GuardedBy("this")
-  private long nanosUntilStalled(Flight flight, long now) {
-    long allowed = stallNanos();
-    if (flight.batch != null) {
-      allowed =
-          Math.min(allowed, (flight.batch.deadlineNanos() - flight.startNanos) / WAIT_DIVISOR);
-    }
-    return flight.startNanos + allowed - now;
-  }
-
   private void onTimer(long at) {
-    List<Flight> stalled = new ArrayList<>();
+    long now = platform.clock().nanos();
+    sendIfReady();
     synchronized (this) {
       isTimerSet &= timerNanos != at;
-      long now = clock.nanos();
-      for (Flight flight : inFlight) {
-        if (nanosUntilStalled(flight, now) <= 0) {
-          stalled.add(flight);
-        }
-      }
-      for (Flight flight : stalled) {
-        remove(flight);
+      if (!waiting.isEmpty()) {
+        setTimer(now);
       }
     }
-    stalled.forEach(Flight::stalled);
-    sendIfReady();
+  }
+
+  private void sendIfReady() {
+    Map<CallBatch, Flight> flights = new LinkedHashMap<>();
     synchronized (this) {
-      setTimer(clock.nanos());
+      long now = platform.clock().nanos();
+      boolean hasLingered = now - lingerEndNanos >= 0 || waiting.size() >= policy.maxCalls();
+      if (waiting.isEmpty() || !((hasRoom() && hasLingered) || now - dueNanos >= 0)) {
+        return;
+      }
+      if (!hasRoom()) {
+        period++;
+        requests = 0;
+      }
+      calls -= waiting.size();
+      for (CallBatch batch : CallBatch.of(waiting, batching, next, platform)) {
+        calls += batch.size();
+        flights.put(batch, startFlight(batch.size()));
+      }
+      waiting = new ArrayList<>();
     }
+    // In one burst, the batches reach the node together, and so share a log entry or a read round.
+    Burst.run(
+        () ->
+            flights.forEach(
+                (batch, flight) -> {
+                  if (!batch.send(flight)) {
+                    flight.end();
+                  }
+                }));
   }
 
   @GuardedBy("this")
-  private void remove(Flight flight) {
-    inFlight.remove(flight);
-    if (completing == flight) {
-      completing = null;
-    }
+  private Flight startFlight(int size) {
+    requests++;
+    return new Flight(size, period);
   }
 
-  /** Makes new calls wait until a batch has ended or stalled. */
-  private synchronized void holdFor(Flight flight) {
-    if (inFlight.contains(flight)) {
-      completing = flight;
-    }
-  }
-
-  /**
-   * Adds the latency of a response to the average. Stalled requests count little, and only once per
-   * round trip, so that the average follows a slow link but not a locked key.
-   */
-  private synchronized void measure(Flight flight) {
-    long now = clock.nanos();
-    long latency = now - flight.startNanos;
-    if (latency > stallNanos()) {
-      if (flight.startNanos - lastStallNanos < 0) {
-        return;
-      }
-      lastStallNanos = now;
-      latency = stallNanos();
-    }
-    usualNanos += (latency - usualNanos) / 8;
-  }
-
-  private void ended(Flight flight) {
-    synchronized (this) {
-      remove(flight);
-      if (waiting.isEmpty()) {
-        return;
-      }
-    }
-    sendIfReady();
-  }
-
-  /** One request, which counts as in flight from its creation until it ends or stalls. */
+  /** One request with some calls, which counts as in flight until it ends. */
   private final class Flight implements Interceptor {
-    final long startNanos = clock.nanos();
-    final @Nullable CallBatch batch;
+    private final int size;
+    private final int sentIn;
 
-    Flight(@Nullable CallBatch batch) {
-      this.batch = batch;
+    Flight(int size, int sentIn) {
+      this.size = size;
+      this.sentIn = sentIn;
     }
 
-    void sendBatch() {
-      if (!Objects.requireNonNull(batch).send(this)) {
-        ended(this);
+    void end() {
+      synchronized (Lane.this) {
+        crowdedFor = calls > policy.directCalls() ? CROWDED_RESPONSES : Math.max(0, crowdedFor - 1);
+        calls -= size;
+        requests -= sentIn == period ? 1 : 0;
+        if (waiting.isEmpty()) {
+          return;
+        }
       }
-    }
-
-    void stalled() {
-      if (batch != null) {
-        batch.hedgeGets();
-      }
+      sendIfReady();
     }
 
     @Override
@@ -337,20 +218,13 @@ final class Lane implements Interceptor {
             @Override
             public void answered(Response response) {
               batching.answered(response);
-              measure(Flight.this);
-              if (batch == null || batch.size() == 1) {
-                ended(Flight.this);
-                super.answered(response);
-              } else {
-                holdFor(Flight.this);
-                super.answered(response);
-                callbacks.execute(() -> ended(Flight.this));
-              }
+              end();
+              super.answered(response);
             }
 
             @Override
             public void failed(KvException failure) {
-              ended(Flight.this);
+              end();
               super.failed(failure);
             }
           });

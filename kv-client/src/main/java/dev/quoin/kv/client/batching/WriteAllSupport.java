@@ -54,7 +54,7 @@ final class WriteAllSupport implements Reply {
   }
 
   void askIfUnknown(String keyspace) {
-    if (state.compareAndSet(State.UNKNOWN, State.ASKING)) {
+    if (state.get() == State.UNKNOWN && state.compareAndSet(State.UNKNOWN, State.ASKING)) {
       nodes.call(
           RequestContext.until(clock.nanos() + TIMEOUT_NANOS),
           new Request.WriteAll(keyspace, List.of()),

@@ -10,10 +10,12 @@ import dev.quoin.kv.spi.message.Response;
 import java.util.List;
 
 /** Sends puts and deletes as one {@link Request.WriteAll}, once the nodes support it. */
-record WriteBatching(BatcherOptions options, WriteAllSupport support) implements Batching {
+record WriteBatching(BatcherOptions options, WriteAllSupport support, WriteOrder order)
+    implements Batching {
   @Override
-  public void prepare(BatchedCall first) {
-    support.askIfUnknown(String.valueOf(first.request.keyspace()));
+  public void waits(BatchedCall call) {
+    order.delayUntil(call.request, call.released);
+    support.askIfUnknown(String.valueOf(call.request.keyspace()));
   }
 
   @Override

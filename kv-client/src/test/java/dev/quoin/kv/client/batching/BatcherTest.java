@@ -8,10 +8,12 @@ import static dev.quoin.kv.client.ClientFixture.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.AsyncKeyspace;
+import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
@@ -28,10 +30,12 @@ import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -172,7 +176,7 @@ class BatcherTest {
   }
 
   @Test
-  void twoWritesOfOneKeyGoIntoDifferentBatches() {
+  void secondWriteOfAKeyFollowsTheBatchOfTheFirst() {
     ScriptedCall first = oneInFlight(this::puts);
     puts(2);
     calls.add(fixture.keyspace().delete(key(1)));
@@ -180,8 +184,59 @@ class BatcherTest {
     puts(1);
     fixture.advanceMillis(2);
     first.answer(WRITTEN);
-    assertThat(sentKeys())
-        .containsExactly(List.of(key(1), key(2), key(5)), List.of(key(1), key(2)));
+    assertThat(sentKeys()).containsExactly(List.of(key(1), key(2), key(5)));
+    fixture.node.take().answer(new Response.Many(List.of(WRITTEN, WRITTEN, WRITTEN)));
+    assertThat(sentKeys()).containsExactly(List.of(key(1)), List.of(key(2)));
+  }
+
+  @Test
+  void noKindOfWritePassesAWaitingWriteOfItsKey() {
+    ScriptedCall first = oneInFlight(this::puts);
+    puts(1);
+    AsyncKeyspace keyspace = fixture.keyspace();
+    calls.add(keyspace.increment(key(1), 1));
+    calls.add(keyspace.batch(Batch.builder().put(key(1), VALUE).put(key(2), VALUE).build()));
+    calls.add(keyspace.put(key(2), UnsafeBytes.wrap(new byte[300 << 10])));
+    calls.add(keyspace.deleteRange(KeyRange.all()));
+    calls.add(keyspace.delete(key(3)));
+    assertThat(sentKeys()).isEmpty();
+
+    first.answer(WRITTEN);
+    fixture.advanceMillis(2);
+    assertThat(fixture.node.calls)
+        .extracting(call -> call.request.getClass().getSimpleName())
+        .containsExactly("Put", "Update", "Batch", "Put", "DeleteRange", "Delete");
+  }
+
+  @Test
+  void writeThatItsBatchLeftOutIsSentAgainBeforeALaterOneOfItsKey() {
+    ScriptedCall batch = batchOf(2, this::puts);
+    calls.add(fixture.keyspace().delete(key(1)));
+    CompletableFuture<?> hurried = fixture.withTimeout(Duration.ofMillis(100)).delete(key(2));
+    fixture.advanceMillis(100);
+    assertFailed(hurried, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
+
+    batch.answer(new Response.Many(List.of(LEFT_OUT, WRITTEN)));
+    assertThat(next().request).isInstanceOf(Request.Put.class);
+    assertThat(next().request).isInstanceOf(Request.Delete.class);
+    assertThat(sentKeys()).isEmpty();
+  }
+
+  @Test
+  void longQueueOfWritesToOneKeyIsSentInOrder() {
+    ScriptedCall first = oneInFlight(this::puts);
+    List<Bytes> values = IntStream.range(0, 3_000).mapToObj(i -> Bytes.utf8("" + i)).toList();
+    values.forEach(value -> calls.add(fixture.keyspace().put(key(1), value)));
+    fixture.answerAllCalls();
+    first.answer(WRITTEN);
+    fixture.advanceMillis(1_000);
+
+    calls.forEach(ClientFixture::assertAnswered);
+    assertThat(
+            fixture.node.calls.stream()
+                .sorted(Comparator.comparingLong(call -> call.context.sequence())))
+        .extracting(call -> ((Request.Put) call.request).value())
+        .isEqualTo(values);
   }
 
   @Test
@@ -262,15 +317,17 @@ class BatcherTest {
   }
 
   @Test
-  void stalledReadIsRepeatedAsSingleGets() {
+  void slowBatchOfGetsIsReplacedOnlyWhenHalfOfItsTimeHasPassed() {
     ScriptedCall batch = batchOf(2, this::gets);
-    fixture.advanceMillis(30);
+    fixture.advanceMillis(4_900);
+    assertThat(sentKeys()).isEmpty();
+
+    fixture.advanceMillis(200);
+    assertThat(batch.cancelled).isTrue();
     assertThat(sentKeys()).containsExactly(List.of(key(1)), List.of(key(2)));
     ClientFixture.answer(fixture.node.calls.get(1));
     assertThat(calls.get(1)).isNotDone();
     assertAnswered(calls.get(2));
-    ClientFixture.answer(fixture.node.calls.get(0));
-    assertThat(batch.cancelled).isTrue();
   }
 
   @Test
@@ -282,27 +339,24 @@ class BatcherTest {
   }
 
   @Test
-  void nextCallsOfTheCallersOfABatchShareARequestAgain() {
+  void callAfterABatchDoesNotWaitForItsContinuations() {
     AsyncKeyspace async = fixture.client().keyspace("users").async();
     ScriptedCall first = oneInFlight(this::gets);
-    for (int i = 1; i <= 3; i++) {
-      Bytes key = key(i);
-      calls.add(async.get(key).thenCompose(found -> async.get(key)));
-    }
-    ClientFixture.answer(after(first));
-    assertThat(sentKeys()).containsExactly(List.of(key(1), key(2), key(3)));
-  }
+    List<Integer> sentBefore = new ArrayList<>();
+    calls.add(
+        async
+            .get(key(1))
+            .thenRun(
+                () -> {
+                  gets(1);
+                  fixture.advanceMillis(2);
+                  sentBefore.add(fixture.node.calls.size());
+                }));
+    calls.add(async.get(key(2)));
 
-  @Test
-  void slowLinkIsNotMistakenForAStall() {
-    fixture.node.behaviour =
-        call -> fixture.time.schedule(() -> ClientFixture.answer(call), Duration.ofMillis(150));
-    for (int round = 0; round < 20; round++) {
-      fixture.node.calls.clear();
-      gets(10);
-      fixture.advanceMillis(1_000);
-    }
-    assertThat(sentKeys().stream().map(List::size)).containsExactly(1, 9);
+    ClientFixture.answer(after(first));
+    fixture.advanceMillis(2);
+    assertThat(sentBefore).containsExactly(1);
   }
 
   @Test
@@ -396,32 +450,50 @@ class BatcherTest {
     assertThat(sentKeys()).containsExactly(List.of(key(1)), List.of(key(2)));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void clusterIsBatchedUnlessThatIsTurnedOff(boolean isOff) {
-    ClusterFixture cluster = new ClusterFixture();
-    if (isOff) {
-      cluster.builder.batching(BatcherOptions.never());
-    }
-    cluster.started();
-    for (int i = 0; i < 10; i++) {
+  /** Returns the number of requests that a burst of gets to one shard becomes. */
+  private int requestsOf(ClusterFixture cluster, int gets) {
+    cluster.clearCalls();
+    for (int i = 0; i < gets; i++) {
       calls.add(cluster.keyspace().get(cluster.key(1)));
     }
     cluster.advanceMillis(10);
     calls.forEach(ClientFixture::assertAnswered);
-    assertThat(cluster.node("n1").calls)
-        .hasSize(isOff ? 10 : BatcherOptions.defaults().sends() + 1);
+    return cluster.node("n1").calls.size();
+  }
+
+  @Test
+  void clusterIsBatchedOnlyWhileCallsCrowdAShard() {
+    ClusterFixture cluster = new ClusterFixture().started();
+
+    assertThat(requestsOf(cluster, 64)).isEqualTo(64);
+    assertThat(requestsOf(cluster, 200)).isEqualTo(65);
+    assertThat(requestsOf(cluster, 200)).as("while the crowd lasts").isEqualTo(2);
+    for (int i = 0; i < 4; i++) {
+      requestsOf(cluster, 10);
+    }
+    assertThat(requestsOf(cluster, 10)).isEqualTo(10);
+  }
+
+  @Test
+  void optionsReplaceTheAutomaticBatching() {
+    ClusterFixture never = new ClusterFixture();
+    never.builder.batching(BatcherOptions.never());
+    ClusterFixture always = new ClusterFixture();
+    always.builder.batching(BatcherOptions.defaults().sends(3));
+
+    assertThat(requestsOf(never.started(), 200)).isEqualTo(200);
+    assertThat(requestsOf(always.started(), 10)).isEqualTo(4);
   }
 
   @Test
   void standaloneNodeIsNotBatchedByDefault() {
     ClientFixture plain = new ClientFixture();
     for (int round = 1; round <= 2; round++) {
-      for (int i = 0; i < 10; i++) {
+      for (int i = 0; i < 100; i++) {
         ClientFixture.ignore(plain.keyspace().get(KEY));
       }
       plain.advanceMillis(10);
-      assertThat(plain.node.calls).hasSize(10 * round);
+      assertThat(plain.node.calls).hasSize(100 * round);
     }
   }
 }

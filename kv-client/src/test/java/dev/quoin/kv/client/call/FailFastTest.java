@@ -66,6 +66,20 @@ class FailFastTest {
     timeOut(10_000);
   }
 
+  @Test
+  void clientThatDoesNotFailFastIsServedAsSoonAsTheNodeIsBack() {
+    fixture.builder.failFast(false);
+    assertServed();
+    fixture.node.die();
+    timeOut(10_000);
+    timeOut(10_000);
+
+    fixture.node.restart();
+    CompletableFuture<?> write = fixture.keyspace().put(KEY, VALUE);
+    fixture.advanceMillis(3_000);
+    assertAnswered(write);
+  }
+
   private void retryUntilServed(CompletableFuture<Boolean> served) {
     ignore(
         fixture

@@ -87,6 +87,7 @@ public final class TestCluster implements ReplicatedStore {
 
   private KvClientBuilder builder(List<TestNode> known) {
     return KvClient.builder()
+        .failFast(false)
         .tracer(tracer)
         .endpoints(known.stream().map(node -> node.endpoint.toString()).toArray(String[]::new));
   }

@@ -9,6 +9,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.ReadView;
+import dev.quoin.kv.client.BatcherOptions;
 import dev.quoin.kv.client.KvClientBuilder;
 import java.time.Duration;
 import java.util.List;
@@ -59,6 +60,10 @@ abstract class ClientLoop {
     KvClientBuilder client = cluster.builder(cluster.world().network().client(), sendsReadTokens);
     // A node forwards the writes of a client that has no session in its own session.
     client.timeout(mix.timeout()).sessions(random.nextInt(4) > 0);
+    // These callers are too few for the automatic batching.
+    if (random.nextBoolean()) {
+      client.batching(BatcherOptions.defaults());
+    }
     return new SimulatedKv(client.build(), cluster);
   }
 

@@ -213,9 +213,13 @@ public final class VirtualCluster implements AutoCloseable {
     return world;
   }
 
-  /** Returns a new client with its own session. Its blocking calls advance simulated time. */
+  /**
+   * Returns a new client with its own session. Its blocking calls advance simulated time. It does
+   * not {@linkplain KvClientBuilder#failFast fail fast}, so it can be used as soon as the nodes
+   * have restarted.
+   */
   public Kv client() {
-    return new SimulatedKv(connect(), this);
+    return new SimulatedKv(builder(world.network().client()).failFast(false).build(), this);
   }
 
   /** Returns a keyspace of a new client, whose calls are checked against their deadlines. */

@@ -12,6 +12,8 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Watch;
+import dev.quoin.kv.client.BatcherOptions;
+import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.replica.Applied;
@@ -150,12 +152,16 @@ class BatchedCallsTest {
         .containsExactly(LEFT_OUT, new Response.Counted(1));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void lockedKeyDoesNotStallTheOtherCallsOfItsBatch(boolean isWrite) {
-    AsyncKeyspace keyspace = cluster.asyncKeyspace(KEYSPACE).withTimeout(Duration.ofSeconds(30));
-    IntFunction<CompletableFuture<?>> call =
-        i -> isWrite ? keyspace.put(key(i), key(i)) : keyspace.get(key(i));
+  /** Returns a keyspace whose calls are batched as soon as one is in flight. */
+  private AsyncKeyspace batching() {
+    KvClientBuilder client = cluster.builder(cluster.world().network().client());
+    return client.batching(BatcherOptions.defaults()).build().keyspace(KEYSPACE).async();
+  }
+
+  @Test
+  void lockedKeyDoesNotStallTheOtherWritesOfItsBatch() {
+    AsyncKeyspace keyspace = batching().withTimeout(Duration.ofSeconds(30));
+    IntFunction<CompletableFuture<?>> call = i -> keyspace.put(key(i), key(i));
     // The first calls fetch the shard map, and find out that the nodes support batches.
     IntStream.range(0, KEYS).mapToObj(call).toList().forEach(cluster::await);
     int locked = KEYS / 2;
@@ -170,7 +176,7 @@ class BatchedCallsTest {
   @ParameterizedTest
   @ValueSource(ints = {100, 1_000})
   void lockedKeyThatIsReadAgainAndAgainFailsNoOtherGet(int timeoutMillis) {
-    AsyncKeyspace keyspace = cluster.asyncKeyspace(KEYSPACE);
+    AsyncKeyspace keyspace = batching();
     cluster.await(keyspace.put(key(0), key(0)));
     prepareAndAbandon(put(1, "undecided"));
     AsyncKeyspace hurried = keyspace.withTimeout(Duration.ofMillis(timeoutMillis));

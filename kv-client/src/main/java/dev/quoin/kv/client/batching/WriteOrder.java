@@ -1,0 +1,100 @@
+package dev.quoin.kv.client.batching;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.client.call.Interceptor;
+import dev.quoin.kv.client.call.Pending;
+import dev.quoin.kv.client.call.Reply;
+import dev.quoin.kv.client.call.WaitingCalls;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a write from passing an earlier one of the same key that batching has delayed. That
+ * includes a write in a batch in flight, which is sent again if the node leaves it out.
+ * Thread-safe.
+ */
+final class WriteOrder {
+  /** A key, or with null all keys of a keyspace. */
+  private record Target(String keyspace, @Nullable Bytes key) {}
+
+  private final Interceptor next;
+  private final Platform platform;
+
+  /** For each target of delayed writes, when all of them have ended or been sent by themselves. */
+  private final Map<Target, CompletableFuture<?>> delayed = new ConcurrentHashMap<>();
+
+  WriteOrder(Interceptor next, Platform platform) {
+    this.next = next;
+    this.platform = platform;
+  }
+
+  /** Makes the later writes of a request's keys wait until {@code sent} completes. */
+  void delayUntil(Request write, CompletableFuture<?> sent) {
+    for (Target target : targets(write)) {
+      CompletableFuture<?> all =
+          delayed.merge(target, sent, (earlier, own) -> CompletableFuture.allOf(earlier, own));
+      var unused = all.thenRun(() -> delayed.remove(target, all));
+    }
+  }
+
+  /** Sends a write by itself after the delayed ones of its keys. Returns null if there are none. */
+  @Nullable Pending follow(RequestContext context, Request write, Reply reply) {
+    List<CompletableFuture<?>> earlier = delayed.isEmpty() ? List.of() : earlierThan(write);
+    if (earlier.isEmpty()) {
+      return null;
+    }
+    WaitingCalls own = new WaitingCalls(platform, "an earlier write of its key");
+    Pending pending = own.add(context, write, reply);
+    delayUntil(
+        write,
+        CompletableFuture.allOf(earlier.toArray(CompletableFuture<?>[]::new))
+            .thenRun(() -> own.startFirst(next)));
+    return pending;
+  }
+
+  private List<CompletableFuture<?>> earlierThan(Request write) {
+    List<CompletableFuture<?>> earlier = new ArrayList<>(0);
+    for (Target target : targets(write)) {
+      if (target.key == null) {
+        delayed.forEach(
+            (other, sent) ->
+                addIfPending(earlier, other.keyspace.equals(target.keyspace) ? sent : null));
+      } else {
+        addIfPending(earlier, delayed.get(target));
+        addIfPending(earlier, delayed.get(new Target(target.keyspace, null)));
+      }
+    }
+    return earlier;
+  }
+
+  private static void addIfPending(
+      List<CompletableFuture<?>> all, @Nullable CompletableFuture<?> sent) {
+    if (sent != null && !sent.isDone()) {
+      all.add(sent);
+    }
+  }
+
+  private static List<Target> targets(Request write) {
+    String keyspace = write.keyspace();
+    List<Target> targets = new ArrayList<>(1);
+    if (keyspace != null && write.range() != null) {
+      targets.add(new Target(keyspace, null));
+    } else if (keyspace != null) {
+      RequestType.keys(write).forEach(key -> targets.add(new Target(keyspace, key)));
+    }
+    for (Request part : RequestType.parts(write)) {
+      if (part.isWrite()) {
+        targets.addAll(targets(part));
+      }
+    }
+    return targets;
+  }
+}
