@@ -19,12 +19,15 @@ import org.jspecify.annotations.Nullable;
  * sent by itself. The first result wins. Thread-safe.
  */
 final class BatchedCall implements Pending, Reply {
+  /** A type of its own, so that {@link WriteOrder} can tell it from the turn of a later write. */
+  static final class Release extends CompletableFuture<Boolean> {}
+
   final RequestContext context;
   final Request request;
   private final Reply reply;
 
   /** Completes when this call has ended or been sent by itself, so that no batch delays it. */
-  final CompletableFuture<Boolean> released = new CompletableFuture<>();
+  final Release released = new Release();
 
   @GuardedBy("this")
   private boolean isWaiting = true;

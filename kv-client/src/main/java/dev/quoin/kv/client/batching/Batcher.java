@@ -51,7 +51,7 @@ public final class Batcher implements Interceptor {
     this.next = next;
     this.router = router;
     this.policy = policy;
-    this.order = new WriteOrder(next, platform);
+    this.order = new WriteOrder(next, this::enterLane, platform);
     this.platform = platform;
     this.support = new WriteAllSupport(router, carriesWriteAll, platform.clock());
   }
@@ -59,9 +59,10 @@ public final class Batcher implements Interceptor {
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
     Pending behind = request.isWrite() ? order.follow(context, request, reply) : null;
-    if (behind != null) {
-      return behind;
-    }
+    return behind != null ? behind : enterLane(context, request, reply);
+  }
+
+  private Pending enterLane(RequestContext context, Request request, Reply reply) {
     Object shard = mayBatch(context, request) ? shardOf(request) : null;
     if (shard == null) {
       return next.call(context, request, reply);

@@ -29,10 +29,10 @@ import java.util.Objects;
  */
 final class Lane implements Interceptor {
   /**
-   * A lane stays crowded for this many responses without a crowd. A batch's callers all leave at
-   * once, and the first to return would otherwise go by themselves.
+   * How long a lane stays crowded after its crowd has left. The callers of a batch leave together,
+   * often for other shards, and the first to return would otherwise go by themselves.
    */
-  private static final int CROWDED_RESPONSES = 8;
+  private static final long CROWDED_NANOS = Duration.ofMillis(200).toNanos();
 
   /**
    * A call spends at most this part of its remaining time here, so later stages enforce deadlines.
@@ -51,9 +51,8 @@ final class Lane implements Interceptor {
   @GuardedBy("this")
   private int calls;
 
-  /** Positive while the lane is crowded. */
   @GuardedBy("this")
-  private int crowdedFor;
+  private long crowdedUntilNanos;
 
   /** The requests in flight that were sent in the current {@link #period}. */
   @GuardedBy("this")
@@ -82,6 +81,7 @@ final class Lane implements Interceptor {
     this.batching = batching;
     this.policy = policy;
     this.platform = platform;
+    this.crowdedUntilNanos = platform.clock().nanos();
   }
 
   @Override
@@ -89,14 +89,13 @@ final class Lane implements Interceptor {
     Flight alone = null;
     BatchedCall call = null;
     synchronized (this) {
-      if (++calls > policy.directCalls()) {
-        crowdedFor = CROWDED_RESPONSES;
-      }
-      if (waiting.isEmpty() && hasRoom() && policy.lingerNanos() == 0) {
+      long now = platform.clock().nanos();
+      calls++;
+      if (waiting.isEmpty() && hasRoom(now) && policy.lingerNanos() == 0) {
         alone = startFlight(1);
       } else {
         call = new BatchedCall(context, request, reply);
-        enqueue(call);
+        enqueue(call, now);
       }
     }
     if (call == null) {
@@ -110,13 +109,13 @@ final class Lane implements Interceptor {
   }
 
   @GuardedBy("this")
-  private boolean hasRoom() {
-    return crowdedFor == 0 || requests < policy.sends();
+  private boolean hasRoom(long now) {
+    boolean isCrowded = calls > policy.directCalls() || now - crowdedUntilNanos < 0;
+    return !isCrowded || requests < policy.sends();
   }
 
   @GuardedBy("this")
-  private void enqueue(BatchedCall call) {
-    long now = platform.clock().nanos();
+  private void enqueue(BatchedCall call, long now) {
     long due =
         now + Math.min(policy.maxWaitNanos(), call.context.remainingNanos(now) / WAIT_DIVISOR);
     if (waiting.isEmpty()) {
@@ -156,10 +155,10 @@ final class Lane implements Interceptor {
     synchronized (this) {
       long now = platform.clock().nanos();
       boolean hasLingered = now - lingerEndNanos >= 0 || waiting.size() >= policy.maxCalls();
-      if (waiting.isEmpty() || !((hasRoom() && hasLingered) || now - dueNanos >= 0)) {
+      if (waiting.isEmpty() || !((hasRoom(now) && hasLingered) || now - dueNanos >= 0)) {
         return;
       }
-      if (!hasRoom()) {
+      if (!hasRoom(now)) {
         period++;
         requests = 0;
       }
@@ -199,7 +198,9 @@ final class Lane implements Interceptor {
 
     void end() {
       synchronized (Lane.this) {
-        crowdedFor = calls > policy.directCalls() ? CROWDED_RESPONSES : Math.max(0, crowdedFor - 1);
+        if (calls > policy.directCalls()) {
+          crowdedUntilNanos = platform.clock().nanos() + CROWDED_NANOS;
+        }
         calls -= size;
         requests -= sentIn == period ? 1 : 0;
         if (waiting.isEmpty()) {

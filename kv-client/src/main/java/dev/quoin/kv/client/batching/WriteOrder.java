@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,14 +26,17 @@ final class WriteOrder {
   /** A key, or with null all keys of a keyspace. */
   private record Target(String keyspace, @Nullable Bytes key) {}
 
-  private final Interceptor next;
+  private final Interceptor alone;
+  private final Interceptor batched;
   private final Platform platform;
 
   /** For each target of delayed writes, when all of them have ended or been sent by themselves. */
   private final Map<Target, CompletableFuture<?>> delayed = new ConcurrentHashMap<>();
 
-  WriteOrder(Interceptor next, Platform platform) {
-    this.next = next;
+  /** {@code batched} returns a {@link BatchedCall} for a write that it delays. */
+  WriteOrder(Interceptor alone, Interceptor batched, Platform platform) {
+    this.alone = alone;
+    this.batched = batched;
     this.platform = platform;
   }
 
@@ -45,7 +49,7 @@ final class WriteOrder {
     }
   }
 
-  /** Sends a write by itself after the delayed ones of its keys. Returns null if there are none. */
+  /** Sends a write after the delayed ones of its keys. Returns null if there are none. */
   @Nullable Pending follow(RequestContext context, Request write, Reply reply) {
     List<CompletableFuture<?>> earlier = delayed.isEmpty() ? List.of() : earlierThan(write);
     if (earlier.isEmpty()) {
@@ -53,11 +57,28 @@ final class WriteOrder {
     }
     WaitingCalls own = new WaitingCalls(platform, "an earlier write of its key");
     Pending pending = own.add(context, write, reply);
+    // Only the second write of a key may be batched. Otherwise each would take a round trip.
+    Interceptor chain =
+        earlier.size() == 1 && earlier.get(0) instanceof BatchedCall.Release ? batched : alone;
     delayUntil(
         write,
         CompletableFuture.allOf(earlier.toArray(CompletableFuture<?>[]::new))
-            .thenRun(() -> own.startFirst(next)));
+            .thenCompose(free -> start(own, chain)));
     return pending;
+  }
+
+  /** Starts a call unless it has ended. The result completes once nothing delays the call. */
+  private static CompletableFuture<Boolean> start(WaitingCalls own, Interceptor chain) {
+    AtomicReference<@Nullable Pending> started = new AtomicReference<>();
+    own.startFirst(
+        (context, request, reply) -> {
+          Pending pending = chain.call(context, request, reply);
+          started.set(pending);
+          return pending;
+        });
+    return started.get() instanceof BatchedCall waiting
+        ? waiting.released
+        : CompletableFuture.completedFuture(true);
   }
 
   private List<CompletableFuture<?>> earlierThan(Request write) {

@@ -11,6 +11,7 @@ import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
+import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
@@ -186,7 +187,9 @@ class BatcherTest {
     first.answer(WRITTEN);
     assertThat(sentKeys()).containsExactly(List.of(key(1), key(2), key(5)));
     fixture.node.take().answer(new Response.Many(List.of(WRITTEN, WRITTEN, WRITTEN)));
-    assertThat(sentKeys()).containsExactly(List.of(key(1)), List.of(key(2)));
+    ScriptedCall delete = next();
+    assertThat(delete.request).isEqualTo(new Request.Delete("users", key(1), DeleteOptions.ALWAYS));
+    assertThat(keys(after(delete))).containsExactly(key(2));
   }
 
   @Test
@@ -468,9 +471,7 @@ class BatcherTest {
     assertThat(requestsOf(cluster, 64)).isEqualTo(64);
     assertThat(requestsOf(cluster, 200)).isEqualTo(65);
     assertThat(requestsOf(cluster, 200)).as("while the crowd lasts").isEqualTo(2);
-    for (int i = 0; i < 4; i++) {
-      requestsOf(cluster, 10);
-    }
+    cluster.advanceMillis(200);
     assertThat(requestsOf(cluster, 10)).isEqualTo(10);
   }
 

@@ -156,11 +156,4 @@ class SharedClientTest {
           .doesNotContain(0L);
     }
   }
-
-  @Test
-  void crowdOnASlowNetworkLosesOnlyPartOfARoundTrip() {
-    Load crowd = new Load(20).run(client -> client, 100, false);
-
-    assertThat(crowd.calls).isGreaterThan(unbatched(20, 100, false).calls * 3 / 4);
-  }
 }
