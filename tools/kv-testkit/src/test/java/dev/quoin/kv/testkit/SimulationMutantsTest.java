@@ -6,14 +6,17 @@ import dev.quoin.kv.testkit.simulation.Simulation;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("campaign")
 @Tag("mutants")
+@Timeout(value = 1, unit = TimeUnit.HOURS)
 class SimulationMutantsTest {
   private static final int SEEDS = 200;
   private static final Duration LENGTH = Duration.ofSeconds(5);

@@ -44,7 +44,8 @@ final class Campaign {
    * Which seeds run.
    *
    * @param end the seed after the last, or {@link Long#MAX_VALUE} if only the time limits them
-   * @param time how long seeds start. Each scenario gets one even after that
+   * @param time how long seeds start. After that, each scenario still gets one, and those that had
+   *     failed still run again
    */
   record Limits(long first, long end, @Nullable Duration time) {}
 
@@ -164,7 +165,7 @@ final class Campaign {
   /** Returns the next seed, or {@link #end} if there is none or the time is over. */
   private synchronized long take() {
     boolean isLate = time != null && System.nanoTime() - beganNanos > time.toNanos();
-    if (isLate && started.containsAll(rotation.scenarios())) {
+    if (isLate && retries.isEmpty() && started.containsAll(rotation.scenarios())) {
       return end;
     }
     Long retry = retries.pollFirst();

@@ -57,6 +57,23 @@ class CampaignTest {
   }
 
   @Test
+  void resumedCampaignRunsAllItsFailedSeedsAlthoughItsTimeIsOver() throws Exception {
+    selected = List.of("repair");
+    for (long seed = 1; seed <= 3; seed++) {
+      defects.put(
+          seed,
+          () -> {
+            throw new AssertionError("a write was lost");
+          });
+    }
+    run(3);
+    defects.remove(1L);
+
+    assertThat(run(new Campaign.Limits(1, Long.MAX_VALUE, Duration.ZERO))).isFalse();
+    assertThat(ran).containsExactly(1L, 2L, 3L);
+  }
+
+  @Test
   void campaignEndsWithAReplayCommandForEachViolation() throws Exception {
     selected = List.of("repair");
     for (long seed : List.of(1L, 3L)) {

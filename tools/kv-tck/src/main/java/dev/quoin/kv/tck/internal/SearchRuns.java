@@ -99,6 +99,11 @@ final class SearchRuns implements TestTemplateInvocationContextProvider {
         replay =
             "mvn -pl :%s -am test -Pquick '-Dtest=%s' -Dquoin.tck.seed=%s -Dquoin.tck.rounds=1"
                 .formatted(Path.of("").toAbsolutePath().getFileName(), name, seed);
+        if (began.plus(DEFAULT_RUN).isBefore(Instant.now())) {
+          // Only a run without a natural end lasts this long, and its replay must get as far.
+          long seconds = Duration.between(began, Instant.now()).toSeconds();
+          replay += " -Dsurefire.timeout=0 -Dquoin.search.seconds=" + 2 * seconds;
+        }
         FailureHints.recordSeed("repeat this run with: " + replay);
       }
       String results = System.getProperty("quoin.search.results");

@@ -20,6 +20,10 @@ final class ResourceLevels {
   }
 
   private static final double TOLERANCE = 1.25;
+
+  /** What each shard that a split adds may take of memory and of disk, on its three replicas. */
+  private static final long EMPTY_SHARD_BYTES = 3 * (400 << 10);
+
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /** The grace periods until the first tombstones are purged and the level is steady. */
@@ -89,9 +93,9 @@ final class ResourceLevels {
     }
   }
 
-  /** Each shard of a split pool needs as much memory and disk for itself as its parent did. */
   private double limit(Resource resource, long level) {
-    return TOLERANCE * level * (resource == Resource.TOMBSTONES ? 1 : 1.0 * groups() / usualGroups);
+    long added = resource == Resource.TOMBSTONES ? 0 : (groups() - usualGroups) * EMPTY_SHARD_BYTES;
+    return TOLERANCE * level + added;
   }
 
   private int groups() {

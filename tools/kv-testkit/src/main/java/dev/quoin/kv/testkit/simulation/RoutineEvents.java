@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
 /** What happens to every cluster sooner or later. Each event ends with a healthy cluster. */
 final class RoutineEvents {
   enum Event {
-    /** A planned restart of a node, in maintenance. */
+    /** A restart in maintenance. The node is killed, because a clean stop needs real threads. */
     RESTART,
     CRASH,
 
