@@ -11,7 +11,7 @@ import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.tck.Seeds;
-import dev.quoin.kv.tck.internal.SeedSearch;
+import dev.quoin.kv.tck.internal.search.SeedSearch;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.tck.search;
 
 import dev.quoin.kv.tck.Seeds;
-import dev.quoin.kv.tck.internal.SeedSearch;
+import dev.quoin.kv.tck.internal.search.SeedSearch;
 import dev.quoin.kv.tck.search.TwoClientStack.Client;
 import java.nio.file.Path;
 import java.util.ArrayList;

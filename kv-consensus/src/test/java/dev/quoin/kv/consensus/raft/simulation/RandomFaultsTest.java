@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.quoin.kv.consensus.raft.simulation.RandomRun.Coverage;
 import dev.quoin.kv.tck.Seeds;
-import dev.quoin.kv.tck.internal.SeedSearch;
+import dev.quoin.kv.tck.internal.search.SeedSearch;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -1,7 +1,7 @@
 package dev.quoin.kv.testkit.large;
 
 import dev.quoin.kv.tck.Seeds;
-import dev.quoin.kv.tck.internal.SeedSearch;
+import dev.quoin.kv.tck.internal.search.SeedSearch;
 import dev.quoin.kv.testkit.large.World.Subject;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.storage.rocks.RocksEngineFactory;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.CrashableFiles;
-import dev.quoin.kv.tck.internal.SeedSearch;
+import dev.quoin.kv.tck.internal.search.SeedSearch;
 import dev.quoin.kv.tck.reference.ReferenceEngine;
 import dev.quoin.kv.tck.search.ApiSearch;
 import dev.quoin.kv.tck.search.Capability;

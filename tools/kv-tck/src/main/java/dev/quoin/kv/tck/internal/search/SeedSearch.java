@@ -1,4 +1,4 @@
-package dev.quoin.kv.tck.internal;
+package dev.quoin.kv.tck.internal.search;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;

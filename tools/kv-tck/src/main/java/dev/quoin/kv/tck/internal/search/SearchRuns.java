@@ -1,9 +1,10 @@
-package dev.quoin.kv.tck.internal;
+package dev.quoin.kv.tck.internal.search;
 
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.internal.FailureHints;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
