@@ -7,7 +7,6 @@ import dev.quoin.kv.spi.message.RequestType;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Finds the large values that several calls hold, which take their memory only once. Thread-safe.
@@ -17,7 +16,7 @@ public final class SharedValues {
   private static final int MIN_BYTES = 2 << 10;
 
   /** Guarded by itself. */
-  private final Map<Bytes, Integer> holders = new IdentityHashMap<>();
+  private final IdentityHashMap<Bytes, Integer> holders = new IdentityHashMap<>();
 
   SharedValues() {}
 

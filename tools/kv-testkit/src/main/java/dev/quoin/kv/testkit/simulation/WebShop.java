@@ -195,7 +195,7 @@ final class WebShop implements Workload {
   /** Throws an {@link AssertionError} unless these keys include exactly the products on offer. */
   void checkProducts(String holder, Stream<Bytes> keys) {
     long found = keys.filter(key -> key.startsWith(utf8("product-"))).count();
-    long expected = PRODUCT_COUNT - (withdrawn < 0 ? 0 : 1);
+    int expected = PRODUCT_COUNT - (withdrawn < 0 ? 0 : 1);
     if (found != expected) {
       throw new AssertionError(
           "%s has %s products instead of %s".formatted(holder, found, expected));
