@@ -71,7 +71,7 @@ final class TypeSurface {
       List.of(
           "dev.quoin.kv.spi.internal..",
           "dev.quoin.kv.tck.aging",
-          "dev.quoin.kv.tck.internal",
+          "dev.quoin.kv.tck.internal..",
           "dev.quoin.kv.tck.search");
 
   private static final Pattern DECLARATION =
