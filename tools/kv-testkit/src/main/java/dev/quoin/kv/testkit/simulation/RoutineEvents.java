@@ -28,7 +28,7 @@ final class RoutineEvents {
     RESTART,
     CRASH,
 
-    /** A node is down for longer than tombstones last. A fourth node takes over its replicas. */
+    /** A node is down beyond the tombstone grace period, and its replicas move to another node. */
     LONG_ABSENCE,
 
     /** A node dies, and the operator gives it an empty disk or adds a new node. */
