@@ -117,14 +117,15 @@ final class Campaign {
       workers.add(worker);
     }
     for (Thread worker : workers) {
-      while (worker.isAlive()) {
+      // A worker may have ended already, and its seeds must still be saved.
+      do {
         worker.join(TimeUnit.SECONDS.toMillis(PROGRESS_SECONDS));
         // Replaying its first seeds must not reset a longer campaign.
         if (saved <= end) {
           save();
         }
         progress.accept(summary());
-      }
+      } while (worker.isAlive());
     }
     List<String> gaps = unreached.get();
     Path gapsFile = Files.write(directory.resolve("unreached.txt"), gaps);
