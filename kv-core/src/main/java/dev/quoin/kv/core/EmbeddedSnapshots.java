@@ -72,7 +72,7 @@ record EmbeddedSnapshots(EmbeddedStore store) implements SnapshotView.Requests {
       numbers.put(part.keyspace(), number);
       if (table != null) {
         parts.add(new SnapshotQuery.Part(number, part.range()));
-        readers.put(number, table.reader().reporting(store.timeFloor::note));
+        readers.put(number, table.reader());
       }
     }
     return new HeldSnapshot(
@@ -89,12 +89,9 @@ record EmbeddedSnapshots(EmbeddedStore store) implements SnapshotView.Requests {
     Deadline deadline = new Deadline(store.clock, context.deadlineNanos());
     try (var memory = EmbeddedStore.WORKING_MEMORY.reserve(deadline.remainingNanos())) {
       Query query = Query.of(keyspace, read).metered((entries, bytes) -> memory.growTo(bytes));
-      Response response =
-          store.snapshots.read(
-              new SnapshotQuery.Read(SnapshotQuery.Id.of(token, context), token.time(), query),
-              () -> deadline.check(Outcome.NOT_APPLIED));
-      store.timeFloor.coverNoted();
-      return response;
+      return store.snapshots.read(
+          new SnapshotQuery.Read(SnapshotQuery.Id.of(token, context), token.time(), query),
+          () -> deadline.check(Outcome.NOT_APPLIED));
     }
   }
 }

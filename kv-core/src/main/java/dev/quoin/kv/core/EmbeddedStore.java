@@ -32,7 +32,6 @@ final class EmbeddedStore {
   final RevisionSource revisions;
   final StripedLocks locks = new StripedLocks();
   final ExpiryOrder expiryOrder;
-  final TimeFloor timeFloor;
   final Expiries expiries;
   final Evictions evictions;
   final BatchPool batches;
@@ -70,7 +69,6 @@ final class EmbeddedStore {
     this.revisions = new RevisionSource(this.engine, meta, options.platform());
     this.feed = new WriteFeed(options.platform(), locks, revisions);
     this.expiryOrder = new ExpiryOrder(locks, revisions.time());
-    this.timeFloor = new TimeFloor(engine, meta, revisions.time(), durability);
     this.expiries = new Expiries(this);
     this.evictions = new Evictions(this, meta);
     this.batches = new BatchPool(engine);

@@ -232,7 +232,6 @@ final class Expiries {
       sweep(true);
     } finally {
       followJump();
-      store.timeFloor.flush();
     }
   }
 

@@ -27,6 +27,7 @@ final class ExpiryOrder {
   private final AtomicLongArray earliest = new AtomicLongArray(StripedLocks.STRIPES);
 
   private final AtomicLong settled = new AtomicLong();
+  private final AtomicLong lateWrites = new AtomicLong();
 
   ExpiryOrder(StripedLocks locks, HybridLogicalClock time) {
     this.locks = locks;
@@ -41,9 +42,22 @@ final class ExpiryOrder {
     earliest.set(stripe, HybridLogicalClock.millis(time.last()) + 1);
   }
 
-  /** Narrows a registration to the expiries from {@code endMillis} on, or ends it with NONE. */
+  /** Narrows a registration to the expiries from {@code endMillis} on. */
   void narrow(int stripe, long endMillis) {
     earliest.set(stripe, endMillis);
+  }
+
+  /** Ends the registration of a write that precedes the expiries from {@code endMillis} on. */
+  void unregister(int stripe, long endMillis) {
+    if (endMillis <= HybridLogicalClock.millis(time.last())) {
+      lateWrites.incrementAndGet();
+    }
+    earliest.set(stripe, NONE);
+  }
+
+  /** Returns how many writes were still in flight at an expiry that they precede. */
+  long lateWrites() {
+    return lateWrites.get();
   }
 
   /** Returns the time up to which all expiries are settled. Does not block. */

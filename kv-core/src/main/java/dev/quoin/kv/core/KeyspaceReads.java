@@ -102,7 +102,6 @@ final class KeyspaceReads {
       store.expiryOrder.awaitSettled(expired.expiresAtMillis(), deadline);
       Response.Found found = reader.found(key, KeyspaceReader.NOTHING_EXPIRES);
       if (found.equals(expired)) {
-        store.timeFloor.cover(found.expiresAtMillis());
         return Response.Found.NOTHING;
       } else if (!hasExpired(found)) {
         return found;
@@ -206,18 +205,8 @@ final class KeyspaceReads {
   private <T> T readMany(KeyspaceTable keyspace, Deadline deadline, Read<T> read) {
     T result = store.expiries.isInUse() ? null : tryWithoutExpiries(keyspace, read);
     for (int attempt = 0; result == null; attempt++) {
-      LastEnd omitted = new LastEnd();
-      result =
-          tryAt(
-              attempt < OPTIMISTIC_ATTEMPTS ? capture() : captureLocked(deadline),
-              keyspace,
-              read,
-              omitted);
-      if (result == null) {
-        store.expiryOrder.awaitSettled(omitted.millis, deadline);
-      } else {
-        store.timeFloor.cover(omitted.millis);
-      }
+      Moment moment = attempt < OPTIMISTIC_ATTEMPTS ? capture() : captureLocked(deadline);
+      result = tryAt(moment, keyspace, read, deadline);
     }
     return result;
   }
@@ -228,17 +217,28 @@ final class KeyspaceReads {
     return store.expiries.isInUse() ? null : result;
   }
 
-  /** Returns null if the read meets an expiry that was not settled. Closes the snapshot. */
+  /**
+   * Returns null if the snapshot may lack a write that precedes an expiry which the read has met.
+   * Closes the snapshot.
+   */
   private <T> @Nullable T tryAt(
-      Moment moment, KeyspaceTable keyspace, Read<T> read, LastEnd omitted) {
+      Moment moment, KeyspaceTable keyspace, Read<T> read, Deadline deadline) {
+    LastEnd omitted = new LastEnd();
+    T result;
     try (Snapshot snapshot = moment.snapshot) {
-      T result = read.at(keyspace.reader().in(snapshot, moment.now).reporting(omitted), moment.now);
-      if (keyspace.isDropped()) {
-        // An engine's snapshot is not required to retain a dropped table.
-        throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " was dropped");
-      }
-      return omitted.millis <= moment.settledMillis ? result : null;
+      result = read.at(keyspace.reader().in(snapshot, moment.now).reporting(omitted), moment.now);
     }
+    if (keyspace.isDropped()) {
+      // An engine's snapshot is not required to retain a dropped table.
+      throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " was dropped");
+    } else if (omitted.millis <= moment.settledMillis) {
+      return result;
+    }
+    store.expiryOrder.awaitSettled(omitted.millis, deadline);
+    return omitted.millis <= moment.beganMillis
+            && store.expiryOrder.lateWrites() == moment.lateWrites
+        ? result
+        : null;
   }
 
   /**
@@ -246,19 +246,39 @@ final class KeyspaceReads {
    *
    * @param now a hybrid time that is not before that of any write in the snapshot
    * @param settledMillis the snapshot has every write that precedes an expiry up to this time
+   * @param beganMillis the same holds up to this time, except for late writes
+   * @param lateWrites {@link ExpiryOrder#lateWrites} before the snapshot
    */
-  private record Moment(Snapshot snapshot, long now, long settledMillis) {}
+  private record Moment(
+      Snapshot snapshot, long now, long settledMillis, long beganMillis, long lateWrites) {}
 
+  /**
+   * Takes a second snapshot if the clock ticks during the first, which is cheaper than a second
+   * pass.
+   */
   private Moment capture() {
+    Moment first = captureOnce();
+    if (HybridLogicalClock.millis(first.now) == first.beganMillis) {
+      return first;
+    }
+    first.snapshot.close();
+    return captureOnce();
+  }
+
+  private Moment captureOnce() {
+    HybridLogicalClock time = store.revisions.time();
+    long lateWrites = store.expiryOrder.lateWrites();
     long settled = store.expiryOrder.settledMillis();
-    return new Moment(store.engine.snapshot(), store.revisions.time().last(), settled);
+    long began = HybridLogicalClock.millis(time.last());
+    return new Moment(store.engine.snapshot(), time.last(), settled, began, lateWrites);
   }
 
   private Moment captureLocked(Deadline deadline) {
     store.locks.lock(store.locks.all(), deadline);
     try {
       long now = store.expiries.now();
-      return new Moment(store.engine.snapshot(), now, HybridLogicalClock.millis(now));
+      long millis = HybridLogicalClock.millis(now);
+      return new Moment(store.engine.snapshot(), now, millis, millis, 0);
     } finally {
       store.locks.unlock(store.locks.all());
     }

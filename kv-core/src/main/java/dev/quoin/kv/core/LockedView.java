@@ -55,9 +55,6 @@ final class LockedView implements WriteView {
   /** The earliest end among the entries and leases that were found alive. */
   private long firstAliveMillis = ExpiryOrder.NONE;
 
-  /** The latest end among those that were found to have ended. */
-  private long lastEndedMillis;
-
   LockedView(EmbeddedStore store, StagedChanges changes, BitSet stripes, Deadline deadline) {
     this.store = store;
     this.changes = changes;
@@ -97,13 +94,12 @@ final class LockedView implements WriteView {
     if (isRegistered) {
       store.expiryOrder.narrow(stripes.nextSetBit(0), firstAliveMillis);
     }
-    store.timeFloor.cover(lastEndedMillis);
   }
 
   /** Releases what the view holds. Call it after the engine write, before unlocking the keys. */
   void end() {
     if (isRegistered) {
-      store.expiryOrder.narrow(stripes.nextSetBit(0), ExpiryOrder.NONE);
+      store.expiryOrder.unregister(stripes.nextSetBit(0), firstAliveMillis);
     }
     if (memory != null) {
       memory.close();
@@ -138,9 +134,7 @@ final class LockedView implements WriteView {
 
   /** Notes that the operation's result depends on whether a time has passed. */
   private void dependOn(long endMillis) {
-    if (endMillis <= HybridLogicalClock.millis(instant())) {
-      lastEndedMillis = Math.max(lastEndedMillis, endMillis);
-    } else {
+    if (endMillis > HybridLogicalClock.millis(instant())) {
       firstAliveMillis = Math.min(firstAliveMillis, endMillis);
     }
   }

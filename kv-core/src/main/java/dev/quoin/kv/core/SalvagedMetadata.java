@@ -48,8 +48,6 @@ final class SalvagedMetadata {
     } else if (key.equals(RevisionSource.KEY)) {
       ceiling = fields.getLong();
       timestamp = Math.max(timestamp, fields.getLong());
-    } else if (key.equals(TimeFloor.KEY)) {
-      timestamp = Math.max(timestamp, fields.getLong());
     } else if (key.equals(StoreExport.IDENTITY)) {
       identity = Bytes.copyOf(fields).toUtf8();
     } else if (key.equals(StoreLayout.KEY)) {

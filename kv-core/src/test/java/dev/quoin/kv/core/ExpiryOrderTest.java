@@ -18,10 +18,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.core.entry.HybridLogicalClock;
-import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
-import dev.quoin.kv.core.operation.ExpirySweep;
 import dev.quoin.kv.core.session.SessionListener;
 import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.spi.message.Check;
@@ -36,6 +33,7 @@ import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -291,51 +289,49 @@ class ExpiryOrderTest {
 
   @ParameterizedTest
   @MethodSource("observersWithAndWithoutALease")
-  void observedExpirySurvivesARestartWithAnEarlierClock(Observer observer, boolean isLeased) {
+  void observingAnExpiryWritesNothing(Observer observer, boolean isLeased) {
     putExpiring(A, isLeased);
     assertThat(exists(observer)).isTrue();
     clock.advance(LIFETIME);
+    AtomicInteger writes = new AtomicInteger();
+    beforeWrite.set(writes::incrementAndGet);
+
     assertThat(exists(observer)).isFalse();
-    assertAbsentAfterRestartWithAnEarlierClock();
-  }
-
-  private void assertAbsentAfterRestartWithAnEarlierClock() {
-    clock.shiftWallTime(LIFETIME.negated());
-    restart();
-    assertThat(keyspace.get(A)).isEmpty();
+    assertThat(writes).hasValue(0);
+    assertThat(syncs).hasValue(0);
   }
 
   @Test
-  void rejectedRenewalSurvivesARestartWithAnEarlierClock() {
-    putExpiring(A, true);
-    clock.advance(LIFETIME);
-    assertThat(renew(HOUR)).isFalse();
-    assertAbsentAfterRestartWithAnEarlierClock();
-  }
-
-  @Test
-  void closedLeaseStaysClosedAfterARestartWithAnEarlierClock() {
-    putExpiring(A, true);
-    clock.advance(LIFETIME.dividedBy(2));
-    assertThat(renew(Duration.ZERO)).isTrue();
-    assertAbsentAfterRestartWithAnEarlierClock();
-  }
-
-  @Test
-  void timeThatAReadCannotSaveIsSavedAndSyncedInTheBackground() {
+  void clockThatWasAheadDoesNotOutliveARestart() {
+    clock.shiftWallTime(Duration.ofDays(1));
     putExpiring(A, false);
     clock.advance(LIFETIME);
-    beforeWrite.set(
-        () -> {
-          throw KvException.notApplied(ErrorCode.NO_SPACE, "full");
-        });
     assertThat(keyspace.get(A)).isEmpty();
-    Table meta = engine.table(MetaRecord.TABLE);
-    assertThat(TimeFloor.load(engine, meta)).isZero();
-    background.advance(ExpirySweep.PERIOD.multipliedBy(3));
-    assertThat(HybridLogicalClock.millis(TimeFloor.load(engine, meta)))
-        .isEqualTo(clock.wallMillis());
-    assertThat(syncs).hasValue(1);
+    clock.shiftWallTime(Duration.ofDays(-1));
+    restart();
+
+    Instant inAnHour = Instant.ofEpochMilli(clock.wallMillis()).plus(HOUR);
+    keyspace.put(B, utf8("1"), PutOptions.ALWAYS.expiresAt(inAnHour));
+    assertThat(keyspace.get(B)).isPresent();
+  }
+
+  @Test
+  void scanBesideAnUnrelatedWriteMakesOnePassAlthoughAnEntryExpires() throws Exception {
+    putExpiring(A, false);
+    Version version = keyspace.put(B, utf8("1"), PutOptions.ALWAYS.expiresAfter(HOUR));
+    AtomicInteger furtherSnapshots = new AtomicInteger();
+    afterSnapshot.set(() -> afterSnapshot.set(furtherSnapshots::incrementAndGet));
+    FutureTask<Boolean> scan = new FutureTask<>(() -> exists(Observer.SCAN));
+    afterLookups(
+        2,
+        () -> {
+          clock.advance(LIFETIME);
+          start(scan);
+        });
+
+    assertThat(runIf(List.of(is(B, version), is(utf8("c"), null)), put("c", "1"))).isTrue();
+    assertThat(scan.get()).isFalse();
+    assertThat(furtherSnapshots).hasValue(0);
   }
 
   /** Runs an action after the given number of lookups in the engine. */
@@ -410,7 +406,7 @@ class ExpiryOrderTest {
     AtomicInteger overtaken = new AtomicInteger();
     overtakeAfterSnapshot(overtaken);
     assertThat(keyspace.count(KeyRange.all())).isEqualTo(1);
-    assertThat(overtaken).hasValue(2);
+    assertThat(overtaken).hasValue(4);
   }
 
   /** Extends A and lets its former expiry pass, after each snapshot that is taken without locks. */
