@@ -16,7 +16,7 @@ import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.ReadMeter;
 import dev.quoin.kv.core.state.EmptyKeyspace;
-import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Snapshot;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyspaceReads {
   /** The limit of a {@link #getAll} whose result stays in this process. */
-  private static final long MAX_RESULT_BYTES = HeapShare.WHOLE.heapBytes() / 2;
+  private static final long MAX_RESULT_BYTES = Share.EMBEDDED_GET_ALL.ofHeap();
 
   /** How often a read of several keys runs without locks before it stops the writers. */
   private static final int OPTIMISTIC_ATTEMPTS = 2;

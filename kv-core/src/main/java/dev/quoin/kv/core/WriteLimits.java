@@ -3,6 +3,7 @@ package dev.quoin.kv.core;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.WriteCost;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 
 /**
  * Rejects a write to an embedded store that would exhaust the heap even if nothing else ran. The
@@ -33,6 +34,6 @@ record WriteLimits(long heapBytes) {
   }
 
   private long maxBytes() {
-    return Math.max(MIN_BYTES, heapBytes / 6);
+    return Math.max(MIN_BYTES, Share.EMBEDDED_WRITE.of(heapBytes));
   }
 }

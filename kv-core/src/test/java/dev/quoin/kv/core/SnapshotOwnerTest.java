@@ -66,7 +66,7 @@ class SnapshotOwnerTest {
 
   @Test
   void rangesCountAgainstTheBudget() {
-    HeldSnapshots.Budget budget = HeldSnapshots.Budget.of(new HeapShare(8 << 20));
+    HeldSnapshots.Budget budget = HeldSnapshots.Budget.of(new HeapShare(32 << 20));
     KeyRange range = KeyRange.atLeast(Bytes.copyOf(new byte[1_000]));
     List<SnapshotQuery.Part> parts = Collections.nCopies(600, new SnapshotQuery.Part(1, range));
     try (EmbeddedKv kv = open();

@@ -3,7 +3,7 @@ package dev.quoin.kv.backup;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.Futures;
-import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,7 +21,7 @@ import java.util.function.ToLongFunction;
  */
 final class ReadAhead {
   private static final int MAX_READS = 16;
-  private static final int MAX_BYTES = HeapShare.WHOLE.of(64, 32 << 20);
+  private static final int MAX_BYTES = (int) Share.RESTORE_READ_AHEAD.ofHeap();
 
   /** The assumed size of a segment's manifest. */
   private static final int MANIFEST_BYTES = 64 << 10;

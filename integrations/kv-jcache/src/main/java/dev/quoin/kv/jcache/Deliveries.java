@@ -1,5 +1,6 @@
 package dev.quoin.kv.jcache;
 
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.time.Duration;
@@ -21,8 +22,6 @@ final class Deliveries {
 
   /** A smaller queue is never full, so that a stuck listener does not stop other caches. */
   private static final int MIN_BYTES = 64 << 10;
-
-  private static final int SHARE_OF_BUDGET = 8;
 
   private static final AtomicLong PROCESS_BYTES = new AtomicLong();
 
@@ -107,7 +106,7 @@ final class Deliveries {
   }
 
   private boolean isFull(int limits) {
-    long limit = limits * (ProcessMemory.limitBytes() / SHARE_OF_BUDGET);
+    long limit = limits * Share.JCACHE_EVENTS.of(ProcessMemory.limitBytes());
     return bytes >= (long) limits * MIN_BYTES && PROCESS_BYTES.get() >= limit;
   }
 

@@ -8,7 +8,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.Collections;
@@ -97,7 +97,7 @@ final class Slots {
   Slots(String keyspace, long maxEntries, CacheBudget budget) {
     this.keyspace = keyspace;
     // A minimum weight lets one limit bound both the number of entries and their size.
-    long heapBytes = HeapShare.WHOLE.of(16, Integer.MAX_VALUE);
+    long heapBytes = Share.ONE_NEAR_CACHE.ofHeap();
     long minWeight = Math.max(1, heapBytes / maxEntries);
     this.cache =
         Caffeine.newBuilder()

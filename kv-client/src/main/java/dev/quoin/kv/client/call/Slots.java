@@ -1,6 +1,7 @@
 package dev.quoin.kv.client.call;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -11,11 +12,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A limited number of slots for calls in flight, and the calls that wait for one. Thread-safe. */
 final class Slots {
-  /**
-   * A transport may copy each request, so the calls in flight can need far more memory than waiting
-   * ones that share a value.
-   */
-  private static final int SHARE_OF_BUDGET = 4;
 
   private final int limit;
   private final boolean queuesAll;
@@ -77,7 +73,7 @@ final class Slots {
   }
 
   private boolean takeFree() {
-    if (queuesAll && heldBytes.get() > ProcessMemory.limitBytes() / SHARE_OF_BUDGET) {
+    if (queuesAll && heldBytes.get() > Share.CALLS_IN_FLIGHT.of(ProcessMemory.limitBytes())) {
       return false;
     }
     for (int count = taken.get(); count < limit; count = taken.get()) {

@@ -4,6 +4,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -26,7 +27,7 @@ final class PendingWrites {
   /** {@code memory} is shared with the other replicas of the node. */
   PendingWrites(HeapShare heap, WorkingMemory memory) {
     this.memory = memory;
-    this.maxBytes = heap.of(64, 64 << 20);
+    this.maxBytes = Share.REPLICA_EVENTUAL_WRITES.of(heap);
   }
 
   record Write(

@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.eventual;
 
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import java.time.Duration;
@@ -88,11 +89,11 @@ public final class WriteFeed {
   private final EventualCalls calls;
   private final PeerDirectory others;
   private final Clock clock;
-  private final long maxQueuedBytes;
+  private final HeapShare heap;
   private final Map<String, PeerQueue> queues = new ConcurrentHashMap<>();
 
   public WriteFeed(EventualCalls calls, PeerDirectory others, Clock clock, HeapShare heap) {
-    this.maxQueuedBytes = heap.of(16, MAX_QUEUED_BYTES);
+    this.heap = heap;
     this.calls = calls;
     this.others = others;
     this.clock = clock;
@@ -101,6 +102,8 @@ public final class WriteFeed {
   void push(String id, long group, List<Cell> cells, UnsharedWrites.Push push) {
     PeerQueue peer = queues.computeIfAbsent(id, PeerQueue::new);
     long size = PendingWrites.bytes(cells);
+    long maxQueuedBytes =
+        Math.min(MAX_QUEUED_BYTES, Share.EVENTUAL_FEED.of(heap) / Math.max(1, queues.size()));
     long queued = peer.bytes.getAndAdd(size);
     if (queued > 0 && queued + size + (long) CELL_BYTES * peer.cells.get() > maxQueuedBytes) {
       peer.bytes.addAndGet(-size);

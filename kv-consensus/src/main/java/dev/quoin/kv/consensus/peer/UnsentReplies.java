@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.peer;
 
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
@@ -19,10 +20,10 @@ final class UnsentReplies {
   /** By then the caller has timed out, or has noticed that this node is silent. */
   private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final long maxBytes;
+  private final HeapShare heap;
 
   UnsentReplies(HeapShare heap) {
-    this.maxBytes = heap.of(32, 64 << 20);
+    this.heap = heap;
   }
 
   private record Reply(String node, CallMessage message, long sinceNanos) {
@@ -36,7 +37,7 @@ final class UnsentReplies {
 
   /** Keeps a reply, or drops it if the others use all the memory. */
   void add(String node, CallMessage message, long nowNanos) {
-    if (bytes.get() < maxBytes) {
+    if (bytes.get() < Share.UNSENT_REPLIES.of(heap)) {
       Reply reply = new Reply(node, message, nowNanos);
       bytes.addAndGet(reply.bytes());
       replies.add(reply);

@@ -19,6 +19,7 @@ import dev.quoin.kv.spi.consensus.GroupStateMachine;
 import dev.quoin.kv.spi.consensus.GroupStorage;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.transport.PeerLink;
 import io.microraft.persistence.RestoredRaftState;
@@ -41,7 +42,7 @@ public final class MicroRaftConsensus implements Consensus {
   public MicroRaftConsensus(ConsensusContext context, LoopDriver.Starter loops) {
     this.context = context;
     HeapShare heap = new HeapShare(context.memoryBytes());
-    this.payloads = new PayloadBudget(heap.of(64, 32 << 20));
+    this.payloads = new PayloadBudget(() -> Share.RAFT_PAYLOADS.of(heap));
     this.router = new MessageRouter(context.node(), context.channel(), heap);
     int scale = (int) (Duration.ofSeconds(1).toNanos() / context.heartbeat().toNanos());
     this.driver =

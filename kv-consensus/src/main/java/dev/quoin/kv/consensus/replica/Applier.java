@@ -15,7 +15,7 @@ import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.core.state.FrozenState;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
-import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import dev.quoin.kv.spi.trace.Span;
@@ -48,7 +48,7 @@ final class Applier {
   private static final int MAX_BATCH_ENTRIES = 256;
 
   /** The size at which a batch ends, both of its entries and of their changes and results. */
-  private static final long MAX_BATCH_BYTES = HeapShare.BATCH_BYTES;
+  private static final long MAX_BATCH_BYTES = Share.BATCH.ofHeap();
 
   /**
    * The number of entries that may accumulate until the next {@link #tick} if no local caller is

@@ -7,6 +7,7 @@ import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,28 +25,26 @@ public final class ReplicaMemory {
   /** How long applying waits for memory. It then continues, because the other engine may hang. */
   private static final Duration APPLY_WAIT = Duration.ofSeconds(5);
 
-  /** What a replica needs besides its index, even if it is empty. Most is for Raft's log. */
-  static final long BYTES_PER_REPLICA = 352 << 10;
+  /** What a replica needs besides the indexes of its empty tables, which its engine counts. */
+  static final long BYTES_PER_REPLICA = HeapShare.REPLICA_BYTES - (48 << 10);
 
   /** A share shrinks at most by this factor when the budget runs out. */
   private static final int MAX_SHRINK = 4;
 
-  private final long heapBytes;
+  private final HeapShare heap;
   private final LongSupplier spareBytes;
   private final long maxPreparedBytes;
-  private final long maxQueuedBytes;
   private final WorkingMemory applying;
   private final WorkingMemory merging;
   private final List<Replica> replicas = new CopyOnWriteArrayList<>();
 
   /** {@code spareBytes} returns what is left of the budget, cheaply. */
   public ReplicaMemory(HeapShare heap, LongSupplier spareBytes) {
-    this.heapBytes = heap.heapBytes();
+    this.heap = heap;
     this.spareBytes = spareBytes;
-    this.maxPreparedBytes = heap.heapBytes() / 8;
-    this.maxQueuedBytes = heap.heapBytes() / 16;
-    this.applying = WorkingMemory.of(heap);
-    this.merging = WorkingMemory.of(heap);
+    this.maxPreparedBytes = Share.PREPARED_TRANSACTIONS.of(heap);
+    this.applying = WorkingMemory.of(Share.APPLYING, heap);
+    this.merging = WorkingMemory.of(Share.EVENTUAL_WRITES, heap);
   }
 
   void add(Replica replica) {
@@ -76,12 +75,13 @@ public final class ReplicaMemory {
 
   /** Returns the memory for the entries of all Raft logs, without their payloads. */
   public long logEntryBytes() {
-    return yielding(heapBytes / 16, 8);
+    return yielding(Share.RAFT_ENTRIES, Share.SPARE_FOR_RAFT_ENTRIES);
   }
 
   /** Lowers a limit to a fraction of the spare budget, so that it gives way to data. */
-  private long yielding(long maxBytes, int divisor) {
-    return Math.min(maxBytes, Math.max(maxBytes / MAX_SHRINK, spareBytes.getAsLong() / divisor));
+  private long yielding(Share share, Share ofSpare) {
+    long minBytes = share.of(heap.heapBytes()) / MAX_SHRINK;
+    return Math.min(share.of(heap), Math.max(minBytes, ofSpare.of(spareBytes.getAsLong())));
   }
 
   private long share(long bytes) {
@@ -90,7 +90,7 @@ public final class ReplicaMemory {
 
   /** Returns one replica's share of the memory for committed entries that it has yet to apply. */
   long queuedBytes() {
-    return share(maxQueuedBytes);
+    return share(Share.UNAPPLIED_ENTRIES.of(heap));
   }
 
   /** Returns the reservation for the changes of one batch of log entries. */
@@ -108,7 +108,7 @@ public final class ReplicaMemory {
    * shares} even shares of it.
    */
   boolean hasTooManySessions(KeyspaceStateMachine machine, int shares) {
-    long maxSessionBytes = yielding(heapBytes / 8, 3);
+    long maxSessionBytes = yielding(Share.REPLICA_SESSIONS, Share.SPARE_FOR_SESSIONS);
     return machine.sessionBytes() > shares * share(maxSessionBytes)
         && sum(KeyspaceStateMachine::sessionBytes) > maxSessionBytes;
   }

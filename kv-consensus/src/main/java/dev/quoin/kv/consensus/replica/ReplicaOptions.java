@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.replica;
 
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import java.time.Duration;
 
 /**
@@ -51,7 +52,7 @@ public record ReplicaOptions(
         64L << 20,
         1,
         16_384,
-        heap.of(256, 8 << 20),
+        Share.REPLICA_UNAPPLIED_ENTRIES.of(heap),
         Duration.ofSeconds(1),
         32L << 20,
         Duration.ofHours(1),

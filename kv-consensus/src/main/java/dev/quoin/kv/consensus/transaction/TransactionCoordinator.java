@@ -21,7 +21,7 @@ import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.core.operation.WriteCost;
-import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -67,7 +67,8 @@ public final class TransactionCoordinator {
   /**
    * The values read pass through the decider's log and session, and so are copied several times.
    */
-  private static final int MAX_VALUE_BYTES = HeapShare.WHOLE.of(16, WriteCost.MAX_RESULT_BYTES);
+  private static final int MAX_VALUE_BYTES =
+      (int) Math.min(WriteCost.MAX_RESULT_BYTES, Share.TRANSACTION_RESULTS.ofHeap());
 
   private static final TransactionId EXPIRED = new TransactionId(1, 1);
 

@@ -1,6 +1,7 @@
 package dev.quoin.kv.core.history;
 
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
@@ -20,8 +21,6 @@ import java.util.function.ToIntFunction;
  * <p>A node that no watch or backup reads from keeps only what they need to fail over to it.
  */
 public final class HistoryBudget {
-  private static final int MAX_BYTES = 256 << 20;
-  private static final int SHARE_OF_HEAP = 16;
 
   /** The limit while no history has been read for {@link #UNREAD_AFTER}. */
   private static final long MAX_UNREAD_BYTES = 48L << 20;
@@ -56,18 +55,18 @@ public final class HistoryBudget {
     this.unreadFromNanos = clock.nanos();
   }
 
-  /** Returns a budget of the default size: 1/16 of the heap, and at most 256 MiB. */
+  /** Returns a budget of the default size. */
   public static HistoryBudget defaults(Clock clock) {
     return new HistoryBudget(defaultLimitBytes(), clock);
   }
 
   /** Returns the budget of a node. {@code spareBytes} returns what its indexes leave, cheaply. */
   public static HistoryBudget of(HeapShare heap, LongSupplier spareBytes, Clock clock) {
-    return new HistoryBudget(heap.of(SHARE_OF_HEAP, MAX_BYTES), spareBytes, clock);
+    return new HistoryBudget(Share.HISTORY.of(heap.heapBytes()), spareBytes, clock);
   }
 
-  static int defaultLimitBytes() {
-    return HeapShare.WHOLE.of(SHARE_OF_HEAP, MAX_BYTES);
+  static long defaultLimitBytes() {
+    return Share.HISTORY.of(HeapShare.WHOLE.heapBytes());
   }
 
   /** Returns the budget that the embedded stores of this process share. */
@@ -110,7 +109,8 @@ public final class HistoryBudget {
   }
 
   private long limit(boolean isRead) {
-    long limit = Math.min(limitBytes, Math.max(limitBytes / MAX_SHRINK, share()));
+    long limit =
+        Math.min(Share.HISTORY.lower(limitBytes), Math.max(limitBytes / MAX_SHRINK, share()));
     return isRead ? limit : Math.min(limit, MAX_UNREAD_BYTES);
   }
 

@@ -1,7 +1,7 @@
 package dev.quoin.kv.core.history;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,16 +10,13 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class PreviousValues {
-  /** Enough for one step of a range deletion, unless the heap is very small. */
-  private static final int STEP_BYTES = 16 << 20;
 
   private long bytes;
 
   /** Returns a previous value, or null if the write has collected too much already. */
   public @Nullable Bytes keep(@Nullable Bytes previous) {
     if (previous == null
-        || bytes
-            >= Math.max(HistoryBudget.defaultLimitBytes(), HeapShare.WHOLE.of(8, STEP_BYTES))) {
+        || bytes >= Math.max(HistoryBudget.defaultLimitBytes(), Share.PREVIOUS_VALUES.ofHeap())) {
       return null;
     }
     bytes += previous.length();

@@ -5,7 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.codec.BinaryWriter;
-import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ import java.util.List;
  */
 public final class EntryCodec {
   /** The maximum size of an entry with several commands, including headers. */
-  public static final int MAX_ENTRY_BYTES = HeapShare.BATCH_BYTES;
+  public static final int MAX_ENTRY_BYTES = (int) Share.BATCH.ofHeap();
 
   /** The maximum size of a command: a 16 MiB value plus its key and other fields. */
   public static final int MAX_COMMAND_BYTES = (16 << 20) + (64 << 10);

@@ -4,9 +4,11 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * The memory for the stored data that running calls hold. A small request can name a great deal of
@@ -23,19 +25,26 @@ public final class WorkingMemory {
   /** The least by which a reservation grows, so that small values rarely touch shared state. */
   private static final int STEP_BYTES = 16 << 10;
 
-  private static final int SHARE_OF_HEAP = 8;
-
-  private final long limitBytes;
+  private final LongSupplier limitBytes;
   private final AtomicLong usedBytes = new AtomicLong();
   private final Semaphore excess = new Semaphore(1, true);
 
   public WorkingMemory(long limitBytes) {
+    this(() -> limitBytes);
+  }
+
+  private WorkingMemory(LongSupplier limitBytes) {
     this.limitBytes = limitBytes;
   }
 
   /** Returns the working memory of a node, or of the embedded stores of a process. */
   public static WorkingMemory of(HeapShare heap) {
-    return new WorkingMemory(heap.heapBytes() / SHARE_OF_HEAP);
+    return of(Share.READ_VALUES, heap);
+  }
+
+  /** Returns the memory for other work of a node. */
+  public static WorkingMemory of(Share share, HeapShare heap) {
+    return new WorkingMemory(() -> share.of(heap));
   }
 
   /** Returns an empty reservation that never waits, for a call that does not own its thread. */
@@ -79,7 +88,7 @@ public final class WorkingMemory {
         throw KvException.notApplied(
             ErrorCode.OVERLOADED,
             "concurrent calls are holding more than %s bytes of stored values; retry later"
-                .formatted(limitBytes));
+                .formatted(limitBytes.getAsLong()));
       }
     }
 
@@ -102,7 +111,7 @@ public final class WorkingMemory {
         return !closed;
       }
       long more = Math.max(missing, STEP_BYTES);
-      if (usedBytes.addAndGet(more) <= limitBytes) {
+      if (usedBytes.addAndGet(more) <= limitBytes.getAsLong()) {
         countedBytes += more;
         return true;
       }

@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
@@ -46,8 +47,6 @@ public final class SessionTable implements AutoCloseable {
 
   /** The number of deleted records at which an eviction stops, because other calls wait for it. */
   private static final int MAX_EVICTED_RECORDS = 8192;
-
-  private static final int SHARE_OF_BUDGET = 4;
 
   private final StorageEngine engine;
   private final Durability durability;
@@ -200,7 +199,7 @@ public final class SessionTable implements AutoCloseable {
   }
 
   private boolean isTooLarge() {
-    return bytes.get() > ProcessMemory.limitBytes() / SHARE_OF_BUDGET;
+    return bytes.get() > Share.STANDALONE_SESSIONS.of(ProcessMemory.limitBytes());
   }
 
   private void shrinkIfTooLarge() {

@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -62,7 +63,7 @@ public final class HeldSnapshots implements AutoCloseable {
 
     /** Returns a budget for all replicas of a node. */
     public static Budget of(HeapShare heap) {
-      return new Budget(heap.heapBytes() / 8, new AtomicLong(), new AtomicInteger());
+      return new Budget(Share.SNAPSHOT_RANGES.of(heap), new AtomicLong(), new AtomicInteger());
     }
   }
 

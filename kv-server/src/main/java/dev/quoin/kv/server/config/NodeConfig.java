@@ -4,6 +4,7 @@ import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.server.dispatch.DispatchOptions;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.storage.Durability;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -226,7 +227,7 @@ public record NodeConfig(
         new Limits(
             settings.number("requests", 1, DispatchOptions.MAX_REQUESTS),
             settings.text("bytes").equals("auto")
-                ? Math.max(largest, heap.of(8, 128 << 20))
+                ? Math.max(largest, Share.REQUESTS.of(heap.heapBytes()))
                 : settings.size("bytes", largest, DispatchOptions.MAX_BYTES));
     settings.rejectUnknown();
     return limits;

@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.dispatch;
 
+import dev.quoin.kv.spi.internal.Share;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -70,13 +71,15 @@ final class Admission {
 
   private boolean hasRoom(long now, String tenant, long bytes) {
     boolean countFits = requests(now) < requestLimit;
-    boolean sizeFits = bytes <= byteLimit - bytes(now);
+    // One request may exceed a limit that has shrunk, so that the largest can still run.
+    long limit = Math.min(byteLimit, Share.REQUESTS.lower(byteLimit) + bytes);
+    boolean sizeFits = bytes <= limit - bytes(now);
     if ((countFits && sizeFits) || tenant.isEmpty()) {
       return countFits && sizeFits;
     }
     long own = held.getOrDefault(tenant, 0L);
     return (countFits || fitsReserve(requests(own) + 1L, requests(now), requestLimit, MAX_REQUESTS))
-        && (sizeFits || fitsReserve(bytes(own) + bytes, bytes(now), byteLimit, MAX_BYTES));
+        && (sizeFits || fitsReserve(bytes(own) + bytes, bytes(now), limit, MAX_BYTES));
   }
 
   private static boolean fitsReserve(long wanted, long total, long limit, long max) {
@@ -108,7 +111,10 @@ final class Admission {
 
   /** Returns the rejection message, which is built in advance to keep rejections cheap. */
   String rejectionMessage() {
-    return rejectionMessage;
+    return Share.REQUESTS.lower(byteLimit) == byteLimit
+        ? rejectionMessage
+        : rejectionMessage
+            + "; the limit in bytes is lower now, because stored data takes much of the heap";
   }
 
   private static int requests(long packed) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * before it throws an {@link OutOfMemoryError}. Not thread-safe.
  */
 public final class HeapExhaustion {
-  private static final int ROOM_BYTES = (int) Math.min(8 << 20, HeapShare.WHOLE.heapBytes() / 16);
+  private static final int ROOM_BYTES = (int) Share.CLOSING.ofHeap();
   private static final long PAUSE_NANOS = 100_000_000;
   private static final int MAX_PAUSES = 600;
 

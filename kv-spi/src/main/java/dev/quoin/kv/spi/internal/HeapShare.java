@@ -4,8 +4,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * Sizes buffers and queues by the memory that a node may use, so that a node with little memory
- * keeps less in flight.
+ * The memory that a node may use, of which each {@link Share} is a fraction.
  *
  * @param heapBytes the whole heap for a server, or the budget of a node inside an application
  */
@@ -15,23 +14,10 @@ public record HeapShare(long heapBytes) {
   /** The shares of a node that has the heap to itself. */
   public static final HeapShare WHOLE = new HeapShare(MAX_HEAP_BYTES);
 
-  /** The maximum size of the commands that a node logs, sends or applies in one step. */
-  public static final int BATCH_BYTES = (int) Math.min(4 << 20, MAX_HEAP_BYTES / 128);
+  /** The heap that an empty replica needs, mostly for Raft's log. */
+  public static final int REPLICA_BYTES = 400 << 10;
 
   private static final long NODE_BASE_BYTES = 32L << 20;
-
-  /** Returns the heap divided by {@code divisor}, but at most {@code maxBytes}. */
-  public int of(int divisor, int maxBytes) {
-    return (int) Math.min(maxBytes, heapBytes / divisor);
-  }
-
-  /**
-   * Returns a share for data in network buffers. Such data passes through both the heap and direct
-   * memory, so the result is the smaller of the two divided by {@code divisor}.
-   */
-  public long ofBuffers(int divisor) {
-    return Math.min(heapBytes, Direct.BYTES) / divisor;
-  }
 
   /** Returns the JVM's limit for direct buffers. */
   public static long directBytes() {
@@ -47,11 +33,12 @@ public record HeapShare(long heapBytes) {
   }
 
   /**
-   * Returns the budget for the indexes of a cluster node. The rest is for the shares above, and for
-   * the memory that a node needs whatever its heap.
+   * Returns the budget for the indexes of a cluster node. The rest is for the queues, and for the
+   * memory that a node needs whatever its heap.
    */
   public long nodeIndexBytes() {
-    return Math.max(heapBytes / 4, (heapBytes - NODE_BASE_BYTES) / 5 * 4);
+    return Math.max(
+        Share.MIN_NODE_BUDGET.of(heapBytes), Share.SERVER_BUDGET.of(heapBytes - NODE_BASE_BYTES));
   }
 
   /** Read on first use, because the management classes would slow down a short program. */

@@ -3,6 +3,7 @@ package dev.quoin.kv.spi.runtime;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.Burst;
+import dev.quoin.kv.spi.internal.Share;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -31,8 +32,6 @@ public final class Callbacks implements Executor {
 
   /** The approximate size of a task with its future and their dependent stages. */
   private static final int TASK_BYTES = 256;
-
-  private static final int SHARE_OF_BUDGET = 4;
 
   /** Gives each queued task its own identity, because one task may be queued more than once. */
   private static final class QueuedTask {
@@ -75,7 +74,7 @@ public final class Callbacks implements Executor {
 
   /** Returns an {@code OVERLOADED} failure if the queue is full, and otherwise null. */
   public @Nullable KvException checkRoom() {
-    long limit = ProcessMemory.limitBytes() / SHARE_OF_BUDGET;
+    long limit = Share.CALLBACKS.of(ProcessMemory.limitBytes());
     return queuedBytes.get() < limit
         ? null
         : KvException.notApplied(

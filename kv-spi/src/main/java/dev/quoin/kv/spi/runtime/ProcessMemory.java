@@ -1,11 +1,13 @@
 package dev.quoin.kv.spi.runtime;
 
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -23,10 +25,9 @@ public final class ProcessMemory {
 
   private static final List<Runnable> EVICTIONS = new CopyOnWriteArrayList<>();
 
-  /** Near caches get 1/CACHE_SHARE of the spare memory. */
-  private static final int CACHE_SHARE = 4;
+  private static final AtomicLong OLD_INDEX_BYTES = new AtomicLong();
 
-  private static volatile long limitBytes = Runtime.getRuntime().maxMemory() / 2;
+  private static volatile long limitBytes = Share.GUEST_BUDGET.ofHeap();
   private static volatile long lastUsedBytes;
 
   private ProcessMemory() {}
@@ -66,6 +67,7 @@ public final class ProcessMemory {
     synchronized (USERS) {
       lastUsedBytes -= Objects.requireNonNullElse(USERS.remove(bytes), 0L);
     }
+    resizeQueues();
   }
 
   /** Measures the registered memory. The cost grows with the number of open stores. */
@@ -83,13 +85,44 @@ public final class ProcessMemory {
     return used;
   }
 
+  private static synchronized void resizeQueues() {
+    Share.setStoredBytes(lastUsedBytes + OLD_INDEX_BYTES.get());
+  }
+
   private static void evict() {
+    resizeQueues();
     EVICTIONS.forEach(Runnable::run);
   }
 
   /** Returns what the latest measurement left for data that can be evicted. Takes no lock. */
   public static long spareBytes() {
-    return Math.max(0, limitBytes - lastUsedBytes);
+    return Math.max(0, limitBytes - lastUsedBytes - OLD_INDEX_BYTES.get());
+  }
+
+  /**
+   * The old versions of indexes that open snapshots and cursors keep. Histories and caches give way
+   * to them, and they give way to new keys, so they are not part of {@link #usedBytes}.
+   */
+  @Internal
+  public static final class OldIndexes {
+    private OldIndexes() {}
+
+    /** Records that an engine keeps more, or less if {@code bytes} is negative. */
+    public static void add(long bytes) {
+      OLD_INDEX_BYTES.addAndGet(bytes);
+      resizeQueues();
+    }
+
+    /**
+     * Measures the stores, shrinks the caches, and returns by how much the old versions exceed
+     * their room.
+     */
+    public static long excessBytes() {
+      long limit = limitBytes;
+      long margin =
+          Share.OLD_INDEX_MARGIN.of(Math.min(limit, Runtime.getRuntime().maxMemory() - limit));
+      return OLD_INDEX_BYTES.get() - Math.max(0, limit - usedBytes()) - margin;
+    }
   }
 
   /** The part of the spare memory that the near caches of the process share. */
@@ -99,7 +132,7 @@ public final class ProcessMemory {
 
     /** Returns their limit, given what the indexes leave. Change histories get the rest. */
     public static long shareOf(long spareBytes) {
-      return spareBytes / CACHE_SHARE;
+      return Share.NEAR_CACHES.of(spareBytes);
     }
 
     /**

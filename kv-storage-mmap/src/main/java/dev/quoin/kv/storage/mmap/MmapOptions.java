@@ -3,6 +3,7 @@ package dev.quoin.kv.storage.mmap;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.internal.wiring.OptionValues;
 import dev.quoin.kv.spi.internal.wiring.Setting;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -21,7 +22,7 @@ public final class MmapOptions {
           .within("segmentBytes", Integer::longValue, MIN_SEGMENT_BYTES, Address.MAX_SEGMENT_BYTES)
           .checked(bytes -> bytes & -8);
   private static final Setting<Long> INDEX_MEMORY_BYTES =
-      Setting.size("index-memory-bytes", Runtime.getRuntime().maxMemory() / 10 * 7)
+      Setting.size("index-memory-bytes", Share.ENGINE_INDEXES.ofHeap())
           .within("indexMemoryBytes", Long::longValue, 64 << 10, Long.MAX_VALUE);
   private static final Setting<Double> GARBAGE_RATIO = ratio("garbage-ratio", "garbageRatio", 0.12);
   private static final Setting<Double> BUSY_GARBAGE_RATIO =

@@ -1,6 +1,6 @@
 package dev.quoin.kv.storage.mmap;
 
-import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class RecordBuffers {
   private static final int INITIAL_BYTES = 4 << 10;
 
-  static final RecordBuffers SINGLE = new RecordBuffers(64, HeapShare.WHOLE.of(2048, 256 << 10));
-  static final RecordBuffers BATCH = new RecordBuffers(4, HeapShare.BATCH_BYTES);
+  static final RecordBuffers SINGLE = new RecordBuffers(64, (int) Share.ONE_WRITE_BUFFER.ofHeap());
+  static final RecordBuffers BATCH = new RecordBuffers(4, (int) Share.BATCH.ofHeap());
 
   private final int stripes;
   private final int maxPooledBytes;

@@ -3,6 +3,7 @@ package dev.quoin.kv.transport.netty;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.internal.wiring.OptionValues;
 import dev.quoin.kv.spi.internal.wiring.Setting;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -133,7 +134,7 @@ public final class NettyOptions {
   int maxQueuedBytes(HeapShare heap) {
     return values.isSet(MAX_QUEUED_BYTES)
         ? values.get(MAX_QUEUED_BYTES)
-        : (int) Math.min(heap.ofBuffers(16), 32 << 20);
+        : (int) Share.NETTY_SEND_QUEUE.of(heap);
   }
 
   /** Returns the keyspace for RESP and JSON-lines requests that do not specify one. */

@@ -4,6 +4,7 @@ import dev.quoin.kv.cli.command.ClassPath;
 import dev.quoin.kv.cli.command.Failures;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +22,7 @@ public final class Main {
     // Make the JDK and libraries format numbers with ASCII digits in every locale.
     Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
     // No application shares this heap.
-    ProcessMemory.setLimitBytes(Runtime.getRuntime().maxMemory() / 5 * 4);
+    ProcessMemory.setLimitBytes(Share.SERVER_BUDGET.ofHeap());
     boolean isBatch = BatchArguments.isFromScript(arguments);
     Terminal terminal = isBatch ? Terminal.ofWindowsProcess() : Terminal.ofProcess();
     System.setErr(terminal.err());

@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.cluster.hosting;
 
 import dev.quoin.kv.consensus.space.Fullness.Use;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.util.function.LongSupplier;
 
@@ -26,7 +27,7 @@ final class IndexBudget {
   /** {@code simulatedBytes} replaces both limits, unless it is 0. */
   IndexBudget(HeapShare heap, long simulatedBytes) {
     this.sharesProcess = simulatedBytes == 0;
-    this.unmeasuredBytes = heap.heapBytes() / 16;
+    this.unmeasuredBytes = Share.RAFT_ENTRIES.of(heap.heapBytes());
     this.ownBytes =
         !sharesProcess ? simulatedBytes : heap.equals(HeapShare.WHOLE) ? 0 : heap.nodeIndexBytes();
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * keyspace thus cannot block the others, and each queue advances by its own completions.
  */
 final class GatherLimit {
-  private final long limitBytes;
+  private final LongSupplier limitBytes;
   private final AtomicLong reservedBytes;
 
   @GuardedBy("this")
@@ -42,7 +43,7 @@ final class GatherLimit {
    * @param reservedBytes the estimated size of the running reads of all keyspaces
    * @param firstBytes the size that is assumed for a read until there are results
    */
-  GatherLimit(long limitBytes, AtomicLong reservedBytes, long firstBytes) {
+  GatherLimit(LongSupplier limitBytes, AtomicLong reservedBytes, long firstBytes) {
     this.limitBytes = limitBytes;
     this.reservedBytes = reservedBytes;
     this.expectedBytes = firstBytes;
@@ -65,7 +66,8 @@ final class GatherLimit {
   }
 
   private synchronized @Nullable Runnable admit() {
-    if (waiting.isEmpty() || (running > 0 && reservedBytes.get() + expectedBytes > limitBytes)) {
+    if (waiting.isEmpty()
+        || (running > 0 && reservedBytes.get() + expectedBytes > limitBytes.getAsLong())) {
       return null;
     }
     running++;

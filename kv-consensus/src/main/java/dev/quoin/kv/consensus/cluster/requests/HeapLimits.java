@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.RequestKeys;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 
@@ -15,12 +16,6 @@ import dev.quoin.kv.spi.message.RequestType;
 record HeapLimits(long heapBytes) {
   /** A member's budget does not apply, because these limits only avert an OutOfMemoryError. */
   static final HeapLimits PROCESS = new HeapLimits(HeapShare.WHOLE.heapBytes());
-
-  /** The memory of an empty replica, mostly for Raft's log. */
-  private static final int REPLICA_BYTES = 400 << 10;
-
-  /** A write is in its request, its command, its log entry and the engine's batch at once. */
-  private static final int HEAP_PER_WRITTEN_BYTE = 8;
 
   /** What any node accepts. The limit on values applies to single puts instead. */
   private static final int MIN_WRITE_BYTES = 2 << 20;
@@ -38,7 +33,8 @@ record HeapLimits(long heapBytes) {
     if (bytes <= MIN_WRITE_BYTES) {
       return;
     }
-    long max = (heapBytes - replicasPerNode(state, 0) * REPLICA_BYTES) / HEAP_PER_WRITTEN_BYTE;
+    long max =
+        Share.CLUSTER_WRITE.of(heapBytes - replicasPerNode(state, 0) * HeapShare.REPLICA_BYTES);
     if (bytes > max) {
       throw KvException.notApplied(
           ErrorCode.TOO_LARGE,
@@ -50,7 +46,7 @@ record HeapLimits(long heapBytes) {
   /** Throws TOO_LARGE if the empty replicas of a new pool would leave too little of the heap. */
   void checkPool(int shards, int copies, CatalogState state) {
     long replicas = replicasPerNode(state, (long) shards * Math.min(copies, nodes(state)));
-    long max = heapBytes / 8 * 5 / REPLICA_BYTES;
+    long max = Share.EMPTY_REPLICAS.of(heapBytes) / HeapShare.REPLICA_BYTES;
     if (replicas > max) {
       throw KvException.notApplied(
           ErrorCode.TOO_LARGE,

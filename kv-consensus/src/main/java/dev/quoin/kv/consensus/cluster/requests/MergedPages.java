@@ -10,6 +10,7 @@ import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.StoreService;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -141,7 +142,7 @@ final class MergedPages implements RequestService.Pages {
     int wave =
         Math.max(
             MIN_WAVE_SHARDS,
-            shards.heap().of(16, 1 << 30) / Math.max(1, keyspace.valueLimitBytes()));
+            (int) Share.PAGE_OF_SHARDS.of(shards.heap()) / Math.max(1, keyspace.valueLimitBytes()));
     int to = (int) Math.min(targets.size(), (long) from + wave);
     return shards
         .readAll(

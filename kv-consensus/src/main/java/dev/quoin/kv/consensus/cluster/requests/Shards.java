@@ -23,6 +23,7 @@ import dev.quoin.kv.core.state.HeldSnapshot;
 import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -60,7 +61,6 @@ final class Shards {
           .sorted(Comparator.comparingInt(Feature::level).reversed())
           .toList();
 
-  private final long maxGatheredBytes;
   private final HeapShare heap;
 
   private final Cluster cluster;
@@ -70,7 +70,6 @@ final class Shards {
 
   Shards(Cluster cluster, HeapShare heap) {
     this.heap = heap;
-    this.maxGatheredBytes = heap.of(8, 1 << 30);
     this.cluster = cluster;
     this.cutovers = new Cutovers(cluster);
   }
@@ -259,7 +258,7 @@ final class Shards {
       limit =
           gatherLimits.computeIfAbsent(
               keyspace.name(),
-              name -> new GatherLimit(maxGatheredBytes, gatheredBytes, firstBytes));
+              name -> new GatherLimit(() -> Share.READ_VALUES.of(heap), gatheredBytes, firstBytes));
     }
     return limit.run(() -> gather(routing, locations, queries, consistency, maxBytes));
   }

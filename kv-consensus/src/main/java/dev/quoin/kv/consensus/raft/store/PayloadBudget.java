@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.spi.consensus.GroupStorage;
 import java.util.ArrayDeque;
+import java.util.function.LongSupplier;
 
 /**
  * Limits the memory used by the entry payloads of all groups on a node. MicroRaft keeps thousands
@@ -16,7 +17,7 @@ public final class PayloadBudget {
   /** The objects that a charge keeps alive, which outweigh a small payload. */
   private static final int OVERHEAD_BYTES = 96;
 
-  private final long limitBytes;
+  private final LongSupplier limitBytes;
 
   @GuardedBy("this")
   private final ArrayDeque<Charged> oldestFirst = new ArrayDeque<>();
@@ -24,7 +25,7 @@ public final class PayloadBudget {
   @GuardedBy("this")
   private long bytes;
 
-  public PayloadBudget(long limitBytes) {
+  public PayloadBudget(LongSupplier limitBytes) {
     this.limitBytes = limitBytes;
   }
 
@@ -35,7 +36,7 @@ public final class PayloadBudget {
     }
     oldestFirst.add(new Charged(operation, log, index));
     bytes += operation.length() + OVERHEAD_BYTES;
-    while (bytes > limitBytes) {
+    while (bytes > limitBytes.getAsLong()) {
       Charged oldest = oldestFirst.remove();
       bytes -= oldest.operation.length() + OVERHEAD_BYTES;
       oldest.operation.release(() -> oldest.log.entry(oldest.index).data());

@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.raft.loop.RaftGroup;
 import dev.quoin.kv.consensus.raft.loop.RaftLoop;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.transport.PeerHandler;
 import dev.quoin.kv.spi.transport.PeerLink;
 import io.microraft.model.message.RaftMessage;
@@ -40,12 +41,14 @@ public final class MessageRouter implements PeerHandler {
 
   private static final System.Logger LOG = System.getLogger(MessageRouter.class.getName());
 
-  /**
-   * The size of undelivered frames above which large ones are dropped, and later resent by Raft.
-   */
-  private final long maxQueuedBytes;
+  private final HeapShare heap;
 
+  /**
+   * The size of undelivered frames. Beyond its share, large ones are dropped, and Raft resends
+   * them.
+   */
   private final AtomicLong queuedBytes = new AtomicLong();
+
   private final NodeId self;
   private final long channel;
   private final Map<Long, RaftGroup> groups = new ConcurrentHashMap<>();
@@ -56,7 +59,7 @@ public final class MessageRouter implements PeerHandler {
    * pass {@code channel} to {@link PeerLink#send} as their group number.
    */
   public MessageRouter(NodeId self, long channel, HeapShare heap) {
-    this.maxQueuedBytes = heap.of(8, 256 << 20);
+    this.heap = heap;
     this.self = self;
     this.channel = channel;
   }
@@ -99,7 +102,7 @@ public final class MessageRouter implements PeerHandler {
   @Override
   public void received(String node, long group, Bytes payload) {
     int bytes = payload.length();
-    if (bytes >= PeerOutbox.BULK_BYTES && queuedBytes.get() > maxQueuedBytes) {
+    if (bytes >= PeerOutbox.BULK_BYTES && queuedBytes.get() > Share.RAFT_MESSAGES.of(heap)) {
       return;
     }
     Frame frame;

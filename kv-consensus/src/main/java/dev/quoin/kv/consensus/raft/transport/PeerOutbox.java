@@ -5,7 +5,7 @@ import dev.quoin.kv.consensus.raft.codec.RaftId;
 import dev.quoin.kv.consensus.raft.loop.Outbox;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.consensus.NodeId;
-import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.transport.PeerLink;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.log.LogEntry;
@@ -34,7 +34,7 @@ final class PeerOutbox implements Outbox {
   private static final int FRAME_BYTES = 256 << 10;
 
   /** The maximum size of the entries in one request. A single entry may be larger. */
-  static final int MAX_ENTRY_BYTES = HeapShare.BATCH_BYTES;
+  static final int MAX_ENTRY_BYTES = (int) Share.BATCH.ofHeap();
 
   /** The estimated size of a message or entry, excluding its payload. */
   private static final int OVERHEAD_BYTES = 32;

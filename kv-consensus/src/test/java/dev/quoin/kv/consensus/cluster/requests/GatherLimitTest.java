@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class GatherLimitTest {
   private final AtomicLong reserved = new AtomicLong();
-  private final GatherLimit limit = new GatherLimit(1_000, reserved, 1_000);
+  private final GatherLimit limit = new GatherLimit(() -> 1_000, reserved, 1_000);
   private final List<CompletableFuture<List<Answer>>> running = new ArrayList<>();
 
   private CompletableFuture<List<Answer>> read() {
@@ -63,7 +63,7 @@ class GatherLimitTest {
 
   @Test
   void readMemoryLimiterStillRunsOneReadAtATimeWhenSharedMemoryIsExhausted() {
-    var unused = new GatherLimit(1_000, reserved, 1_000).run(CompletableFuture::new);
+    var unused = new GatherLimit(() -> 1_000, reserved, 1_000).run(CompletableFuture::new);
     for (int i = 0; i < 50; i++) {
       unused = read();
     }

@@ -26,7 +26,8 @@ public final class MemoryLog implements Barrier {
 
   /** Returns the store of a group. */
   public synchronized GroupStore store(long group) {
-    return new GroupStore(new StoredGroup(shared.group(group)), new PayloadBudget(Long.MAX_VALUE));
+    return new GroupStore(
+        new StoredGroup(shared.group(group)), new PayloadBudget(() -> Long.MAX_VALUE));
   }
 
   /** Reads a group's state from the disk. Returns null if the group never started. */

@@ -148,7 +148,8 @@ final class SimulatedReplica {
   }
 
   private RaftGroup open(RaftNodeReportListener reports) {
-    GroupStore store = new GroupStore(new StoredGroup(log), new PayloadBudget(Long.MAX_VALUE));
+    GroupStore store =
+        new GroupStore(new StoredGroup(log), new PayloadBudget(() -> Long.MAX_VALUE));
     RaftGroup.Parts parts = new RaftGroup.Parts(store, machine, group.random::nextLong, reports);
     RestoredRaftState restored = RestoredGroup.of(log.group(), new StoredGroup(log));
     return restored == null

@@ -46,7 +46,7 @@ class GroupStoreTest {
   private final FaultyFiles files = new FaultyFiles(disk);
   private TestLog shared = new TestLog(files);
   private GroupStore store =
-      new GroupStore(new StoredGroup(shared.log.group(7)), new PayloadBudget(100));
+      new GroupStore(new StoredGroup(shared.log.group(7)), new PayloadBudget(() -> 100));
 
   @AfterEach
   void close() {
@@ -57,7 +57,7 @@ class GroupStoreTest {
   private @Nullable RestoredRaftState reopenAndRestore() {
     close();
     shared = new TestLog(files);
-    store = new GroupStore(new StoredGroup(shared.log.group(7)), new PayloadBudget(100));
+    store = new GroupStore(new StoredGroup(shared.log.group(7)), new PayloadBudget(() -> 100));
     return RestoredGroup.of(7, new StoredGroup(shared.log.group(7)));
   }
 

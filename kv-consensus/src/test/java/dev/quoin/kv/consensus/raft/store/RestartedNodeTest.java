@@ -58,7 +58,7 @@ class RestartedNodeTest {
               .setExecutor(this)
               .setTransport(this)
               .setStateMachine(this)
-              .setStore(new GroupStore(new StoredGroup(log), new PayloadBudget(1 << 20)))
+              .setStore(new GroupStore(new StoredGroup(log), new PayloadBudget(() -> 1 << 20)))
               .build();
       var unused = node.start();
       turn();

@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.RequestKeys;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
@@ -38,8 +39,6 @@ public final class AcceptedCalls {
 
   /** The approximate size of the objects around each key of a batch. */
   private static final int KEY_BYTES = 96;
-
-  private static final int SHARE_OF_BUDGET = 2;
 
   /** High, because a transaction function may block until another has run. */
   private static final int MAX_TRANSACTION_THREADS = 1024;
@@ -105,7 +104,7 @@ public final class AcceptedCalls {
       finish(bytes, values);
       return closed();
     }
-    long limit = ProcessMemory.limitBytes() / SHARE_OF_BUDGET;
+    long limit = Share.ASYNC_CALLS.of(ProcessMemory.limitBytes());
     if (limitsBytes && bytes != EXEMPT && before >= limit) {
       finish(bytes, values);
       return KvException.notApplied(

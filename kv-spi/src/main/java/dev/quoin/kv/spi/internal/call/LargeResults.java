@@ -3,6 +3,7 @@ package dev.quoin.kv.spi.internal.call;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.Callbacks;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -24,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 public final class LargeResults {
   /** A result up to this size is no larger than the read that would wait in its place. */
   public static final int MAX_SMALL_BYTES = AcceptedCalls.CALL_BYTES;
-
-  private static final int SHARE_OF_BUDGET = 4;
 
   private final Callbacks callbacks;
   private final Scheduler scheduler;
@@ -77,7 +76,7 @@ public final class LargeResults {
   }
 
   private boolean hasRoom() {
-    return heldBytes < ProcessMemory.limitBytes() / SHARE_OF_BUDGET;
+    return heldBytes < Share.LARGE_RESULTS.of(ProcessMemory.limitBytes());
   }
 
   private void queue(Runnable completion, long bytes, List<Bytes> values) {

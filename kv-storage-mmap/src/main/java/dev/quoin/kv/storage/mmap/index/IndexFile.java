@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap.index;
 
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
@@ -221,7 +222,7 @@ public final class IndexFile {
       keys += counts[p];
     }
     // The trees need about as much memory again.
-    if (keys * HashIndex.BYTES_PER_KEY > Runtime.getRuntime().maxMemory() / 2) {
+    if (keys * HashIndex.BYTES_PER_KEY > Share.SAVED_HASH_INDEX.ofHeap()) {
       throw new OutOfMemoryError("cannot load an index of " + keys + " keys");
     }
     for (int p = 0; p < counts.length; p++) {

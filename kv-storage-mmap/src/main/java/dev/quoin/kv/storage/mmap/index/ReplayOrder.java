@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap.index;
 
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.StorageFile;
@@ -47,8 +48,7 @@ final class ReplayOrder {
       RecoveredIndex index,
       long memoryBytes,
       Replay replay) {
-    this.maxEntries =
-        Math.min(memoryBytes, Runtime.getRuntime().maxMemory() / 10 * 7) / BYTES_PER_KEY;
+    this.maxEntries = Math.min(memoryBytes, Share.ENGINE_INDEXES.ofHeap()) / BYTES_PER_KEY;
     this.files = files;
     this.index = index;
     this.replay = replay;

@@ -1,5 +1,7 @@
 package dev.quoin.kv.transport.grpc.server;
 
+import static dev.quoin.kv.spi.internal.Share.GRPC_LISTENER;
+
 import dev.quoin.kv.spi.internal.HeapShare;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,11 +16,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * calls. An exhausted budget then fails single calls instead of the stream that carries them.
  */
 public final class MemoryBudget {
-  /**
-   * The budget is the memory for buffers divided by this. It is conservative because gRPC copies
-   * each response into off-heap buffers whose sizes are powers of two.
-   */
-  private static final int DIVISOR = 6;
 
   private final long limit;
   private final AtomicLong taken = new AtomicLong();
@@ -32,7 +29,7 @@ public final class MemoryBudget {
   public static MemoryBudget of(int maxFrameBytes, HeapShare heap) {
     // Halved, because the shares may add as much again. The rest is for the overhead of calls.
     long minBytes = HeapShare.minListenerBytes(maxFrameBytes) / 2 + (1 << 20);
-    return new MemoryBudget(Math.max(minBytes, heap.ofBuffers(DIVISOR)));
+    return new MemoryBudget(Math.max(minBytes, GRPC_LISTENER.of(heap)));
   }
 
   /** Returns a share for a new connection. Close it when the connection closes. */

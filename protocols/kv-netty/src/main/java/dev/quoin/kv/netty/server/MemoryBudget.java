@@ -1,6 +1,7 @@
 package dev.quoin.kv.netty.server;
 
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -13,9 +14,6 @@ public final class MemoryBudget {
    * others exhaust the budget.
    */
   static final int SMALL_BYTES = 4 << 10;
-
-  /** The default limit is the memory for buffers divided by this. */
-  private static final int DIVISOR = 4;
 
   private final long limitBytes;
   private final AtomicLong held = new AtomicLong();
@@ -38,7 +36,7 @@ public final class MemoryBudget {
 
   /** Like {@link #of(long, int)}, but derives the default from a node's part of the heap. */
   public static MemoryBudget of(long limitBytes, int maxRequestBytes, HeapShare heap) {
-    long wanted = limitBytes == 0 ? heap.ofBuffers(DIVISOR) : limitBytes;
+    long wanted = limitBytes == 0 ? Share.NETTY_LISTENER.of(heap) : limitBytes;
     return new MemoryBudget(Math.max(HeapShare.minListenerBytes(maxRequestBytes), wanted));
   }
 

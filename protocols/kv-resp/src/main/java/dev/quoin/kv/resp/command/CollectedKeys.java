@@ -2,6 +2,7 @@ package dev.quoin.kv.resp.command;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -9,25 +10,25 @@ import java.util.Map;
 
 /** Limits the keys that the KEYS commands of a listener hold together. Thread-safe. */
 public final class CollectedKeys {
-  private record Share(long bytes, long untilNanos) {}
+  private record Held(long bytes, long untilNanos) {}
 
-  private final long maxBytes;
+  private final HeapShare heap;
   private final Clock clock;
   private final Duration pageTimeout;
 
   /** By connection. A command whose connection closes or whose page fails just stops renewing. */
   @GuardedBy("this")
-  private final Map<Long, Share> shares = new HashMap<>();
+  private final Map<Long, Held> shares = new HashMap<>();
 
   public CollectedKeys(Clock clock, Duration pageTimeout, HeapShare heap) {
-    this.maxBytes = heap.of(8, 256 << 20);
+    this.heap = heap;
     this.clock = clock;
     this.pageTimeout = pageTimeout;
   }
 
   /** Returns the size of the keys that one command may hold. */
   long maxBytesPerCommand() {
-    return Math.min(maxBytes, 16 << 20);
+    return Share.REDIS_KEYS.of(heap);
   }
 
   /** Sets what a connection holds until its next page, and returns false if there is no room. */
@@ -35,10 +36,11 @@ public final class CollectedKeys {
     long now = clock.nanos();
     release(connection);
     shares.values().removeIf(share -> share.untilNanos - now < 0);
-    if (shares.values().stream().mapToLong(Share::bytes).sum() + bytes > maxBytes) {
+    long maxBytes = Math.max(maxBytesPerCommand(), Share.COLLECTED_KEYS.of(heap));
+    if (shares.values().stream().mapToLong(Held::bytes).sum() + bytes > maxBytes) {
       return false;
     }
-    shares.put(connection, new Share(bytes, now + pageTimeout.toNanos()));
+    shares.put(connection, new Held(bytes, now + pageTimeout.toNanos()));
     return true;
   }
 

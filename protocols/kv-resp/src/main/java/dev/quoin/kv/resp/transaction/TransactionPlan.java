@@ -15,7 +15,7 @@ import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespVersion;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.rewrite.Rewrite;
-import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransactionPlan {
   /** A few bytes of commands can each put another copy of a large hash. */
-  private static final int MAX_REWRITTEN_BYTES = HeapShare.WHOLE.of(8, 32 << 20);
+  private static final int MAX_REWRITTEN_BYTES = (int) Share.REDIS_TRANSACTION.ofHeap();
 
   private final String keyspace;
   private final List<Check> watched;

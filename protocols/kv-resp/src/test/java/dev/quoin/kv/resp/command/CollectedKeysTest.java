@@ -3,6 +3,7 @@ package dev.quoin.kv.resp.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,7 @@ class CollectedKeysTest {
   void commandsShareOneLimitUntilTheyEndOrStopRenewing() {
     VirtualTime time = new VirtualTime(1);
     CollectedKeys keys = new CollectedKeys(time, Duration.ofSeconds(10), HeapShare.WHOLE);
-    long limit = HeapShare.WHOLE.of(8, 256 << 20);
+    long limit = Math.max(keys.maxBytesPerCommand(), Share.COLLECTED_KEYS.ofHeap());
     assertThat(keys.hold(1, limit)).isTrue();
     assertThat(keys.hold(2, 1)).isFalse();
     keys.release(1);
