@@ -163,7 +163,10 @@ public final class StoreExport implements Export, AutoCloseable {
           return page;
         }
       } catch (KvException e) {
-        if (!table.isDropped()) {
+        if (e.code() == ErrorCode.HISTORY_GONE) {
+          throw KvException.notApplied(
+              ErrorCode.NO_SPACE, "the backup cannot continue: " + e.getMessage(), e);
+        } else if (!table.isDropped()) {
           throw e;
         }
       }

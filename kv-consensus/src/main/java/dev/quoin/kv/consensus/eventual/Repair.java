@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.eventual;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.eventual.RepairState.PeerState;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
@@ -87,6 +88,10 @@ public final class Repair {
       return reader.apply(replica.store().pages());
     } catch (KvException e) {
       replica.record(e);
+      if (e.code() == ErrorCode.HISTORY_GONE) {
+        replica
+            .rebuildDigest(); // the engine has ended the snapshot that the digest was waiting for
+      }
       throw e;
     }
   }
@@ -121,7 +126,7 @@ public final class Repair {
                 try {
                   sums(replica);
                 } catch (KvException e) {
-                  // The replica is closing, or has recorded its damage.
+                  // The replica is closing, has recorded its damage, or begins its digest again.
                 }
                 state.isComputingDigest = false;
               });

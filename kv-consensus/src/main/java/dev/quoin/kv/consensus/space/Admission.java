@@ -217,7 +217,7 @@ public final class Admission {
 
   /**
    * Reserves memory for the second copy of an index that exists while a replica fetches a snapshot.
-   * One copy is always allowed, and uses the memory that merges need only briefly.
+   * One copy is always allowed, and uses the memory that is kept for old versions of the indexes.
    *
    * @return false if the transfer must wait for another one; otherwise call {@link #releaseCopy}
    */

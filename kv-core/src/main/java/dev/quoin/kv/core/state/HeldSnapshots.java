@@ -21,12 +21,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshots that clients have open on one store or replica. They are limited in number, age and
- * memory, and exist only until the process ends. Thread-safe.
+ * the size of their ranges, and exist only until the process ends. The engine limits the old
+ * indexes that they keep. Thread-safe.
  *
  * <p>A client that has {@linkplain #renew renewed} a snapshot once must keep doing so, or the
  * snapshot ends as abandoned. Clients of earlier releases never renew.
@@ -47,36 +46,24 @@ public final class HeldSnapshots implements AutoCloseable {
 
   private static final Duration RETRY_PERIOD = Duration.ofSeconds(5);
 
-  /** The size of a leaf of the mmap engine's tree, which one write can replace. */
-  private static final long BYTES_PER_WRITE = 4_200;
-
   private static final System.Logger LOG = System.getLogger(HeldSnapshots.class.getName());
 
   /**
-   * The heap that snapshots may keep for old indexes and for their ranges.
+   * The heap that snapshots may keep for their ranges.
    *
    * @param snapshots the number of open snapshots
    */
-  public record Budget(long limitBytes, AtomicLong usedBytes, AtomicInteger snapshots) {
+  public record Budget(HeapShare heap, AtomicLong usedBytes, AtomicInteger snapshots) {
     /** The budget that the embedded stores of this process share. */
     public static final Budget EMBEDDED = of(HeapShare.WHOLE);
 
     /** Returns a budget for all replicas of a node. */
     public static Budget of(HeapShare heap) {
-      return new Budget(Share.SNAPSHOT_RANGES.of(heap), new AtomicLong(), new AtomicInteger());
+      return new Budget(heap, new AtomicLong(), new AtomicInteger());
     }
   }
 
-  /** The size of an engine's copy-on-write index and its number of writes; 0 if it has none. */
-  private record Index(long bytes, long writes) {
-    static Index of(StorageEngine engine) {
-      Map<String, Long> details = engine.statistics().details();
-      return new Index(
-          details.getOrDefault("treeBytes", 0L), details.getOrDefault("lastSequence", 0L));
-    }
-  }
-
-  private record Held(HeldSnapshot snapshot, long endNanos, Index index) {}
+  private record Held(HeldSnapshot snapshot, long endNanos) {}
 
   private final Clock clock;
   private final Budget budget;
@@ -90,9 +77,6 @@ public final class HeldSnapshots implements AutoCloseable {
   /** For each snapshot that was ever renewed, the checks since its client was last heard. */
   @GuardedBy("this")
   private final Map<SnapshotQuery.Id, Integer> silentChecks = new HashMap<>();
-
-  @GuardedBy("this")
-  private long chargedBytes;
 
   @GuardedBy("this")
   private boolean isClosed;
@@ -120,7 +104,7 @@ public final class HeldSnapshots implements AutoCloseable {
    * next one quick, such as merging an index. Blocks.
    */
   public void prepare(StorageEngine engine) {
-    checkRoom(Index.of(engine), 0);
+    checkRoom(0);
     engine.snapshot().close();
   }
 
@@ -129,7 +113,7 @@ public final class HeldSnapshots implements AutoCloseable {
     boolean isKept = false;
     try {
       long endNanos = clock.nanos() + Duration.ofMillis(lifetimeMillis).toNanos();
-      isKept = add(id, new Held(snapshot, endNanos, Index.of(snapshot.engine())));
+      isKept = add(id, new Held(snapshot, endNanos));
       checks.request();
     } finally {
       if (!isKept) {
@@ -142,11 +126,11 @@ public final class HeldSnapshots implements AutoCloseable {
     if (isClosed || open.containsKey(id)) {
       return false;
     }
-    checkRoom(held.index, held.snapshot.rangeBytes());
+    checkRoom(held.snapshot.rangeBytes());
     checkShare(id.owner());
     open.put(id, held);
     budget.snapshots.incrementAndGet();
-    charge();
+    budget.usedBytes.addAndGet(held.snapshot.rangeBytes());
     return true;
   }
 
@@ -164,40 +148,15 @@ public final class HeldSnapshots implements AutoCloseable {
     }
   }
 
-  private synchronized void checkRoom(Index now, long rangeBytes) {
-    long more = retainedBytes(now) + rangeBytes - chargedBytes;
+  private synchronized void checkRoom(long rangeBytes) {
+    long used = budget.usedBytes.get();
     if (open.size() >= MAX_OPEN
-        || (more > 0 && budget.usedBytes.get() + more > budget.limitBytes)) {
+        || (used > 0 && used + rangeBytes > Share.SNAPSHOT_RANGES.of(budget.heap))) {
       throw KvException.notApplied(
           ErrorCode.OVERLOADED,
           "%s snapshots are open, which is as many as the store allows or has memory for; retry when one has ended"
               .formatted(open.size()));
     }
-  }
-
-  /**
-   * Returns the size of the snapshots' ranges, plus at most the index memory that each does not
-   * share with the next. The newest index is free, because an index's own budget includes one copy.
-   *
-   * @param added a further snapshot, or null
-   */
-  @GuardedBy("this")
-  private long retainedBytes(@Nullable Index added) {
-    List<Index> all =
-        Stream.concat(open.values().stream().map(Held::index), Stream.ofNullable(added)).toList();
-    long bytes = open.values().stream().mapToLong(held -> held.snapshot.rangeBytes()).sum();
-    for (int i = 1; i < all.size(); i++) {
-      Index older = all.get(i - 1);
-      bytes += Math.min(older.bytes, Math.abs(all.get(i).writes - older.writes) * BYTES_PER_WRITE);
-    }
-    return bytes;
-  }
-
-  @GuardedBy("this")
-  private void charge() {
-    long bytes = retainedBytes(null);
-    budget.usedBytes.addAndGet(bytes - chargedBytes);
-    chargedBytes = bytes;
   }
 
   /** Executes a read. Blocks. Throws HISTORY_GONE if its snapshot has ended. */
@@ -294,7 +253,7 @@ public final class HeldSnapshots implements AutoCloseable {
               it -> which.test(it.getKey(), it.getValue()) && ended.add(it.getValue().snapshot));
       silentChecks.keySet().retainAll(open.keySet());
       budget.snapshots.addAndGet(-ended.size());
-      charge();
+      budget.usedBytes.addAndGet(-ended.stream().mapToLong(HeldSnapshot::rangeBytes).sum());
     }
     ended.forEach(HeldSnapshot::close);
     return !ended.isEmpty();

@@ -3,7 +3,6 @@ package dev.quoin.kv.storage.mmap;
 import dev.quoin.kv.spi.runtime.MapFaults;
 import dev.quoin.kv.storage.mmap.index.MmapTable;
 import dev.quoin.kv.storage.mmap.index.TreeWalk;
-import dev.quoin.kv.storage.mmap.index.View;
 import dev.quoin.kv.storage.mmap.segment.Address;
 import dev.quoin.kv.storage.mmap.segment.CompactionOutput;
 import dev.quoin.kv.storage.mmap.segment.KeyHash;
@@ -24,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Rewrites a set of sealed segments (the victims) incrementally, in five phases:
  *
  * <ol>
- *   <li>Copy their live records to new segments in key order, by walking the trees.
+ *   <li>Copy their live records to new segments in key order, by walking the latest trees. No write
+ *       adds an entry for a victim, so the walk misses none.
  *   <li>Copy the tombstones that may still hide an older record. A tombstone is dropped if its key
  *       has a newer record, or if it is no newer than the birth sequence of every remaining
  *       segment, in which case no older record exists. Copies keep their sequence numbers, so they
@@ -53,7 +53,6 @@ final class CompactionRound {
   private final List<Segment> victims;
   private final Set<Segment> victimSet;
   private final CompactionOutput output;
-  private final View view;
   private final long droppableSequence;
 
   private final Iterator<MmapTable> tables;
@@ -84,7 +83,7 @@ final class CompactionRound {
     this.context = context;
     this.victims = victims;
     this.victimSet = new HashSet<>(victims);
-    this.view = context.merger().current();
+    context.merger().current();
     this.tables = context.tables().all().iterator();
     this.output =
         new CompactionOutput(context.files(), context.roller(), segmentBytes, lastSequence);
@@ -183,8 +182,8 @@ final class CompactionRound {
         phase = Phase.TOMBSTONES;
         return;
       }
-      Segment segment = view.keys().segment(address);
-      if (victimSet.contains(segment)) {
+      Segment segment = context.segments().at(address);
+      if (segment != null && victimSet.contains(segment)) {
         source = segment;
         output.append(segment.read(Address.offset(address)));
       }
@@ -200,7 +199,7 @@ final class CompactionRound {
       if (!tables.hasNext()) {
         return 0;
       }
-      walk = new TreeWalk(view.root(tables.next().id), view.keys());
+      walk = new TreeWalk(context.merger()::latest, tables.next().id);
       walk.seek(null, 0, 0);
     }
   }

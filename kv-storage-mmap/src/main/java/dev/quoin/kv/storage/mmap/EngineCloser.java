@@ -127,6 +127,7 @@ final class EngineCloser {
         parts.tables().all().forEach(table -> table.index.clear());
         parts.merger().clear();
       }
+      parts.merger().versions().close();
     } catch (IOException e) {
       parts.options().listener().backgroundFailed(e);
     } finally {

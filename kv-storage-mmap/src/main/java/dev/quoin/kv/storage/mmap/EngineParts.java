@@ -112,6 +112,8 @@ record EngineParts(
             delta.pending(),
             "treeBytes",
             merger.latest().bytes(),
+            "oldTreeBytes",
+            merger.versions().oldBytes(),
             "lastSequence",
             log.lastSequence(),
             "mappedWriteBytes",

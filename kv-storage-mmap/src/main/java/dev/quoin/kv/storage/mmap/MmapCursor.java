@@ -17,6 +17,7 @@ import dev.quoin.kv.storage.mmap.segment.Address;
 import dev.quoin.kv.storage.mmap.segment.OpenViews;
 import dev.quoin.kv.storage.mmap.segment.RecordFormat;
 import dev.quoin.kv.storage.mmap.segment.Segment;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,8 @@ final class MmapCursor implements Cursor {
   private final OpenViews.Lease lease;
   private final ScanRange range;
   private final CloseGate gate;
-  private final Runnable checkOpen;
+  private final Supplier<View> view;
+  private final Runnable onClose;
   private final DisorderCounter disorder;
   private final TreeWalk walk;
   private final long[] addresses = new long[PREFETCH];
@@ -43,18 +45,19 @@ final class MmapCursor implements Cursor {
   private long touched;
   private boolean sawUnordered;
 
-  /** Opens a cursor, or ends the lease if that fails. */
+  /**
+   * Opens a cursor, or ends the lease if that fails. {@code view} throws once the view has ended.
+   */
   static MmapCursor open(
-      View view,
+      Supplier<View> view,
+      Runnable onClose,
       OpenViews.Lease lease,
       MmapTable table,
       ScanRange range,
-      CloseGate gate,
-      Runnable checkOpen,
-      DisorderCounter disorder) {
+      EngineParts parts) {
     boolean opened = false;
     try {
-      MmapCursor cursor = new MmapCursor(view, lease, table, range, gate, checkOpen, disorder);
+      MmapCursor cursor = new MmapCursor(view, onClose, lease, table, range, parts);
       MapFaults.surface(); // the seek may have compared unreadable keys
       opened = true;
       return cursor;
@@ -68,21 +71,21 @@ final class MmapCursor implements Cursor {
   }
 
   private MmapCursor(
-      View view,
+      Supplier<View> view,
+      Runnable onClose,
       OpenViews.Lease lease,
       MmapTable table,
       ScanRange range,
-      CloseGate gate,
-      Runnable checkOpen,
-      DisorderCounter disorder) {
-    this.keys = view.keys();
+      EngineParts parts) {
+    this.keys = view.get().keys();
     this.table = table;
     this.lease = lease;
     this.range = range;
-    this.gate = gate;
-    this.checkOpen = checkOpen;
-    this.disorder = disorder;
-    this.walk = new TreeWalk(view.root(table.id), keys);
+    this.gate = parts.gate();
+    this.view = view;
+    this.onClose = onClose;
+    this.disorder = parts.disorder();
+    this.walk = new TreeWalk(view, table.id);
     this.ended = range.keys().isEmpty();
     Bytes bound = range.reverse() ? range.keys().to() : range.keys().from();
     if (bound != null) {
@@ -105,7 +108,7 @@ final class MmapCursor implements Cursor {
   public boolean next() {
     int ticket = gate.enter();
     try {
-      checkOpen.run();
+      var unused = view.get();
       if (lease.hasEnded()) {
         throw KvException.notApplied(ErrorCode.CLOSED, "cursor is closed");
       }
@@ -228,8 +231,11 @@ final class MmapCursor implements Cursor {
 
   @Override
   public void close() {
-    if (lease.end() && sawUnordered) {
-      disorder.maybeNotify();
+    if (lease.end()) {
+      onClose.run();
+      if (sawUnordered) {
+        disorder.maybeNotify();
+      }
     }
   }
 }

@@ -18,10 +18,11 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.storage.mmap.index.IndexBudget;
+import dev.quoin.kv.storage.mmap.index.Keys;
 import dev.quoin.kv.storage.mmap.index.MmapTable;
 import dev.quoin.kv.storage.mmap.index.TableCatalog;
+import dev.quoin.kv.storage.mmap.index.TreeVersion;
 import dev.quoin.kv.storage.mmap.index.TreeWalk;
-import dev.quoin.kv.storage.mmap.index.View;
 import dev.quoin.kv.storage.mmap.segment.Address;
 import dev.quoin.kv.storage.mmap.segment.Failures;
 import dev.quoin.kv.storage.mmap.segment.OpenViews;
@@ -51,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  *                                   ├── Overwrites                      MappedTail
  *                                   └── Delta ── Merger ── View (a copy-on-write tree per table)
  *   get ── Reader ── HashIndex ── Segment
- *   scan, snapshot ── View ── Segment
+ *   scan, snapshot ── TreeVersion ── View ── Segment
  *   Compactor ── CompactionRound: copies live records to new Segments, then updates the indexes
  *   IndexSaver ── IndexSnapshot ── IndexFile
  *   open ── EngineOpener ── IndexFile, TailReplay or a full Recovery
@@ -262,20 +263,25 @@ public final class MmapEngine implements StorageEngine {
   @Override
   public Cursor scan(Table table, ScanRange range) {
     return openView(
-        (view, lease) ->
+        (version, lease) ->
             MmapCursor.open(
-                view, lease, tables.checked(table), range, gate, () -> {}, parts.disorder()));
+                () -> version.view(ErrorCode.OVERLOADED),
+                version::release,
+                lease,
+                tables.checked(table),
+                range,
+                parts));
   }
 
   @Override
   public Snapshot snapshot() {
-    return openView((view, lease) -> new MmapSnapshot(view, lease, parts));
+    return openView((version, lease) -> new MmapSnapshot(version, lease, parts));
   }
 
-  private <T> T openView(BiFunction<View, OpenViews.Lease, T> reader) {
+  private <T> T openView(BiFunction<TreeVersion, OpenViews.Lease, T> reader) {
     int ticket = gate.enter();
     try {
-      return parts.views().open(parts.merger()::current, reader);
+      return parts.views().open(parts.merger()::pin, TreeVersion::release, reader);
     } catch (InternalError e) {
       throw unreadable(e);
     } finally {
@@ -411,10 +417,10 @@ public final class MmapEngine implements StorageEngine {
     private void forget(MmapTable table) {
       // Wait for any write in progress. Later writes see that the table is dropped.
       parts.overwrites().settleWithLock();
-      View view = parts.merger().current();
-      TreeWalk walk = new TreeWalk(view.root(table.id), view.keys());
+      Keys keys = parts.merger().current().keys();
+      TreeWalk walk = new TreeWalk(parts.merger()::latest, table.id);
       walk.seek(null, 0, 0);
-      while (markGarbage(walk, view)) {
+      while (markGarbage(walk, keys)) {
         Thread.onSpinWait();
       }
       parts.writeLock().lock();
@@ -426,7 +432,7 @@ public final class MmapEngine implements StorageEngine {
       parts.merger().drop(table.id);
     }
 
-    private boolean markGarbage(TreeWalk walk, View view) {
+    private boolean markGarbage(TreeWalk walk, Keys keys) {
       parts.writeLock().lock();
       try {
         for (int i = 0; i < GROUP; i++) {
@@ -434,7 +440,7 @@ public final class MmapEngine implements StorageEngine {
           if (address == 0) {
             return false;
           }
-          Segment segment = view.keys().segment(address);
+          Segment segment = keys.segment(address);
           segment.addLive(-RecordFormat.size(segment.shapeAt(Address.offset(address))));
         }
         return true;

@@ -12,19 +12,20 @@ import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.storage.mmap.index.MmapTable;
 import dev.quoin.kv.storage.mmap.index.TreeMerge;
+import dev.quoin.kv.storage.mmap.index.TreeVersion;
 import dev.quoin.kv.storage.mmap.index.View;
 import dev.quoin.kv.storage.mmap.segment.Address;
 import dev.quoin.kv.storage.mmap.segment.OpenViews;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot backed by an immutable {@link View}, and a lease that keeps its files readable. */
+/** A snapshot backed by a pinned {@link View}, and a lease that keeps its files readable. */
 final class MmapSnapshot implements Snapshot {
-  private final View view;
+  private final TreeVersion version;
   private final OpenViews.Lease lease;
   private final EngineParts parts;
 
-  MmapSnapshot(View view, OpenViews.Lease lease, EngineParts parts) {
-    this.view = view;
+  MmapSnapshot(TreeVersion version, OpenViews.Lease lease, EngineParts parts) {
+    this.version = version;
     this.lease = lease;
     this.parts = parts;
   }
@@ -33,7 +34,7 @@ final class MmapSnapshot implements Snapshot {
   public @Nullable Bytes get(Table table, Bytes key) {
     int ticket = parts.gate().enter();
     try {
-      checkOpen();
+      View view = view();
       MmapTable own = parts.tables().checked(table);
       Limits.ALL.checkKey(key);
       byte[] array = UnsafeBytes.array(key);
@@ -58,11 +59,15 @@ final class MmapSnapshot implements Snapshot {
     try {
       checkOpen();
       MmapTable own = parts.tables().checked(table);
-      return MmapCursor.open(
-          view, lease.share(), own, range, parts.gate(), this::checkOpen, parts.disorder());
+      return MmapCursor.open(this::view, () -> {}, lease.share(), own, range, parts);
     } finally {
       parts.gate().leave(ticket);
     }
+  }
+
+  private View view() {
+    checkOpen();
+    return version.view(ErrorCode.HISTORY_GONE);
   }
 
   private void checkOpen() {
@@ -74,6 +79,8 @@ final class MmapSnapshot implements Snapshot {
 
   @Override
   public void close() {
-    lease.end();
+    if (lease.end()) {
+      version.release();
+    }
   }
 }

@@ -17,6 +17,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,11 @@ class SmallHeapTest {
     run("release");
   }
 
+  @Test
+  void fullEngineSurvivesOverwritesWithCompactionAndReadersThatNeverClose() throws Exception {
+    run("pin");
+  }
+
   private void run(String scenario) throws Exception {
     List<String> flags =
         List.of(
@@ -61,6 +67,7 @@ class SmallHeapTest {
       case "drain" -> drain(home);
       case "reopen" ->
           assertThat(MmapEngine.open(MmapOptions.at(home)).statistics().entries()).isOne();
+      case "pin" -> pin(home);
       case "share" -> share(home);
       case "release" -> release(home);
       default -> throw new IllegalArgumentException(arguments[0]);
@@ -96,6 +103,22 @@ class SmallHeapTest {
     }
     assertThat(fill(MmapEngine.open(MmapOptions.at(home.resolve("last")))))
         .isGreaterThan(alone / 2);
+  }
+
+  private static void pin(Path home) {
+    MmapEngine engine = MmapEngine.open(MmapOptions.builder(home).segmentBytes(1 << 20).build());
+    int keys = fill(engine);
+    Table table = engine.table("t");
+    List<AutoCloseable> readers = new ArrayList<>();
+    Random random = new Random(1);
+    while (readers.size() < 40) {
+      readers.add(
+          readers.size() % 2 == 0 ? engine.snapshot() : engine.scan(table, ScanRange.all()));
+      random
+          .ints(40_000, 0, keys)
+          .forEach(i -> engine.put(table, key(i), Bytes.EMPTY, Durability.BUFFERED));
+    }
+    assertThat(engine.statistics().entries()).isEqualTo(keys);
   }
 
   /** Returns the number of keys that fit. */

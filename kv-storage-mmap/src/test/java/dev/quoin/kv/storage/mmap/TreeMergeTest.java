@@ -11,6 +11,7 @@ import dev.quoin.kv.storage.mmap.index.Leaf;
 import dev.quoin.kv.storage.mmap.index.Node;
 import dev.quoin.kv.storage.mmap.index.TreeMerge;
 import dev.quoin.kv.storage.mmap.index.TreeWalk;
+import dev.quoin.kv.storage.mmap.index.View;
 import dev.quoin.kv.storage.mmap.segment.Address;
 import dev.quoin.kv.tck.Seeds;
 import java.util.ArrayList;
@@ -128,7 +129,7 @@ class TreeMergeTest {
       Node root, NavigableMap<Bytes, Long> model, Keys keys, Random random, String label) {
     assertThat(root.entries()).as(label).isEqualTo(model.size());
     List<Long> expected = new ArrayList<>(model.values());
-    TreeWalk walk = new TreeWalk(root, keys);
+    TreeWalk walk = new TreeWalk(() -> new View(0, Map.of(1, root), keys), 1);
     walk.seek(null, 0, 0);
     assertThat(rest(walk)).as(label).isEqualTo(expected);
     walk.seekEnd();

@@ -47,7 +47,7 @@ final class IndexBudget {
     if (!sharesProcess) {
       return Use.ofMemory(bytes, ownBytes);
     }
-    // The figure of the process includes its other stores, but not the copies that merges make.
+    // The figure of the process includes its other stores, but not their room for old versions.
     long used = Math.max(bytes, ProcessMemory.usedBytes());
     long limit = Math.max(ownBytes, ProcessMemory.limitBytes());
     return ownBytes > 0 && ownBytes - bytes < limit - used

@@ -106,7 +106,7 @@ final class DifferenceSource {
    * Reads a page, which ends before any damage so that another source can continue there.
    *
    * @throws KvException DAMAGED or IO_ERROR if not even the first entry is readable; NOT_FOUND if
-   *     the table was dropped
+   *     the table was dropped or the snapshot has ended
    */
   static DifferencePage read(
       FrozenState state, DifferencePage.Location location, Consumer<KvException> damaged) {
@@ -116,7 +116,11 @@ final class DifferenceSource {
       Bytes from = after == null ? null : KeyRange.after(after);
       return page.upTo(state.read(location.table(), from, page::add) == null ? null : page.last);
     } catch (KvException e) {
-      if (TableReader.isUnreadable(e)) {
+      if (e.code() == ErrorCode.HISTORY_GONE) {
+        // The code at which a receiver of any release starts again with a new snapshot.
+        throw KvException.notApplied(
+            ErrorCode.NOT_FOUND, "the copy cannot continue: " + e.getMessage(), e);
+      } else if (TableReader.isUnreadable(e)) {
         damaged.accept(e);
         if (page.last != null) {
           return page.upTo(page.last);

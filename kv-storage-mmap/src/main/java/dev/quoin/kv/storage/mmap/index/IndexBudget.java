@@ -8,15 +8,16 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * Enforces the engine's own memory limit and {@link ProcessMemory} on the indexes, including the
- * worst-case copy of the trees made by a merge. Warns at 80% of the limit, and rejects new keys at
- * the limit; existing keys can still be read, overwritten and deleted. Guarded by the write lock.
+ * Enforces the engine's own memory limit and {@link ProcessMemory} on the indexes, including room
+ * for one old version of the trees; see {@link TreeVersions}. Warns at 80% of the limit, and
+ * rejects new keys at the limit; existing keys can still be read, overwritten and deleted. Guarded
+ * by the write lock.
  */
 public final class IndexBudget {
   /** Maximum number of new keys admitted before memory usage is recomputed. */
   private static final int PERIOD = 1024;
 
-  /** Estimated memory per new key, including its copy during the next merge. */
+  /** Estimated memory per new key, including its copy in an old version. */
   private static final int BYTES_PER_NEW_KEY = 64;
 
   /** Estimated memory that a pending delta entry adds to the trees. */
@@ -116,7 +117,7 @@ public final class IndexBudget {
     allowance = Math.min(PERIOD, (limit - needed) / BYTES_PER_NEW_KEY);
   }
 
-  /** Returns the memory needed while a merge holds a second copy of the trees. Needs no lock. */
+  /** Returns the memory needed with one old version of the trees. Needs no lock. */
   public long peakBytes() {
     return indexBytes() + merger.latest().bytes() + delta.pending() * BYTES_PER_PENDING_ENTRY;
   }

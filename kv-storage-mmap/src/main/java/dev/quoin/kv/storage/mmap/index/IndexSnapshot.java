@@ -1,18 +1,19 @@
 package dev.quoin.kv.storage.mmap.index;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import dev.quoin.kv.storage.mmap.segment.SegmentLog;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import dev.quoin.kv.storage.mmap.segment.WriteLock;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The indexes at one position of the log, to be written to the {@link IndexFile} while writes
@@ -88,9 +89,13 @@ public final class IndexSnapshot {
       if (cancelled.getAsBoolean() || !table.getValue().writeTo(out, lock)) {
         return false;
       }
-      Deque<Leaf> leaves = new ArrayDeque<>();
-      collect(merger.including(position).root(table.getKey().id), leaves);
-      writeLeaves(out, leaves);
+      merger.include(position);
+      TreeVersion version = merger.versions().pinOptional();
+      try {
+        writeLeaves(out, () -> version.view(ErrorCode.NO_SPACE), table.getKey().id);
+      } finally {
+        version.release();
+      }
     }
     out.putLong(-1);
     out.putLong(IndexFile.FINISH);
@@ -99,20 +104,20 @@ public final class IndexSnapshot {
     return true;
   }
 
-  private static void collect(Node node, Deque<Leaf> leaves) {
-    if (node instanceof Inner inner) {
-      for (Node child : inner.children) {
-        collect(child, leaves);
-      }
-    } else if (node.entries() > 0) {
-      leaves.add((Leaf) node);
-    }
+  private static long leaves(Node node) {
+    return node instanceof Inner inner
+        ? Arrays.stream(inner.children).mapToLong(IndexSnapshot::leaves).sum()
+        : Math.min(1, node.entries());
   }
 
-  /** Releases each leaf once it is written, because merges may have replaced it. */
-  private static void writeLeaves(BlockWriter out, Deque<Leaf> leaves) throws IOException {
-    out.putLong(leaves.size());
-    for (Leaf leaf = leaves.poll(); leaf != null; leaf = leaves.poll()) {
+  private static void writeLeaves(BlockWriter out, Supplier<View> view, int table)
+      throws IOException {
+    long count = leaves(view.get().root(table));
+    out.putLong(count);
+    TreeWalk walk = new TreeWalk(view, table);
+    walk.seek(null, 0, 0);
+    for (long i = 0; i < count; i++) {
+      Leaf leaf = walk.takeLeaf();
       out.putLong(leaf.prefix.length);
       out.putBytes(leaf.prefix);
       out.putLong(leaf.keyLength);

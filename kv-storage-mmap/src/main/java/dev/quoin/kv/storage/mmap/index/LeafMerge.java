@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Merges part of a {@link KeyRun} into one leaf, producing zero or more new leaves. */
 final class LeafMerge {
   /** Target number of entries per leaf after a split, which leaves room for inserts. */
-  private static final int FILL = 192;
+  static final int FILL = 192;
 
   /** The prefix is extended when all heads share at least this many leading bytes. */
   private static final int MIN_PREFIX_GAIN = 4;
@@ -56,7 +56,7 @@ final class LeafMerge {
       }
     }
     copy(old, leaf, leafIndex, leaf.size());
-    return split();
+    return split(leaf);
   }
 
   private static int firstNotBelow(long[] heads, int from, long head) {
@@ -119,18 +119,18 @@ final class LeafMerge {
     size++;
   }
 
-  private List<Leaf> split() {
+  private List<Leaf> split(Leaf old) {
     List<Leaf> leaves = new ArrayList<>();
     int parts = size <= Leaf.CAPACITY ? Math.min(size, 1) : (size + FILL - 1) / FILL;
     for (int part = 0; part < parts; part++) {
       int from = (int) ((long) size * part / parts);
       int to = (int) ((long) size * (part + 1) / parts);
-      leaves.add(leaf(from, to));
+      leaves.add(leaf(old, from, to));
     }
     return leaves;
   }
 
-  private Leaf leaf(int from, int to) {
+  private Leaf leaf(Leaf old, int from, int to) {
     int shared = Long.numberOfLeadingZeros(heads[from] ^ heads[to - 1]) / 8;
     if (shared >= MIN_PREFIX_GAIN) {
       Leaf shifted = shifted(from, to);
@@ -141,9 +141,11 @@ final class LeafMerge {
     if (to - from == heads.length) {
       return new Leaf(prefix, heads, addresses, keyLength);
     }
+    // Overwrites change no head, and sharing the heads halves the cost of an old version.
+    boolean hasOldHeads = Arrays.equals(heads, from, to, old.heads, 0, old.heads.length);
     return new Leaf(
         prefix,
-        Arrays.copyOfRange(heads, from, to),
+        hasOldHeads ? old.heads : Arrays.copyOfRange(heads, from, to),
         Arrays.copyOfRange(addresses, from, to),
         keyLength);
   }

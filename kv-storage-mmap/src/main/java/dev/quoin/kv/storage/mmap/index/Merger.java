@@ -18,6 +18,10 @@ import java.util.concurrent.locks.ReentrantLock;
  * Maintains the ordered index by merging the {@link Delta} into the trees and publishing the result
  * as a {@link View}. A merge runs in the background when enough entries are pending to justify the
  * copying. Opening a cursor or snapshot also merges, so that it sees all completed writes.
+ *
+ * <p>A merge publishes its result piece by piece, so it keeps no second version of the trees. The
+ * {@link #latest} view may therefore hold a part of the writes after its position. Merging those
+ * again, after a failure, is harmless.
  */
 public final class Merger {
   private static final int MIN_PENDING = 16 << 10;
@@ -31,6 +35,11 @@ public final class Merger {
   /** Addresses taken at a time; small, so that a slice stops soon after its key-byte limit. */
   private static final int TAKE_BATCH = 4 << 10;
 
+  /**
+   * The keys of one piece, which copies at most as many leaves. Ascending keys fill whole leaves.
+   */
+  private static final int PIECE = 5 * LeafMerge.FILL;
+
   private final Platform platform;
   private final SegmentSet segments;
   private final Delta delta;
@@ -42,10 +51,7 @@ public final class Merger {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final BackgroundTask background;
-  private volatile View view;
-
-  /** The view under construction. It is not published, because it may end inside a batch. */
-  private View working;
+  private final TreeVersions versions;
 
   private long target;
   private int slice = SLICE;
@@ -67,29 +73,53 @@ public final class Merger {
     this.seed = seed;
     this.listener = listener;
     this.maxSliceKeyBytes = (int) Math.min(MAX_KEY_BYTES, Math.max(1 << 16, memoryBytes / 64));
-    this.view = first;
-    this.working = first;
+    this.versions = new TreeVersions(first);
     this.background =
         new BackgroundTask(
             platform.scheduler(), Duration.ZERO, this::mergeIfDue, listener::backgroundFailed);
   }
 
-  /** Returns a view that includes every write completed before this call. */
-  public View current() {
-    return including(delta.published());
+  /** Pins a version that has every write completed before this call, and no part of a batch. */
+  public TreeVersion pin() {
+    TreeVersion version = versions.pin();
+    View view = version.viewOrNull();
+    // Read after the view, so that no merge of later writes can have begun in it.
+    if (view != null && view.position() == delta.published()) {
+      return version;
+    }
+    version.release();
+    long wanted = delta.published();
+    lock.lock();
+    try {
+      mergeTo(wanted);
+      return versions.pin();
+    } finally {
+      lock.unlock();
+    }
   }
 
-  /** Returns a view that includes the delta at least up to this position. */
-  View including(long wanted) {
-    if (view.position() < wanted) {
+  /** Merges every write completed before this call, and returns the {@link #latest} view. */
+  public View current() {
+    include(delta.published());
+    return latest();
+  }
+
+  /** Merges the delta at least up to this position. */
+  void include(long wanted) {
+    if (latest().position() < wanted) {
       mergeTo(wanted);
     }
-    return view;
   }
 
-  /** Returns the most recently published view, without merging newer writes. */
+  /**
+   * Returns the latest view without merging. Nothing counts it once it is old, so do not keep it.
+   */
   public View latest() {
-    return view;
+    return versions.latest();
+  }
+
+  public TreeVersions versions() {
+    return versions;
   }
 
   /**
@@ -133,7 +163,7 @@ public final class Merger {
     long wanted = delta.published();
     lock.lock();
     try {
-      if (!closed && view.position() < wanted) {
+      if (!closed && latest().position() < wanted) {
         mergeTo(wanted);
       }
     } catch (RuntimeException | InternalError e) {
@@ -149,11 +179,10 @@ public final class Merger {
       // A failed merge may have stopped inside a later batch, which must not become visible in
       // part.
       target = Math.max(target, wanted);
-      while (working.position() < target) {
+      while (latest().position() < target) {
         mergeSlice(target);
       }
-      view = working;
-      threshold = Math.max(MIN_PENDING, Math.min(MAX_PENDING, view.entries() / 8));
+      threshold = Math.max(MIN_PENDING, Math.min(MAX_PENDING, latest().entries() / 8));
     } finally {
       lock.unlock();
     }
@@ -163,9 +192,7 @@ public final class Merger {
     Delta.Mark before = delta.mark();
     boolean merged = false;
     try {
-      View next = withSlice(working.withSegments(segments.array()), wanted);
-      MapFaults.surface(); // keep unreadable keys out of the trees
-      working = next;
+      takeAndMerge(wanted);
       merged = true;
     } finally {
       if (!merged) {
@@ -175,23 +202,31 @@ public final class Merger {
     }
   }
 
-  private View withSlice(View before, long wanted) {
-    View next = before;
+  private void takeAndMerge(long wanted) {
+    Keys keys = new Keys(segments.array());
     Map<Integer, KeyRun> runs = new TreeMap<>();
-    long position = before.position();
+    long position = latest().position();
     int keyBytes = 0;
     for (int count = 0; count < slice && keyBytes < maxSliceKeyBytes && position < wanted; ) {
       long[] addresses = delta.take(wanted, TAKE_BATCH);
-      keyBytes += gather(addresses, next.keys(), runs);
+      keyBytes += gather(addresses, keys, runs);
       count += addresses.length;
       position += addresses.length;
     }
-    for (Map.Entry<Integer, KeyRun> run : runs.entrySet()) {
-      run.getValue().sort();
-      int table = run.getKey();
-      next = next.withRoot(table, TreeMerge.merge(next.root(table), run.getValue(), next.keys()));
+    runs.forEach((table, run) -> mergeRun(table, run, keys));
+    long end = position;
+    versions.update(view -> view.withPosition(end));
+  }
+
+  private void mergeRun(int table, KeyRun run, Keys keys) {
+    run.sort();
+    for (int from = 0; from < run.size(); from += PIECE) {
+      TreeMerge merge = new TreeMerge(run, keys);
+      Node root = merge.merge(latest().root(table), from, Math.min(run.size(), from + PIECE));
+      MapFaults.surface(); // keep unreadable keys out of the trees
+      versions.update(view -> view.withRoot(table, root).withSegments(segments.array()));
+      versions.replaced(merge.replacedBytes());
     }
-    return next.withPosition(position);
   }
 
   private int gather(long[] addresses, Keys keys, Map<Integer, KeyRun> runs) {
@@ -227,8 +262,9 @@ public final class Merger {
     lock.lock();
     try {
       mergeTo(delta.published());
-      working = working.withRoot(table, null);
-      view = working;
+      long bytes = latest().root(table).bytes();
+      versions.update(view -> view.withRoot(table, null));
+      versions.replaced(bytes);
     } finally {
       lock.unlock();
     }
@@ -240,8 +276,7 @@ public final class Merger {
     try {
       mergeTo(delta.published());
       segments.remove(retired);
-      working = working.withSegments(segments.array());
-      view = working;
+      versions.update(view -> view.withSegments(segments.array()));
     } finally {
       lock.unlock();
     }
@@ -260,7 +295,6 @@ public final class Merger {
 
   /** Releases the trees of a closed engine. */
   public void clear() {
-    working = new View(delta.published(), Map.of(), segments.array());
-    view = working;
+    versions.update(view -> new View(delta.published(), Map.of(), segments.array()));
   }
 }

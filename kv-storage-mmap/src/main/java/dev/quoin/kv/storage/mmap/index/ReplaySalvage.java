@@ -159,7 +159,7 @@ final class ReplaySalvage {
       return;
     }
     for (MmapTable table : tables.all()) {
-      TreeWalk walk = new TreeWalk(view.root(table.id), view.keys());
+      TreeWalk walk = new TreeWalk(() -> view, table.id);
       walk.seek(null, 0, 0);
       for (long address = walk.next(); address != 0; address = walk.next()) {
         reportIfStale(table, survey.at(address).segment, Address.offset(address));

@@ -15,8 +15,9 @@ public final class TreeMerge {
 
   private final KeyRun run;
   private final Keys keys;
+  private long replacedBytes;
 
-  private TreeMerge(KeyRun run, Keys keys) {
+  TreeMerge(KeyRun run, Keys keys) {
     this.run = run;
     this.keys = keys;
   }
@@ -34,11 +35,17 @@ public final class TreeMerge {
 
   /** Returns the root of a tree that results from applying the run to {@code root}. */
   public static Node merge(Node root, KeyRun run, Keys keys) {
-    if (run.size() == 0) {
-      return root;
-    }
-    Row row = new TreeMerge(run, keys).mergeInto(root, new byte[0], 0, run.size());
-    return buildRoot(row);
+    return run.size() == 0 ? root : new TreeMerge(run, keys).merge(root, 0, run.size());
+  }
+
+  /** Applies the run's entries in [from, to), of which there is at least one. */
+  Node merge(Node root, int from, int to) {
+    return buildRoot(mergeInto(root, new byte[0], from, to));
+  }
+
+  /** Returns the size of the leaves that this merge has replaced. */
+  long replacedBytes() {
+    return replacedBytes;
   }
 
   /** Builds a tree from leaves that are in key order. */
@@ -71,6 +78,7 @@ public final class TreeMerge {
   }
 
   private Row mergeLeaf(Leaf leaf, byte[] low, int from, int to) {
+    replacedBytes += leaf.bytes();
     Row row = new Row();
     Leaf before = null;
     for (Leaf fresh : new LeafMerge(run, keys).merge(leaf, from, to)) {

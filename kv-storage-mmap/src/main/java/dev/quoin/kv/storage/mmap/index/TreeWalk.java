@@ -1,36 +1,39 @@
 package dev.quoin.kv.storage.mmap.index;
 
+import java.util.Arrays;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A bidirectional iterator over a tree, positioned between two entries. Not thread-safe. */
+/**
+ * A bidirectional iterator over a table's tree, positioned between two entries. Not thread-safe.
+ *
+ * <p>It keeps only its current leaf, and finds the next one by key in the view that its supplier
+ * returns then. It therefore pins no version of the tree. If the tree changes, the walk still
+ * returns every unchanged entry once.
+ */
 public final class TreeWalk {
-  private static final int MAX_HEIGHT = 16;
-
-  private final Node root;
-  private final Keys keys;
-  private final Inner[] path = new Inner[MAX_HEIGHT];
-  private final int[] child = new int[MAX_HEIGHT];
-  private int depth;
+  private final Supplier<View> views;
+  private final int table;
   private Leaf leaf = Leaf.EMPTY;
+
+  /** The separators around the leaf, or null at the ends of the tree. */
+  private byte @Nullable [] low;
+
+  private byte @Nullable [] high;
 
   /** The index in the current leaf of the entry that {@link #next} returns. */
   private int at;
 
-  public TreeWalk(Node root, Keys keys) {
-    this.root = root;
-    this.keys = keys;
+  public TreeWalk(Supplier<View> views, int table) {
+    this.views = views;
+    this.table = table;
   }
 
   /** Moves before the first entry at or after {@code key}, or to the start if it is null. */
   public void seek(byte @Nullable [] key, int from, int to) {
-    depth = 0;
-    Node node = root;
-    while (node instanceof Inner inner) {
-      int next = key == null ? 0 : inner.childOf(key, from, to);
-      node = descend(inner, next);
-    }
-    leaf = (Leaf) node;
-    at = key == null ? 0 : leaf.lowerBound(key, from, to, keys);
+    View view = views.get();
+    descend(view, key, from, to, false);
+    at = key == null ? 0 : leaf.lowerBound(key, from, to, view.keys());
   }
 
   /**
@@ -44,22 +47,16 @@ public final class TreeWalk {
   }
 
   public void seekEnd() {
-    depth = 0;
-    Node node = root;
-    while (node instanceof Inner inner) {
-      node = descend(inner, inner.children.length - 1);
-    }
-    leaf = (Leaf) node;
+    descend(views.get(), null, 0, 0, true);
     at = leaf.size();
   }
 
   /** Advances and returns the address of the next entry, or 0 at the end. */
   public long next() {
     while (at >= leaf.size()) {
-      if (!step(1)) {
+      if (!cross(high, false)) {
         return 0;
       }
-      at = 0;
     }
     return leaf.addresses[at++];
   }
@@ -67,36 +64,52 @@ public final class TreeWalk {
   /** Moves back and returns the address of the previous entry, or 0 at the start. */
   public long previous() {
     while (at == 0) {
-      if (!step(-1)) {
+      if (!cross(low, true)) {
         return 0;
       }
-      at = leaf.size();
     }
     return leaf.addresses[--at];
   }
 
-  private boolean step(int by) {
-    int level = depth - 1;
-    while (level >= 0
-        && (child[level] + by < 0 || child[level] + by >= path[level].children.length)) {
-      level--;
-    }
-    if (level < 0) {
+  /** Returns the current leaf, and moves to the start of the next one if there is any. */
+  Leaf takeLeaf() {
+    Leaf taken = leaf;
+    cross(high, false);
+    return taken;
+  }
+
+  /** Moves to the other side of a separator. Returns false at the end of the tree. */
+  private boolean cross(byte @Nullable [] separator, boolean backward) {
+    if (separator == null) {
       return false;
     }
-    depth = level;
-    Node node = descend(path[level], child[level] + by);
-    while (node instanceof Inner inner) {
-      node = descend(inner, by > 0 ? 0 : inner.children.length - 1);
+    View view = views.get();
+    descend(view, separator, 0, separator.length, backward);
+    if (Arrays.equals(separator, backward ? high : low)) {
+      at = backward ? leaf.size() : 0;
+    } else {
+      at = leaf.lowerBound(separator, 0, separator.length, view.keys()); // leaves were joined
     }
-    leaf = (Leaf) node;
     return true;
   }
 
-  private Node descend(Inner inner, int next) {
-    path[depth] = inner;
-    child[depth] = next;
-    depth++;
-    return inner.children[next];
+  /**
+   * Finds the leaf of a key, or of the keys just before it. A null key selects an end of the tree.
+   */
+  private void descend(View view, byte @Nullable [] key, int from, int to, boolean before) {
+    low = null;
+    high = null;
+    Node node = view.root(table);
+    while (node instanceof Inner inner) {
+      int last = inner.separators.length;
+      int child = key != null ? inner.childOf(key, from, to) : before ? last : 0;
+      if (before && child > 0 && Arrays.equals(key, inner.separators[child - 1])) {
+        child--;
+      }
+      low = child > 0 ? inner.separators[child - 1] : low;
+      high = child < last ? inner.separators[child] : high;
+      node = inner.children[child];
+    }
+    leaf = (Leaf) node;
   }
 }

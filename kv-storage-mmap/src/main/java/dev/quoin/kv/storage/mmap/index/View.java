@@ -13,14 +13,16 @@ import org.jspecify.annotations.Nullable;
 public final class View {
   private final long position;
   private final Map<Integer, Node> roots;
-  private final @Nullable Segment[] segments;
   private final Keys keys;
 
   public View(long position, Map<Integer, Node> roots, @Nullable Segment[] segments) {
+    this(position, roots, new Keys(segments));
+  }
+
+  public View(long position, Map<Integer, Node> roots, Keys keys) {
     this.position = position;
     this.roots = roots;
-    this.segments = segments;
-    this.keys = new Keys(segments);
+    this.keys = keys;
   }
 
   long position() {
@@ -38,11 +40,11 @@ public final class View {
   public View withRoot(int table, @Nullable Node root) {
     Map<Integer, Node> more = new HashMap<>(roots);
     more.compute(table, (id, old) -> root);
-    return new View(position, more, segments);
+    return new View(position, more, keys);
   }
 
   View withPosition(long newPosition) {
-    return new View(newPosition, roots, segments);
+    return new View(newPosition, roots, keys);
   }
 
   public View withSegments(@Nullable Segment[] newSegments) {
@@ -61,6 +63,15 @@ public final class View {
     long bytes = 0;
     for (Node root : roots.values()) {
       bytes += root.bytes();
+    }
+    return bytes;
+  }
+
+  /** Returns the memory that this view takes in addition to a newer one. */
+  long bytesNotIn(View newer) {
+    long bytes = 0;
+    for (Map.Entry<Integer, Node> root : roots.entrySet()) {
+      bytes += TreeDifference.bytes(root.getValue(), newer.root(root.getKey()));
     }
     return bytes;
   }

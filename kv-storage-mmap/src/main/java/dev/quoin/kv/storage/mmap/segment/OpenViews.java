@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,18 +67,24 @@ public final class OpenViews {
     traceAll = true;
   }
 
-  /** Creates a cursor or snapshot from the current view and a new lease. */
-  public <V, T> T open(Supplier<V> views, BiFunction<V, Lease, T> factory) {
+  /**
+   * Creates a cursor or snapshot from the current view and a new lease. Passes each view that it
+   * does not use to {@code discard}.
+   */
+  public <V, T> T open(Supplier<V> views, Consumer<V> discard, BiFunction<V, Lease, T> factory) {
     Lease lease = new Lease(currentEpoch);
     lease.epoch = enter(); // after the allocation, which may fail
 
     boolean made = false;
+    V view = null;
     try {
-      V view = views.get();
+      view = views.get();
       while (lease.epoch != currentEpoch) { // the view may belong to a later epoch
         Epoch later = enter();
         lease.epoch.open.decrementAndGet();
         lease.epoch = later;
+        discard.accept(view);
+        view = null;
         view = views.get();
       }
       lease.traceOrigin();
@@ -87,6 +94,9 @@ public final class OpenViews {
     } finally {
       if (!made) {
         lease.end();
+        if (view != null) {
+          discard.accept(view);
+        }
       }
     }
   }
