@@ -11,6 +11,8 @@ import dev.quoin.kv.Outcome;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.protobuf.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -136,6 +138,11 @@ public final class Failures {
 
   /** Returns the error code for a status that came from gRPC itself or from a proxy. */
   public static ErrorCode codeOf(Status status) {
+    // gRPC reports INTERNAL if a proxy ends a stream before its request was written.
+    if (status.getCause() instanceof Http2Exception reset
+        && reset.error() == Http2Error.STREAM_CLOSED) {
+      return ErrorCode.UNAVAILABLE;
+    }
     return switch (status.getCode()) {
       case OK, UNKNOWN, ABORTED, INTERNAL -> ErrorCode.INTERNAL;
       case CANCELLED -> ErrorCode.CANCELLED;

@@ -7,6 +7,8 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -84,5 +86,13 @@ final class StatusTableTest {
 
   private static List<String> documentation() throws Exception {
     return Files.readAllLines(Path.of("..", "docs", "reference", "grpc.md"));
+  }
+
+  @Test
+  void streamThatEndsBeforeItsRequestIsWrittenCountsAsALostConnection() {
+    Throwable closed = Http2Exception.streamError(3, Http2Error.STREAM_CLOSED, "closed");
+
+    assertThat(Failures.codeOf(Status.INTERNAL.withCause(closed))).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(Failures.codeOf(Status.INTERNAL)).isEqualTo(ErrorCode.INTERNAL);
   }
 }
