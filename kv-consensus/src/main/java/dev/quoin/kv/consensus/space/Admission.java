@@ -119,7 +119,17 @@ public final class Admission {
 
   private <W> @Nullable KvException admit(
       long group, List<String> peers, StoredKeys keys, W write, BiConsumer<Growth, W> add) {
-    Growth growth = new Growth(isEssentialKeyspace, isShort(group, peers) ? keys : StoredKeys.NONE);
+    // Counting every key as new saves the lookups. It never decides a rejection, because a report
+    // may arrive in between.
+    return !isShort(group, peers)
+            && measureAndReserve(group, peers, StoredKeys.NONE, write, add) == null
+        ? null
+        : measureAndReserve(group, peers, keys, write, add);
+  }
+
+  private <W> @Nullable KvException measureAndReserve(
+      long group, List<String> peers, StoredKeys keys, W write, BiConsumer<Growth, W> add) {
+    Growth growth = new Growth(isEssentialKeyspace, keys);
     try {
       add.accept(growth, write);
     } catch (KvException unreadable) {

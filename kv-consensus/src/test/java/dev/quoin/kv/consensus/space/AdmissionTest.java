@@ -10,6 +10,7 @@ import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.operation.PutOperation;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -96,5 +97,22 @@ class AdmissionTest {
     admission.releaseCopy(20_000);
     assertThat(admission.tryReserveCopy(4_000)).isTrue();
     assertThat(admission.tryReserveCopy(4_000)).isTrue();
+  }
+
+  @Test
+  void overwriteIsAdmittedIfItsNodeBecomesFullMeanwhile() {
+    Fullness full = new Fullness(Use.ofMemory(65_000, 64_000), Use.UNLIMITED);
+    AtomicReference<Runnable> meanwhile = new AtomicReference<>();
+    Admission racing =
+        new Admission(
+            "n1",
+            keyspace -> {
+              meanwhile.get().run();
+              return false;
+            });
+    meanwhile.set(() -> racing.report("n1", full));
+    PutOperation put = new PutOperation(DATA, utf8("old"), utf8("v"), Condition.ALWAYS, 0);
+
+    assertThat(racing.admit(1, List.of(), (keyspace, key) -> true, put)).isNull();
   }
 }
