@@ -22,6 +22,7 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Snapshot;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,7 @@ final class KeyspaceReads {
   private static final long MAX_RESULT_BYTES = Share.EMBEDDED_GET_ALL.ofHeap();
 
   /** How often a read of several keys runs without locks before it stops the writers. */
-  private static final int OPTIMISTIC_ATTEMPTS = 2;
+  private static final int OPTIMISTIC_ATTEMPTS = 3;
 
   /** A read that may run more than once. */
   private interface Read<T> {
@@ -205,8 +206,10 @@ final class KeyspaceReads {
   private <T> T readMany(KeyspaceTable keyspace, Deadline deadline, Read<T> read) {
     T result = store.expiries.isInUse() ? null : tryWithoutExpiries(keyspace, read);
     for (int attempt = 0; result == null; attempt++) {
-      Moment moment = attempt < OPTIMISTIC_ATTEMPTS ? capture() : captureLocked(deadline);
-      result = tryAt(moment, keyspace, read, deadline);
+      result =
+          attempt < OPTIMISTIC_ATTEMPTS
+              ? tryUnlocked(keyspace, read, attempt == 0, deadline)
+              : readLocked(keyspace, read, deadline);
     }
     return result;
   }
@@ -218,69 +221,59 @@ final class KeyspaceReads {
   }
 
   /**
-   * Returns null if the snapshot may lack a write that precedes an expiry which the read has met.
-   * Closes the snapshot.
+   * Returns null if the state that was read may lack a write that precedes an expiry which the read
+   * has met.
    */
-  private <T> @Nullable T tryAt(
-      Moment moment, KeyspaceTable keyspace, Read<T> read, Deadline deadline) {
-    LastEnd omitted = new LastEnd();
-    T result;
-    try (Snapshot snapshot = moment.snapshot) {
-      result = read.at(keyspace.reader().in(snapshot, moment.now).reporting(omitted), moment.now);
-    }
-    if (keyspace.isDropped()) {
-      // An engine's snapshot is not required to retain a dropped table.
-      throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " was dropped");
-    } else if (omitted.millis <= moment.settledMillis) {
-      return result;
-    }
-    store.expiryOrder.awaitSettled(omitted.millis, deadline);
-    return omitted.millis <= moment.beganMillis
-            && store.expiryOrder.lateWrites() == moment.lateWrites
-        ? result
-        : null;
-  }
-
-  /**
-   * A state of the store and its time.
-   *
-   * @param now a hybrid time that is not before that of any write in the snapshot
-   * @param settledMillis the snapshot has every write that precedes an expiry up to this time
-   * @param beganMillis the same holds up to this time, except for late writes
-   * @param lateWrites {@link ExpiryOrder#lateWrites} before the snapshot
-   */
-  private record Moment(
-      Snapshot snapshot, long now, long settledMillis, long beganMillis, long lateWrites) {}
-
-  /**
-   * Takes a second snapshot if the clock ticks during the first, which is cheaper than a second
-   * pass.
-   */
-  private Moment capture() {
-    Moment first = captureOnce();
-    if (HybridLogicalClock.millis(first.now) == first.beganMillis) {
-      return first;
-    }
-    first.snapshot.close();
-    return captureOnce();
-  }
-
-  private Moment captureOnce() {
+  private <T> @Nullable T tryUnlocked(
+      KeyspaceTable keyspace, Read<T> read, boolean isFirst, Deadline deadline) {
     HybridLogicalClock time = store.revisions.time();
     long lateWrites = store.expiryOrder.lateWrites();
-    long settled = store.expiryOrder.settledMillis();
-    long began = HybridLogicalClock.millis(time.last());
-    return new Moment(store.engine.snapshot(), time.last(), settled, began, lateWrites);
+    // The state has every write that precedes an expiry up to the first of these times. Up to the
+    // second, it lacks only late writes.
+    long settledMillis = store.expiryOrder.settledMillis();
+    long beganMillis = HybridLogicalClock.millis(time.last());
+    LastEnd omitted = new LastEnd();
+    Optional<T> result =
+        store.engine.readConsistently(
+            state -> {
+              long now = time.last();
+              // Starting over when the clock has just ticked is cheaper than a second pass.
+              return isFirst && HybridLogicalClock.millis(now) > beganMillis
+                  ? Optional.empty()
+                  : Optional.of(read.at(keyspace.reader().in(state, now).reporting(omitted), now));
+            });
+    checkNotDropped(keyspace);
+    if (omitted.millis > settledMillis) {
+      store.expiryOrder.awaitSettled(omitted.millis, deadline);
+      if (omitted.millis > beganMillis || store.expiryOrder.lateWrites() != lateWrites) {
+        return null;
+      }
+    }
+    return result.orElse(null);
   }
 
-  private Moment captureLocked(Deadline deadline) {
+  /** Reads from a snapshot that is taken while no write is in flight. */
+  private <T> T readLocked(KeyspaceTable keyspace, Read<T> read, Deadline deadline) {
+    long now;
+    Snapshot snapshot;
     store.locks.lock(store.locks.all(), deadline);
     try {
-      long now = store.expiries.now();
-      long millis = HybridLogicalClock.millis(now);
-      return new Moment(store.engine.snapshot(), now, millis, millis, 0);
+      now = store.expiries.now();
+      snapshot = store.engine.snapshot();
     } finally {
       store.locks.unlock(store.locks.all());
+    }
+    try (snapshot) {
+      T result = read.at(keyspace.reader().in(snapshot, now), now);
+      checkNotDropped(keyspace);
+      return result;
+    }
+  }
+
+  /** An engine's snapshot is not required to retain a dropped table. */
+  private void checkNotDropped(KeyspaceTable keyspace) {
+    if (keyspace.isDropped()) {
+      throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " was dropped");
     }
   }
 

@@ -9,9 +9,11 @@ import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
 import dev.quoin.kv.spi.storage.NeighbourReader;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageReader;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** An engine that ends the clients' snapshots, which keep old data, before it rejects a write. */
@@ -28,6 +30,11 @@ class SnapshotsGiveWay extends ForwardingStorageEngine {
     return engine instanceof NeighbourReader
         ? new WithNeighbours(engine, snapshots)
         : new SnapshotsGiveWay(engine, snapshots);
+  }
+
+  @Override
+  public <T> T readConsistently(Function<StorageReader, T> reads) {
+    return delegate().readConsistently(reads);
   }
 
   @Override

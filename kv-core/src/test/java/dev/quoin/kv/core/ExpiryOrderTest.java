@@ -406,7 +406,7 @@ class ExpiryOrderTest {
     AtomicInteger overtaken = new AtomicInteger();
     overtakeAfterSnapshot(overtaken);
     assertThat(keyspace.count(KeyRange.all())).isEqualTo(1);
-    assertThat(overtaken).hasValue(4);
+    assertThat(overtaken).hasValue(3);
   }
 
   /** Extends A and lets its former expiry pass, after each snapshot that is taken without locks. */

@@ -14,7 +14,6 @@ import dev.quoin.kv.core.entry.VerifiedLookup;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
-import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageReader;
 import dev.quoin.kv.spi.storage.Table;
@@ -72,7 +71,7 @@ public record KeyspaceReader(
   }
 
   /** Returns a reader of the same keyspace in a snapshot of the engine. */
-  public KeyspaceReader in(Snapshot snapshot, long time) {
+  public KeyspaceReader in(StorageReader snapshot, long time) {
     return new KeyspaceReader(name, number, engine, snapshot, time, table, expired);
   }
 
@@ -133,25 +132,31 @@ public record KeyspaceReader(
    */
   public List<Entry> getAll(
       Collection<Bytes> keys, long maxBytes, ReadMeter meter, long now, Runnable checkDeadline) {
+    return source instanceof StorageEngine
+        ? engine.readConsistently(
+            state -> in(state, sourceTime).getEach(keys, maxBytes, meter, now, checkDeadline))
+        : getEach(keys, maxBytes, meter, now, checkDeadline);
+  }
+
+  private List<Entry> getEach(
+      Collection<Bytes> keys, long maxBytes, ReadMeter meter, long now, Runnable checkDeadline) {
     List<Entry> found = new ArrayList<>();
     long storedBytes = 0;
     long bytes = 0;
     int examined = 0;
-    try (Snapshot own = source instanceof StorageEngine ? engine.snapshot() : null) {
-      StorageReader snapshot = own == null ? source : own;
-      for (Bytes key : keys) {
-        check(++examined, checkDeadline);
-        Bytes stored = VerifiedLookup.get(engine, snapshot, table, key);
-        Entry entry = stored == null ? null : unexpired(key, stored, now);
-        if (stored == null || entry == null) {
-          continue;
-        }
-        found.add(entry);
-        storedBytes += key.length() + stored.length();
-        bytes += key.length() + entry.value().length();
-        ReadTally.checkSize(found.size(), storedBytes, maxBytes);
-        meter.collected(found.size(), bytes);
+
+    for (Bytes key : keys) {
+      check(++examined, checkDeadline);
+      Bytes stored = VerifiedLookup.get(engine, source, table, key);
+      Entry entry = stored == null ? null : unexpired(key, stored, now);
+      if (stored == null || entry == null) {
+        continue;
       }
+      found.add(entry);
+      storedBytes += key.length() + stored.length();
+      bytes += key.length() + entry.value().length();
+      ReadTally.checkSize(found.size(), storedBytes, maxBytes);
+      meter.collected(found.size(), bytes);
     }
     return found;
   }

@@ -4,7 +4,6 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.util.List;
 
@@ -20,10 +19,11 @@ record StateReader(StorageEngine engine, Tables tables, PreparedTransactions tra
       return readFrom(reader, query, appliedTime, now, checkDeadline);
     }
     // The engine may be ahead of appliedTime, and hold a write that depends on an expiry since.
-    try (Snapshot state = engine.snapshot()) {
-      long stateTime = AppliedRecord.read(state, tables.meta()).timestamp();
-      return readFrom(reader.in(state, Long.MAX_VALUE), query, stateTime, now, checkDeadline);
-    }
+    return engine.readConsistently(
+        state -> {
+          long stateTime = AppliedRecord.read(state, tables.meta()).timestamp();
+          return readFrom(reader.in(state, Long.MAX_VALUE), query, stateTime, now, checkDeadline);
+        });
   }
 
   private Reading readFrom(

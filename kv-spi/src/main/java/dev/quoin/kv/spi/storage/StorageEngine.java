@@ -3,6 +3,7 @@ package dev.quoin.kv.spi.storage;
 import dev.quoin.kv.Bytes;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * A local storage engine: sorted tables of byte strings in a directory that one process has open.
@@ -121,6 +122,21 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
 
   /** Returns a snapshot of all tables. The caller must close it. */
   Snapshot snapshot();
+
+  /**
+   * Runs reads that all see the engine at one moment during this call, and returns their result. By
+   * default, they read from a {@link #snapshot}. An engine whose snapshots are costly may read
+   * without one, and start over if a write interferes.
+   *
+   * @param reads runs in the calling thread, possibly more than once. It must close its cursors,
+   *     must not keep the reader, and must let every exception other than {@link
+   *     dev.quoin.kv.KvException} pass. Each run sees a moment that is not later than its own start
+   */
+  default <T> T readConsistently(Function<StorageReader, T> reads) {
+    try (Snapshot snapshot = snapshot()) {
+      return reads.apply(snapshot);
+    }
+  }
 
   /**
    * Durably writes a consistent copy of all tables to a new directory, which an engine of the same

@@ -13,6 +13,7 @@ import dev.quoin.kv.spi.runtime.SpaceReserve;
 import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.storage.mmap.index.Delta;
+import dev.quoin.kv.storage.mmap.index.DeltaSorter;
 import dev.quoin.kv.storage.mmap.index.IndexBudget;
 import dev.quoin.kv.storage.mmap.index.IndexFile;
 import dev.quoin.kv.storage.mmap.index.Merger;
@@ -490,6 +491,7 @@ final class EngineOpener {
         syncer,
         delta,
         merger,
+        new DeltaSorter(merger, segments, delta, manifest.current().seed()),
         writer,
         budget,
         spaceGuard,

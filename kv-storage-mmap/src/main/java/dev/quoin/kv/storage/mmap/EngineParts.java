@@ -5,6 +5,7 @@ import dev.quoin.kv.spi.runtime.FailStopFiles;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.EngineStatistics;
 import dev.quoin.kv.storage.mmap.index.Delta;
+import dev.quoin.kv.storage.mmap.index.DeltaSorter;
 import dev.quoin.kv.storage.mmap.index.IndexBudget;
 import dev.quoin.kv.storage.mmap.index.Merger;
 import dev.quoin.kv.storage.mmap.index.TableCatalog;
@@ -40,6 +41,7 @@ record EngineParts(
     LogSyncer syncer,
     Delta delta,
     Merger merger,
+    DeltaSorter sorter,
     Writer writer,
     IndexBudget budget,
     DiskSpaceGuard spaceGuard,

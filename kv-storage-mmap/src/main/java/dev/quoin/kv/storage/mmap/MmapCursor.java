@@ -10,7 +10,9 @@ import dev.quoin.kv.spi.runtime.MapFaults;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.storage.mmap.index.Keys;
+import dev.quoin.kv.storage.mmap.index.Merger;
 import dev.quoin.kv.storage.mmap.index.MmapTable;
+import dev.quoin.kv.storage.mmap.index.OverlayWalk;
 import dev.quoin.kv.storage.mmap.index.TreeWalk;
 import dev.quoin.kv.storage.mmap.index.View;
 import dev.quoin.kv.storage.mmap.segment.Address;
@@ -36,7 +38,9 @@ final class MmapCursor implements Cursor {
   private final Supplier<View> view;
   private final Runnable onClose;
   private final DisorderCounter disorder;
+  private final Merger merger;
   private final TreeWalk walk;
+  private final @Nullable OverlayWalk overlay;
   private final long[] addresses = new long[PREFETCH];
   private int ready;
   private int used;
@@ -83,6 +87,7 @@ final class MmapCursor implements Cursor {
     this.range = range;
     this.gate = parts.gate();
     this.view = view;
+    this.merger = parts.merger();
     this.onClose = onClose;
     this.disorder = parts.disorder();
     this.walk = new TreeWalk(view, table.id);
@@ -102,6 +107,7 @@ final class MmapCursor implements Cursor {
     } else {
       walk.seek(null, 0, 0);
     }
+    this.overlay = OverlayWalk.of(view, table.id, range, walk);
   }
 
   @Override
@@ -178,7 +184,8 @@ final class MmapCursor implements Cursor {
     used = 0;
     int unordered = 0;
     while (ready < wanted) {
-      long address = range.reverse() ? walk.previous() : walk.next();
+      long address =
+          overlay != null ? overlay.next() : range.reverse() ? walk.previous() : walk.next();
       if (address == 0) {
         break;
       }
@@ -233,6 +240,7 @@ final class MmapCursor implements Cursor {
   public void close() {
     if (lease.end()) {
       onClose.run();
+      merger.passed(overlay == null ? 0 : overlay.passed());
       if (sawUnordered) {
         disorder.maybeNotify();
       }

@@ -15,6 +15,7 @@ import dev.quoin.kv.spi.storage.IndexMemory;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageReader;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.storage.mmap.index.IndexBudget;
@@ -33,6 +34,8 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +55,8 @@ import org.jspecify.annotations.Nullable;
  *                                   ├── Overwrites                      MappedTail
  *                                   └── Delta ── Merger ── View (a copy-on-write tree per table)
  *   get ── Reader ── HashIndex ── Segment
+ *   readConsistently ── OptimisticReader ── Reader
+ *   scan ── DeltaSorter ── SortedWrites, beside the trees of a View
  *   scan, snapshot ── TreeVersion ── View ── Segment
  *   Compactor ── CompactionRound: copies live records to new Segments, then updates the indexes
  *   IndexSaver ── IndexSnapshot ── IndexFile
@@ -59,10 +64,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A put updates only the hash index, because updating a tree in the critical section would halve
- * throughput. The trees are updated from the delta, in the background and whenever a cursor or
- * snapshot is opened. Reading an unmapped file can crash the JVM, so every call reads inside the
- * {@link CloseGate}, and merges and compaction steps hold locks that closing waits for. A file is
- * unmapped or reused only after all its readers have finished. {@code
+ * throughput. The trees are updated from the delta, in the background and whenever a snapshot is
+ * taken; a cursor reads the queued writes beside them. Reading an unmapped file can crash the JVM,
+ * so every call reads inside the {@link CloseGate}, and merges and compaction steps hold locks that
+ * closing waits for. A file is unmapped or reused only after all its readers have finished. {@code
  * docs/internals/mmap-engine.md} describes the file formats and the recovery rules.
  */
 public final class MmapEngine implements StorageEngine {
@@ -244,6 +249,12 @@ public final class MmapEngine implements StorageEngine {
 
   @Override
   public @Nullable Bytes get(Table table, Bytes key) {
+    byte[] record = record(table, key);
+    return record == null ? null : Reader.value(record);
+  }
+
+  /** Returns what {@link Reader#record} does. */
+  byte @Nullable [] record(Table table, Bytes key) {
     int ticket = gate.enter();
     try {
       MmapTable own = tables.checked(table);
@@ -252,7 +263,7 @@ public final class MmapEngine implements StorageEngine {
         throw KvException.notApplied(
             ErrorCode.DAMAGED, "an engine opened for salvage has no hash index; scan the table");
       }
-      return reader.get(own, key);
+      return reader.record(own, key);
     } catch (InternalError e) {
       throw unreadable(e);
     } finally {
@@ -263,6 +274,7 @@ public final class MmapEngine implements StorageEngine {
   @Override
   public Cursor scan(Table table, ScanRange range) {
     return openView(
+        parts.sorter()::pin,
         (version, lease) ->
             MmapCursor.open(
                 () -> version.view(ErrorCode.OVERLOADED),
@@ -275,13 +287,31 @@ public final class MmapEngine implements StorageEngine {
 
   @Override
   public Snapshot snapshot() {
-    return openView((version, lease) -> new MmapSnapshot(version, lease, parts));
+    return openView(
+        parts.merger()::pin,
+        (version, lease) -> new MmapSnapshot(version, lease, parts, ErrorCode.HISTORY_GONE));
   }
 
-  private <T> T openView(BiFunction<TreeVersion, OpenViews.Lease, T> reader) {
+  @Override
+  public <T> T readConsistently(Function<StorageReader, T> reads) {
+    gate.checkOpen();
+    return reportStale == null
+        ? new OptimisticReader(this, parts).run(reads)
+        : StorageEngine.super.readConsistently(reads);
+  }
+
+  /** Returns a snapshot that is quicker to take than to read in full. */
+  Snapshot snapshotForOneCall() {
+    return openView(
+        parts.sorter()::pin,
+        (version, lease) -> new MmapSnapshot(version, lease, parts, ErrorCode.OVERLOADED));
+  }
+
+  private <T> T openView(
+      Supplier<TreeVersion> pin, BiFunction<TreeVersion, OpenViews.Lease, T> reader) {
     int ticket = gate.enter();
     try {
-      return parts.views().open(parts.merger()::pin, TreeVersion::release, reader);
+      return parts.views().open(pin, TreeVersion::release, reader);
     } catch (InternalError e) {
       throw unreadable(e);
     } finally {

@@ -11,7 +11,6 @@ import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.storage.mmap.index.MmapTable;
-import dev.quoin.kv.storage.mmap.index.TreeMerge;
 import dev.quoin.kv.storage.mmap.index.TreeVersion;
 import dev.quoin.kv.storage.mmap.index.View;
 import dev.quoin.kv.storage.mmap.segment.Address;
@@ -23,8 +22,10 @@ final class MmapSnapshot implements Snapshot {
   private final TreeVersion version;
   private final OpenViews.Lease lease;
   private final EngineParts parts;
+  private final ErrorCode ifEnded;
 
-  MmapSnapshot(TreeVersion version, OpenViews.Lease lease, EngineParts parts) {
+  MmapSnapshot(TreeVersion version, OpenViews.Lease lease, EngineParts parts, ErrorCode ifEnded) {
+    this.ifEnded = ifEnded;
     this.version = version;
     this.lease = lease;
     this.parts = parts;
@@ -39,8 +40,7 @@ final class MmapSnapshot implements Snapshot {
       Limits.ALL.checkKey(key);
       byte[] array = UnsafeBytes.array(key);
       int from = UnsafeBytes.offset(key);
-      long address =
-          TreeMerge.find(view.root(own.id), array, from, from + key.length(), view.keys());
+      long address = view.find(own.id, array, from, from + key.length());
       if (address == 0) {
         MapFaults.surface(); // a failed read must not be reported as a missing key
         return null;
@@ -67,7 +67,7 @@ final class MmapSnapshot implements Snapshot {
 
   private View view() {
     checkOpen();
-    return version.view(ErrorCode.HISTORY_GONE);
+    return version.view(ifEnded);
   }
 
   private void checkOpen() {

@@ -28,7 +28,8 @@ final class Reader {
     this.seed = seed;
   }
 
-  @Nullable Bytes get(MmapTable table, Bytes key) {
+  /** Returns the latest record of a key, which may be a tombstone, or null if there is none. */
+  byte @Nullable [] record(MmapTable table, Bytes key) {
     byte[] array = UnsafeBytes.array(key);
     int from = UnsafeBytes.offset(key);
     int length = key.length();
@@ -60,7 +61,7 @@ final class Reader {
           }
         }
       }
-      return value(record);
+      return record;
     }
   }
 

@@ -15,6 +15,7 @@ import dev.quoin.kv.storage.mmap.segment.SegmentLog;
 import dev.quoin.kv.storage.mmap.segment.SegmentRoller;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import dev.quoin.kv.storage.mmap.segment.WriteLock;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,8 @@ final class Writer {
 
   private volatile long batchesVisible = Long.MAX_VALUE;
 
+  private final AtomicLong indexedSequence;
+
   Writer(
       WriteLock lock,
       SegmentLog log,
@@ -75,6 +78,7 @@ final class Writer {
     this.pages = pages;
     this.overwrites = overwrites;
     this.saver = saver;
+    this.indexedSequence = new AtomicLong(log.lastSequence());
   }
 
   /**
@@ -164,6 +168,7 @@ final class Writer {
         enterBatch(records, segment, at, batch);
       }
       delta.publish();
+      indexedSequence.setRelease(log.lastSequence());
     } catch (RuntimeException | Error e) {
       throw log.interrupted(e);
     }
@@ -234,6 +239,7 @@ final class Writer {
       }
     }
     if (records.isTombstone(i)) {
+      records.table(i).lastDeletion = log.lastSequence();
       segment.addTombstone(records.size(i));
     } else {
       segment.addLive(records.size(i));
@@ -251,6 +257,13 @@ final class Writer {
     }
     BatchInFlight batch = inFlight;
     return batch != null && batch.covers(sequence) ? batch.previousAddress(sequence) : -1;
+  }
+
+  /**
+   * Returns the sequence number of the last write that is fully in the hash index and the delta.
+   */
+  long indexedSequence() {
+    return indexedSequence.get();
   }
 
   /** Waits until the write in progress, if any, is visible, and throws if it never will be. */

@@ -213,6 +213,18 @@ abstract class ConcurrencyTck extends StorageSuite {
     assertReopenChangesNothing();
   }
 
+  private List<Samples.Pair> readBoth(StorageReader state, Table other) {
+    List<Samples.Pair> both = new ArrayList<>();
+    for (int k = 0; k < 10; k++) {
+      Bytes value = state.get(other, key(k));
+      assertThat(value).isNotNull();
+      both.add(new Samples.Pair(key(k), value));
+    }
+    both.addAll(Samples.pairs(state, table));
+    both.addAll(Samples.pairs(state, other));
+    return both;
+  }
+
   /** Every batch sets all keys of two tables to one number, so no read may see two numbers. */
   @Test
   void aBatchBecomesVisibleAtomically() {
@@ -239,20 +251,14 @@ abstract class ConcurrencyTck extends StorageSuite {
           do {
             assertOneNumber(Samples.pairs(engine, table));
             assertOneNumber(Samples.pairs(engine, other, ScanRange.reverse(KeyRange.all())));
+            assertOneNumber(engine.readConsistently(state -> readBoth(state, other)));
           } while (writing.get() > 0);
         });
     workers.start(
         () -> {
           do {
             try (Snapshot snapshot = engine.snapshot()) {
-              List<Samples.Pair> both = new ArrayList<>(Samples.pairs(snapshot, table));
-              for (int k = 0; k < 10; k++) {
-                Bytes value = snapshot.get(other, key(k));
-                assertThat(value).isNotNull();
-                both.add(new Samples.Pair(key(k), value));
-              }
-              both.addAll(Samples.pairs(snapshot, other));
-              assertOneNumber(both);
+              assertOneNumber(readBoth(snapshot, other));
             }
           } while (writing.get() > 0);
         });

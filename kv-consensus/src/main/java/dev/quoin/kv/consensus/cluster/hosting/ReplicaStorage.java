@@ -11,10 +11,12 @@ import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
 import dev.quoin.kv.spi.storage.IndexMemory;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.spi.storage.StorageReader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 
 /**
  * A decorated engine of a replica. A committed entry must be applied whatever memory it takes, and
@@ -77,6 +79,11 @@ final class ReplicaStorage extends ForwardingStorageEngine {
       engine.close();
       throw e;
     }
+  }
+
+  @Override
+  public <T> T readConsistently(Function<StorageReader, T> reads) {
+    return delegate().readConsistently(reads);
   }
 
   @Override

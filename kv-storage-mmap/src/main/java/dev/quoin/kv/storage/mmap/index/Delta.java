@@ -1,6 +1,8 @@
 package dev.quoin.kv.storage.mmap.index;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.storage.mmap.segment.Address;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,13 @@ public final class Delta {
 
   private Chunk first = last;
   private volatile long taken;
+
+  /** The chunk at which {@link #peek} continues, and the position of its first address. */
+  @GuardedBy("this")
+  private Chunk peeked = last;
+
+  @GuardedBy("this")
+  private long peekedStart;
 
   /** Ensures that the next {@code count} appends allocate nothing. */
   public void makeRoom(int count) {
@@ -105,6 +114,27 @@ public final class Delta {
     }
     taken = taken + count;
     return addresses;
+  }
+
+  /** Returns the published addresses in [from, to), whether or not they were taken. */
+  synchronized long[] peek(long from, long to) {
+    long[] addresses = new long[(int) (to - from)];
+    Chunk chunk = peeked;
+    long start = peekedStart;
+    for (int i = 0; i < addresses.length; i++) {
+      for (; from + i >= start + CHUNK; start += CHUNK) {
+        chunk = Objects.requireNonNull(chunk.next);
+      }
+      addresses[i] = chunk.addresses[(int) (from + i - start)];
+    }
+    return addresses;
+  }
+
+  /** Releases the chunks before a published position, which {@link #peek} no longer needs. */
+  synchronized void endPeeksBefore(long position) {
+    for (; position > peekedStart + CHUNK; peekedStart += CHUNK) {
+      peeked = Objects.requireNonNull(peeked.next);
+    }
   }
 
   /** A saved position of the consumer. */

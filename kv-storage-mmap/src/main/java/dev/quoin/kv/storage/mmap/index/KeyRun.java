@@ -1,9 +1,11 @@
 package dev.quoin.kv.storage.mmap.index;
 
+import dev.quoin.kv.storage.mmap.segment.Address;
 import dev.quoin.kv.storage.mmap.segment.KeyHash;
 import dev.quoin.kv.storage.mmap.segment.RecordFormat;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import java.util.Arrays;
+import java.util.Map;
 
 /**
  * A run of records of one table to merge into its tree. Records are added in write order and then
@@ -14,14 +16,25 @@ public final class KeyRun {
   /** For fewer records, a merge sort is faster than the passes of a radix sort. */
   private static final int MIN_RADIX_COUNT = 256;
 
-  private byte[] keys = new byte[1024];
-  private int[] ends = new int[64];
-  private long[] addresses = new long[64];
-  private boolean[] removals = new boolean[64];
+  private byte[] keys;
+  private int[] ends;
+  private long[] addresses;
+  private boolean[] removals;
   private int count;
 
   /** The eight bytes of each key that follow the prefix common to all. Used only for sorting. */
   private long[] heads = new long[0];
+
+  public KeyRun() {
+    this(64, 1024);
+  }
+
+  private KeyRun(int records, int keyBytes) {
+    keys = new byte[keyBytes];
+    ends = new int[records];
+    addresses = new long[records];
+    removals = new boolean[records];
+  }
 
   public void add(Segment segment, int offset, long address) {
     if (count == ends.length) {
@@ -41,8 +54,40 @@ public final class KeyRun {
     count++;
   }
 
+  /**
+   * Adds records from the {@link Delta} to the runs of their tables, and returns the size of their
+   * keys.
+   */
+  static int gather(long[] addresses, Keys keys, long seed, Map<Integer, KeyRun> runs) {
+    int keyBytes = 0;
+    KeyRun run = null;
+    int runTable = -1;
+    // A loop of its own, so that the CPU can overlap its cache misses.
+    int[] tables = new int[addresses.length];
+    for (int i = 0; i < addresses.length; i++) {
+      long address = addresses[i] & Address.MASK;
+      tables[i] = RecordFormat.table(keys.segment(address).shapeAt(Address.offset(address)));
+    }
+    for (int i = 0; i < addresses.length; i++) {
+      long address = addresses[i] & Address.MASK;
+      int table = tables[i];
+      if (run == null || table != runTable) {
+        run = runs.computeIfAbsent(table, id -> new KeyRun());
+        runTable = table;
+      }
+      int before = run.keyBytes();
+      run.add(keys.segment(address), Address.offset(address), address);
+      if (addresses[i] != address && addresses[i] != (address | run.lastCheck(table, seed))) {
+        throw keys.segment(address)
+            .damaged(Address.offset(address), "the record has changed since it was written");
+      }
+      keyBytes += run.keyBytes() - before;
+    }
+    return keyBytes;
+  }
+
   /** Returns the {@link Delta#check} bits of the record that was added last. */
-  long lastCheck(int table, long seed) {
+  private long lastCheck(int table, long seed) {
     int start = keyStart(count - 1);
     return Delta.check(
         table, KeyHash.of(keys, start, ends[count - 1] - start, seed), removals[count - 1]);
@@ -77,6 +122,37 @@ public final class KeyRun {
       }
     }
     rearrange(order, kept);
+    heads = new long[0];
+  }
+
+  /** Returns the records of two sorted runs as one, with the newer record of each key. */
+  static KeyRun union(KeyRun older, KeyRun newer) {
+    KeyRun both = new KeyRun(older.count + newer.count, older.keyBytes() + newer.keyBytes());
+    int i = 0;
+    int j = 0;
+    while (i < older.count || j < newer.count) {
+      int order = i == older.count ? 1 : j == newer.count ? -1 : older.compare(i, newer, j);
+      if (order < 0) {
+        both.append(older, i++);
+      } else {
+        both.append(newer, j++);
+        i += order == 0 ? 1 : 0;
+      }
+    }
+    return both;
+  }
+
+  private void append(KeyRun source, int i) {
+    int length = source.keyEnd(i) - source.keyStart(i);
+    System.arraycopy(source.keys, source.keyStart(i), keys, keyBytes(), length);
+    ends[count] = keyBytes() + length;
+    addresses[count] = source.addresses[i];
+    removals[count++] = source.removals[i];
+  }
+
+  /** Returns the memory that a sorted run takes. */
+  long bytes() {
+    return keys.length + (Integer.BYTES + Long.BYTES + 1L) * ends.length;
   }
 
   /** Moves the records into the given order, so that the merge reads memory sequentially. */
@@ -196,6 +272,15 @@ public final class KeyRun {
     return byHead != 0
         ? byHead
         : Arrays.compareUnsigned(keys, keyStart(a), ends[a], keys, keyStart(b), ends[b]);
+  }
+
+  /** Compares key {@code i} of this run with key {@code j} of another. */
+  int compare(int i, KeyRun other, int j) {
+    return compare(i, other.keys, other.keyStart(j), other.keyEnd(j));
+  }
+
+  int compare(int i, byte[] key, int from, int to) {
+    return Arrays.compareUnsigned(keys, keyStart(i), keyEnd(i), key, from, to);
   }
 
   /** Returns the number of distinct keys. Valid only after {@link #sort}. */

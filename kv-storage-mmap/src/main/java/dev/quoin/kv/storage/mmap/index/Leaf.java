@@ -95,6 +95,18 @@ public final class Leaf extends Node {
     return 0;
   }
 
+  /**
+   * Like {@link #find} at the key's {@link #lowerBound}, but reads no record if the heads decide.
+   */
+  boolean hasKeyAt(int at, byte[] key, int from, int to, Keys keys) {
+    if (Keys.shared(prefix, 0, prefix.length, key, from, to) < prefix.length) {
+      return false;
+    }
+    return isDecidedByHead(to - from)
+        ? at < size() && heads[at] == Keys.head(key, from + prefix.length, to)
+        : find(key, from, to, keys) != 0;
+  }
+
   /** Verifies adjacent records with the same head, so that a corrupt key does not appear absent. */
   private void checkNeighbours(int at, byte[] key, int from, int to, Keys keys) {
     long head = Keys.head(key, Math.min(from + prefix.length, to), to);

@@ -4,20 +4,19 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.MapFaults;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.storage.mmap.segment.Address;
-import dev.quoin.kv.storage.mmap.segment.RecordFormat;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Maintains the ordered index by merging the {@link Delta} into the trees and publishing the result
  * as a {@link View}. A merge runs in the background when enough entries are pending to justify the
- * copying. Opening a cursor or snapshot also merges, so that it sees all completed writes.
+ * copying. Taking a snapshot also merges, so that it sees all completed writes.
  *
  * <p>A merge publishes its result piece by piece, so it keeps no second version of the trees. The
  * {@link #latest} view may therefore hold a part of the writes after its position. Merging those
@@ -33,7 +32,7 @@ public final class Merger {
   private static final int MAX_KEY_BYTES = 32 << 20;
 
   /** Addresses taken at a time; small, so that a slice stops soon after its key-byte limit. */
-  private static final int TAKE_BATCH = 4 << 10;
+  static final int TAKE_BATCH = 4 << 10;
 
   /**
    * The keys of one piece, which copies at most as many leaves. Ascending keys fill whole leaves.
@@ -51,8 +50,10 @@ public final class Merger {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final BackgroundTask background;
+  private final BackgroundTask delayed;
   private final TreeVersions versions;
 
+  private final AtomicLong passedWrites = new AtomicLong();
   private long target;
   private int slice = SLICE;
 
@@ -74,6 +75,12 @@ public final class Merger {
     this.listener = listener;
     this.maxSliceKeyBytes = (int) Math.min(MAX_KEY_BYTES, Math.max(1 << 16, memoryBytes / 64));
     this.versions = new TreeVersions(first);
+    this.delayed =
+        new BackgroundTask(
+            platform.scheduler(),
+            Duration.ofSeconds(1),
+            this::tryMerge,
+            listener::backgroundFailed);
     this.background =
         new BackgroundTask(
             platform.scheduler(), Duration.ZERO, this::mergeIfDue, listener::backgroundFailed);
@@ -134,6 +141,23 @@ public final class Merger {
   /** Returns the number of pending entries that fill a slice of {@link #mergeInBulk}. */
   int bulkEntries() {
     return maxSliceKeyBytes / 16;
+  }
+
+  /** Merges in the background after a second, however few entries are pending. */
+  void mergeSoon() {
+    delayed.request();
+  }
+
+  /** Records that a cursor has passed {@link SortedWrites}. */
+  public void passed(int writes) {
+    if (writes > 0) {
+      passedWrites.addAndGet(writes);
+    }
+  }
+
+  /** Returns how many of those cursors have passed since the last merge. */
+  long passedWrites() {
+    return passedWrites.get();
   }
 
   public void wake() {
@@ -209,13 +233,15 @@ public final class Merger {
     int keyBytes = 0;
     for (int count = 0; count < slice && keyBytes < maxSliceKeyBytes && position < wanted; ) {
       long[] addresses = delta.take(wanted, TAKE_BATCH);
-      keyBytes += gather(addresses, keys, runs);
+      keyBytes += KeyRun.gather(addresses, keys, seed, runs);
       count += addresses.length;
       position += addresses.length;
     }
     runs.forEach((table, run) -> mergeRun(table, run, keys));
     long end = position;
     versions.update(view -> view.withPosition(end));
+    delta.endPeeksBefore(end);
+    passedWrites.set(0);
   }
 
   private void mergeRun(int table, KeyRun run, Keys keys) {
@@ -227,34 +253,6 @@ public final class Merger {
       versions.update(view -> view.withRoot(table, root).withSegments(segments.array()));
       versions.replaced(merge.replacedBytes());
     }
-  }
-
-  private int gather(long[] addresses, Keys keys, Map<Integer, KeyRun> runs) {
-    int keyBytes = 0;
-    KeyRun run = null;
-    int runTable = -1;
-    // A loop of its own, so that the CPU can overlap its cache misses.
-    int[] tables = new int[addresses.length];
-    for (int i = 0; i < addresses.length; i++) {
-      long address = addresses[i] & Address.MASK;
-      tables[i] = RecordFormat.table(keys.segment(address).shapeAt(Address.offset(address)));
-    }
-    for (int i = 0; i < addresses.length; i++) {
-      long address = addresses[i] & Address.MASK;
-      int table = tables[i];
-      if (run == null || table != runTable) {
-        run = runs.computeIfAbsent(table, id -> new KeyRun());
-        runTable = table;
-      }
-      int before = run.keyBytes();
-      run.add(keys.segment(address), Address.offset(address), address);
-      if (addresses[i] != address && addresses[i] != (address | run.lastCheck(table, seed))) {
-        throw keys.segment(address)
-            .damaged(Address.offset(address), "the record has changed since it was written");
-      }
-      keyBytes += run.keyBytes() - before;
-    }
-    return keyBytes;
   }
 
   /** Removes a table's tree. Writes to the table must have stopped. */
@@ -285,6 +283,7 @@ public final class Merger {
   public void close() {
     closed = true;
     background.close();
+    delayed.close();
     lock.lock(); // waits for a merge in progress
     try {
       threshold = Long.MAX_VALUE / 8;

@@ -14,6 +14,9 @@ public final class MmapTable implements Table {
   private volatile boolean dropped;
   private volatile boolean essential;
 
+  /** The sequence number of the latest write that deletes a key. Set before the key disappears. */
+  public volatile long lastDeletion;
+
   public MmapTable(Object engine, int id, String name, SegmentSet segments, long seed) {
     this.engine = engine;
     this.id = id;

@@ -4,7 +4,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The latest {@link View} of an engine, and the older ones that readers still pin. Thread-safe.
@@ -66,6 +68,17 @@ public final class TreeVersions {
     latest = view;
     current = next;
     previous.release();
+  }
+
+  /** Replaces the latest view and pins the result, unless {@code change} returns null. */
+  synchronized @Nullable TreeVersion updateAndPin(Function<View, @Nullable View> change) {
+    View view = change.apply(latest);
+    if (view == null) {
+      return null;
+    } else if (view != latest) {
+      update(previous -> view);
+    }
+    return pin();
   }
 
   /** Returns the memory that only old versions use, as last measured. */

@@ -46,6 +46,11 @@ public final class TreeWalk {
     return i >= 0 && i < leaf.size() && leaf.isTied(i, key, from, to) ? leaf.addresses[i] : 0;
   }
 
+  /** Returns whether the {@link #seek} of this key has found it. */
+  boolean isAt(byte[] key, int from, int to) {
+    return leaf.hasKeyAt(at, key, from, to, views.get().keys());
+  }
+
   public void seekEnd() {
     descend(views.get(), null, 0, 0, true);
     at = leaf.size();

@@ -1,28 +1,37 @@
 package dev.quoin.kv.storage.mmap.index;
 
 import dev.quoin.kv.storage.mmap.segment.Segment;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable, ordered view of all tables after the first {@code position} writes, with the
- * segments that hold their records. Only a lease from {@code OpenViews} keeps those segments mapped
- * after compaction has retired them.
+ * An immutable, ordered view of all tables with the segments that hold their records. The trees
+ * have the first {@link #position} writes, and the {@link SortedWrites} have the rest up to {@link
+ * #end}. Only a lease from {@code OpenViews} keeps those segments mapped after compaction has
+ * retired them.
  */
 public final class View {
   private final long position;
   private final Map<Integer, Node> roots;
   private final Keys keys;
+  private final @Nullable SortedWrites sorted;
 
   public View(long position, Map<Integer, Node> roots, @Nullable Segment[] segments) {
     this(position, roots, new Keys(segments));
   }
 
   public View(long position, Map<Integer, Node> roots, Keys keys) {
+    this(position, roots, keys, null);
+  }
+
+  private View(long position, Map<Integer, Node> roots, Keys keys, @Nullable SortedWrites sorted) {
     this.position = position;
     this.roots = roots;
     this.keys = keys;
+    this.sorted = sorted;
   }
 
   long position() {
@@ -40,15 +49,45 @@ public final class View {
   public View withRoot(int table, @Nullable Node root) {
     Map<Integer, Node> more = new HashMap<>(roots);
     more.compute(table, (id, old) -> root);
-    return new View(position, more, keys);
+    return new View(position, more, keys, sorted);
   }
 
   View withPosition(long newPosition) {
-    return new View(newPosition, roots, keys);
+    return new View(newPosition, roots, keys, sorted == null ? null : sorted.from(newPosition));
   }
 
   public View withSegments(@Nullable Segment[] newSegments) {
-    return new View(position, roots, newSegments);
+    return new View(position, roots, new Keys(newSegments), sorted);
+  }
+
+  /** Returns a view that also has the sorted writes from {@link #end} to {@code newEnd}. */
+  View withSorted(long newEnd, Map<Integer, KeyRun> runs) {
+    return new View(
+        position, roots, keys, new SortedWrites(end(), newEnd, runs, sorted).balanced(position));
+  }
+
+  long end() {
+    return sorted == null ? position : sorted.end();
+  }
+
+  /** Returns the sorted writes of a table, newest first. */
+  List<KeyRun> runs(int table) {
+    return sorted == null ? List.of() : sorted.runsOf(table);
+  }
+
+  long sortedBytes() {
+    return sorted == null ? 0 : sorted.bytesNotIn(null);
+  }
+
+  /** Returns the address of a key's record, or 0 if the key is absent. */
+  public long find(int table, byte[] key, int from, int to) {
+    for (KeyRun run : runs(table)) {
+      int i = run.lowerBound(Arrays.copyOfRange(key, from, to), 0, run.size());
+      if (i < run.size() && run.compare(i, key, from, to) == 0) {
+        return run.isRemoval(i) ? 0 : run.address(i);
+      }
+    }
+    return TreeMerge.find(root(table), key, from, to, keys);
   }
 
   long entries() {
@@ -69,7 +108,7 @@ public final class View {
 
   /** Returns the memory that this view takes in addition to a newer one. */
   long bytesNotIn(View newer) {
-    long bytes = 0;
+    long bytes = sorted == null ? 0 : sorted.bytesNotIn(newer.sorted);
     for (Map.Entry<Integer, Node> root : roots.entrySet()) {
       bytes += TreeDifference.bytes(root.getValue(), newer.root(root.getKey()));
     }
