@@ -43,7 +43,9 @@ public final class DeltaSorter {
     if (isWorthSorting(merger.latest())) {
       TreeVersion version = merger.versions().updateAndPin(this::withAllWrites);
       if (version != null) {
-        merger.mergeSoon();
+        // Early enough for the merge to end before the sorted writes reach their limit.
+        View view = merger.latest();
+        merger.mergeSoon(view.sortedBytes() > maxBytes(view) / 4);
         return version;
       }
     }

@@ -50,6 +50,7 @@ public final class Merger {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final BackgroundTask background;
+  private final BackgroundTask urgent;
   private final BackgroundTask delayed;
   private final TreeVersions versions;
 
@@ -75,6 +76,9 @@ public final class Merger {
     this.listener = listener;
     this.maxSliceKeyBytes = (int) Math.min(MAX_KEY_BYTES, Math.max(1 << 16, memoryBytes / 64));
     this.versions = new TreeVersions(first);
+    this.urgent =
+        new BackgroundTask(
+            platform.scheduler(), Duration.ZERO, this::tryMerge, listener::backgroundFailed);
     this.delayed =
         new BackgroundTask(
             platform.scheduler(),
@@ -143,9 +147,9 @@ public final class Merger {
     return maxSliceKeyBytes / 16;
   }
 
-  /** Merges in the background after a second, however few entries are pending. */
-  void mergeSoon() {
-    delayed.request();
+  /** Merges in the background, at once or after a second, however few entries are pending. */
+  void mergeSoon(boolean isUrgent) {
+    (isUrgent && !lock.isLocked() ? urgent : delayed).request();
   }
 
   /** Records that a cursor has passed {@link SortedWrites}. */
@@ -283,6 +287,7 @@ public final class Merger {
   public void close() {
     closed = true;
     background.close();
+    urgent.close();
     delayed.close();
     lock.lock(); // waits for a merge in progress
     try {
