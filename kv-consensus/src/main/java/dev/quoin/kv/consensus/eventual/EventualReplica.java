@@ -343,20 +343,37 @@ public final class EventualReplica implements AutoCloseable {
     return retired;
   }
 
+  /** Returns whether the node is being added to the group, and has yet to copy its writes. */
+  private boolean isJoining() {
+    Members members = configuration.members();
+    String self = spec.self().node().text();
+    return members.after().contains(self) && !members.before().contains(self);
+  }
+
+  /**
+   * Returns the priority of the writes that peers already hold. A new replica may use the headroom,
+   * because full peers have used some of theirs.
+   */
+  Priority catchUpPriority() {
+    return isJoining() ? Priority.ESSENTIAL : Priority.DATA;
+  }
+
   /** Returns the writes that the node has room for. */
   Scope scope() {
     Fullness own = parts.admission().own();
-    if (lacksRoom || (own != null && own.disk().isFull())) {
+    if (lacksRoom || (own != null && !own.disk().allows(catchUpPriority()))) {
       return Scope.DELETIONS;
     }
-    return parts.admission().spareMemoryBytes(group()) > 0 ? Scope.ALL : Scope.HELD_KEYS;
+    return parts.admission().spareMemoryBytes(group(), catchUpPriority()) > 0
+        ? Scope.ALL
+        : Scope.HELD_KEYS;
   }
 
   /** Returns how much memory and disk space new keys may still take, whichever is less. */
   long spareBytes() {
     Fullness own = parts.admission().own();
-    long memory = parts.admission().spareMemoryBytes(group());
-    return own == null ? memory : Math.min(memory, own.disk().spareBytes(Priority.DATA));
+    long memory = parts.admission().spareMemoryBytes(group(), catchUpPriority());
+    return own == null ? memory : Math.min(memory, own.disk().spareBytes(catchUpPriority()));
   }
 
   /** Returns whether the node is too full to accept all writes, so that the replica may lag. */
@@ -577,7 +594,7 @@ public final class EventualReplica implements AutoCloseable {
       Fullness own = parts.admission().own();
       boolean isFull = isFull();
       boolean isLow = isFull || (own != null && (own.memory().isLow() || own.disk().isLow()));
-      long before = horizon.advance(store.takeOldestDeletion(), isLow, isFull);
+      long before = horizon.advance(store.lateDeletions(), isLow);
       // A write that waits for room may be older than a tombstone, which must then supersede it.
       return (!lacksRoom && store.purge(before, isFull)) || hasMore;
     } catch (KvException e) {

@@ -77,7 +77,7 @@ record Intake(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
     int dropped = 0;
     for (Cell cell : cells) {
       // Storing a superseded write would race with the purge of its tombstone.
-      if (replica.store().has(cell)) {
+      if (replica.store().has(cell) || hasOutlivedItsUse(cell)) {
         continue;
       }
       if (source == Source.UNSHARED || cell.isDeletion() || !isOutlived(cell)) {
@@ -101,6 +101,14 @@ record Intake(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
               .formatted(replica.group(), dropped));
     }
     return needed;
+  }
+
+  /**
+   * Returns whether a cell is a tombstone that deletes nothing here, and is as old as purged ones.
+   * The replicas purge at different times, and must not hand such tombstones back and forth.
+   */
+  private boolean hasOutlivedItsUse(Cell cell) {
+    return cell.isTombstone() && isOutlived(cell);
   }
 
   /**
@@ -128,11 +136,8 @@ record Intake(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
    * can have outlived its tombstone, because a purge waits for every member.
    */
   CompletableFuture<Boolean> storeFetched(List<Cell> cells) {
-    // The replicas purge at different times, and must not hand their tombstones back and forth.
     return onDisk(
-        () ->
-            storeWhatFits(
-                cells.stream().filter(cell -> !cell.isTombstone() || !isOutlived(cell)).toList()));
+        () -> storeWhatFits(cells.stream().filter(cell -> !hasOutlivedItsUse(cell)).toList()));
   }
 
   private CompletableFuture<Boolean> storeWhatFits(List<Cell> cells) {
@@ -164,7 +169,9 @@ record Intake(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
   }
 
   private CompletableFuture<Long> storeAll(List<Cell> cells) {
-    return cells.isEmpty() ? CompletableFuture.completedFuture(0L) : replica.store(cells);
+    return cells.isEmpty()
+        ? CompletableFuture.completedFuture(0L)
+        : replica.store(cells, replica.catchUpPriority());
   }
 
   private <T> CompletableFuture<T> onDisk(Supplier<CompletableFuture<T>> task) {

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.eventual;
 
+import dev.quoin.kv.core.state.LateDeletions;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -21,7 +22,7 @@ final class PurgeHorizon {
     private long confirmedOnce;
     private long settled;
 
-    long advance(long syncedUntil, long oldestDeletion) {
+    long advance(long syncedUntil) {
       if (syncedUntil > mark) {
         Timing timing = stamps.timing();
         settled = confirmedOnce;
@@ -29,10 +30,7 @@ final class PurgeHorizon {
         unconfirmed = stamps.ago(timing.maxAge().plus(timing.maxSkew()));
         mark = stamps.now();
       }
-      // A deletion that arrives late, as in a handoff, needs its own two rounds.
-      unconfirmed = Math.min(unconfirmed, oldestDeletion);
-      confirmedOnce = Math.min(confirmedOnce, oldestDeletion);
-      settled = Math.min(settled, oldestDeletion);
+
       return settled;
     }
   }
@@ -56,17 +54,16 @@ final class PurgeHorizon {
   /**
    * Returns the hybrid time before which tombstones may be purged.
    *
-   * @param oldestDeletion the time of the oldest deletion that has arrived since the last call
-   * @param isLow whether the node is short of space, which ends the grace period
-   * @param isFull whether it rejects writes, which also ends the wait for former replicas
+   * @param late is told how far the rounds have come
+   * @param isLow whether the node is short of space, which ends the grace period and the wait for
+   *     former replicas
    */
-  long advance(long oldestDeletion, boolean isLow, boolean isFull) {
+  long advance(LateDeletions late, boolean isLow) {
     long synced = syncedUntil;
-    long members = ofMembers.advance(synced, oldestDeletion);
-    long all = ofAllNodes.advance(mayAwaitHandoff.getAsBoolean() ? 0 : synced, oldestDeletion);
-    if (isFull) {
-      return members;
-    }
-    return Math.min(Math.min(members, all), isLow ? all : stamps.ago(stamps.timing().grace()));
+    long members = ofMembers.advance(synced);
+    long all = ofAllNodes.advance(mayAwaitHandoff.getAsBoolean() ? 0 : synced);
+    long settled = isLow ? members : Math.min(members, all);
+    late.advance(Math.max(ofMembers.unconfirmed, ofAllNodes.unconfirmed), settled);
+    return isLow ? settled : Math.min(settled, stamps.ago(stamps.timing().grace()));
   }
 }

@@ -3,7 +3,6 @@ package dev.quoin.kv.consensus.eventual;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Entry;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
@@ -34,7 +33,10 @@ final class RangeStep {
   /** How long a range deletion waits for another replica before it does without. */
   private static final Duration PEER_TIMEOUT = Duration.ofMillis(500);
 
-  /** Bounds the memory of range tombstones, and the work that they add to a merge. */
+  /**
+   * Bounds the memory of range tombstones, and the work that they add to a merge. Beyond it, fast
+   * writes that only an unreachable replica has outlive a range deletion.
+   */
   private static final int MAX_RANGE_TOMBSTONES = 4_096;
 
   /** The greatest ordinal, with which a range deletion supersedes the writes of its own instant. */
@@ -147,8 +149,11 @@ final class RangeStep {
       return list(new KeyRange(KeyRange.after(listed), rest.to()));
     }
     Applied applied = new Applied(stamp.index(), new Result.Deleted(cells.size(), hasMore));
-    if (missesReplica && !hasMore && !operation.range().isEmpty()) {
-      cells.add(rangeTombstone());
+    if (missesReplica
+        && !hasMore
+        && !operation.range().isEmpty()
+        && own.store().rangeTombstones() < MAX_RANGE_TOMBSTONES) {
+      cells.add(new RangeTombstone(operation.keyspace(), operation.range(), stamp).cell());
     }
     checkNotLate.run();
     return cells.isEmpty()
@@ -177,16 +182,6 @@ final class RangeStep {
     context.stamps().observe(time);
     return Cell.removal(
         operation.keyspace(), key, new ValueHeader(time, 0, time, ValueHeader.NEVER));
-  }
-
-  private Cell rangeTombstone() {
-    if (own.store().rangeTombstones() >= MAX_RANGE_TOMBSTONES) {
-      throw KvException.notApplied(
-          ErrorCode.UNAVAILABLE,
-          "group %s already remembers %s range deletes for an unreachable node; start or remove that node"
-              .formatted(own.group(), MAX_RANGE_TOMBSTONES));
-    }
-    return new RangeTombstone(operation.keyspace(), operation.range(), stamp).cell();
   }
 
   /**

@@ -93,11 +93,11 @@ public final class Admission {
   /**
    * Returns how much index memory new keys of a local replica may still take; 0 or less if none.
    */
-  public long spareMemoryBytes(long group) {
+  public long spareMemoryBytes(long group, Priority priority) {
     Fullness own = own();
-    return fullIndex(group) != null
-        ? 0
-        : own == null ? Long.MAX_VALUE : own.memory().spareBytes(Priority.DATA);
+    Use index = fullIndex(group);
+    long spare = own == null ? Long.MAX_VALUE : own.memory().spareBytes(priority);
+    return index == null ? spare : Math.min(spare, index.spareBytes(priority));
   }
 
   /**

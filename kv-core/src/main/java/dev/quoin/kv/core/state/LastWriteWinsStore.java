@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * have equal entries.
  *
  * <p>Calls of {@link #merge}, {@link #sweep}, {@link #sweepRanges}, {@link #purge}, {@link
- * #takeOldestDeletion}, {@link #drop}, {@link #rebuildDigest} and {@link #mark} must be serialized.
+ * #lateDeletions}, {@link #drop}, {@link #rebuildDigest} and {@link #mark} must be serialized.
  * Other methods are thread-safe. The caller closes the engine.
  */
 public final class LastWriteWinsStore {
@@ -73,7 +73,7 @@ public final class LastWriteWinsStore {
   /** The number of tombstones that were added since the last purge. */
   private long addedTombstones;
 
-  private long oldestDeletion = Long.MAX_VALUE;
+  private final LateDeletions late = new LateDeletions();
   private volatile long revision;
 
   private long tickedMillis;
@@ -308,7 +308,7 @@ public final class LastWriteWinsStore {
   /** Makes a new cell known to the sweep or the purge that will have to visit it. */
   private void track(WriteBatch batch, Cell cell, ValueHeader header) {
     if (cell.isDeletion() || header.expiresAtMillis() != ValueHeader.NEVER) {
-      oldestDeletion = Math.min(oldestDeletion, Cell.endOf(header));
+      late.add(Cell.endOf(header));
     }
     if (cell.keyspace() == RangeTombstone.KEYSPACE) {
       ranges.merged(cell);
@@ -505,14 +505,9 @@ public final class LastWriteWinsStore {
     }
   }
 
-  /**
-   * Returns the hybrid time of the earliest deletion or expiry that was merged since the last call,
-   * or {@link Long#MAX_VALUE}. The other replicas may not have it yet, however old it is.
-   */
-  public long takeOldestDeletion() {
-    long oldest = oldestDeletion;
-    oldestDeletion = Long.MAX_VALUE;
-    return oldest;
+  /** Returns the deletions that {@link #purge} leaves out, because other replicas may lack them. */
+  public LateDeletions lateDeletions() {
+    return late;
   }
 
   /**
@@ -527,12 +522,12 @@ public final class LastWriteWinsStore {
     addedTombstones = 0;
     int purged = 0;
     for (; steps > 0 && tombstones.hasWork(before); steps--) {
-      List<Cell> found = tombstones.next(before);
+      List<Cell> found = tombstones.next(before, late);
       remove(found);
       purged = found.size();
     }
     List<Cell> retirements =
-        ranges.hasUnswept() ? List.of() : ranges.retirements(before, RECORDS_PER_STEP);
+        ranges.hasUnswept() ? List.of() : ranges.retirements(before, late, RECORDS_PER_STEP);
     if (!retirements.isEmpty()) {
       retirements.forEach(cell -> recordPurged(cell.version().index()));
       mark(position);

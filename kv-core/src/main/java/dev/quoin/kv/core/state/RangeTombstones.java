@@ -114,9 +114,10 @@ final class RangeTombstones {
   }
 
   /** Returns tombstones for the cells of up to {@code limit} ranges from before a hybrid time. */
-  List<Cell> retirements(long before, int limit) {
+  List<Cell> retirements(long before, LateDeletions late, int limit) {
     return active.entrySet().stream()
         .takeWhile(each -> each.getValue().stamp().index() < before)
+        .filter(each -> !late.holds(each.getValue().stamp().index()))
         .limit(limit)
         .map(
             each -> {

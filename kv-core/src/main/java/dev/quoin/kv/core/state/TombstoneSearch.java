@@ -37,7 +37,7 @@ final class TombstoneSearch {
    * Runs one step, and returns tombstones from before a hybrid time. The caller must purge them, or
    * {@link #add} them again.
    */
-  List<Cell> next(long before) {
+  List<Cell> next(long before, LateDeletions late) {
     if (position == null) {
       position = ContentPages.BEGIN;
       oldest = Long.MAX_VALUE;
@@ -49,10 +49,13 @@ final class TombstoneSearch {
         position,
         cell -> true,
         (cell, header) -> {
-          if (Cell.isRemoval(header) && Cell.endOf(header) < before) {
+          if (Cell.isRemoval(header)
+              && Cell.endOf(header) < before
+              && !late.holds(Cell.endOf(header))) {
             found.add(cell);
           } else if (Cell.isRemoval(header)) {
-            add(Cell.endOf(header));
+            // A late one calls for another pass only when the limit has moved.
+            add(Math.max(before, Cell.endOf(header)));
           }
         });
     position = step.next();

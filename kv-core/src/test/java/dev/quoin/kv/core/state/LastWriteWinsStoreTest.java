@@ -305,4 +305,28 @@ class LastWriteWinsStoreTest {
 
     assertThat(removals).allMatch(cell -> cell.equals(one.find(KEYSPACE, cell.key())));
   }
+
+  @Test
+  void lateDeletionsWaitForTheirOwnConfirmationAndHoldUpNoOthers() {
+    one.merge(List.of(removal("timely", 20 * SECOND)));
+    one.lateDeletions().advance(HOUR, 0);
+    one.merge(
+        IntStream.range(0, 3_000)
+            .mapToObj(i -> removal("late-" + i, SECOND + (i % 2 == 0 ? i : -i)))
+            .toList());
+
+    purgeAll(HOUR);
+    assertThat(one.purgedTombstones()).isEqualTo(1);
+    assertThat(one.find(KEYSPACE, utf8("timely"))).isNull();
+
+    purgeAll(HOUR + SECOND);
+    assertThat(one.purgedTombstones()).isEqualTo(3_001);
+  }
+
+  private void purgeAll(long settled) {
+    one.lateDeletions().advance(2 * HOUR, settled);
+    for (int steps = 0; one.purge(settled, true); steps++) {
+      assertThat(steps).isLessThan(20);
+    }
+  }
 }

@@ -112,11 +112,16 @@ final class MoveSpace {
         .orElse(0);
   }
 
-  private static Priority priority(Move move, CatalogState state) {
+  private Priority priority(Move move, CatalogState state) {
     CatalogState.Node leaving =
         move.remove() == null ? null : state.nodes().get(new NodeId(move.remove()).name());
     boolean isRepair =
-        leaving == null || !leaving.id().equals(move.remove()) || leaving.traits().isLost();
+        leaving == null
+            || !leaving.id().equals(move.remove())
+            || leaving.traits().isLost()
+            // Only live nodes report, so this one is drained because it is dead.
+            || (!state.usable().contains(leaving.id())
+                && !admission.reports().containsKey(leaving.name()));
     return isRepair ? Priority.ESSENTIAL : Priority.BACKGROUND;
   }
 

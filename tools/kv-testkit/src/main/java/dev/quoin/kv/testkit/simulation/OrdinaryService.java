@@ -32,7 +32,7 @@ final class OrdinaryService {
   private final WebShop shop;
   private int calls;
 
-  OrdinaryService(VirtualCluster cluster, List<KnownFault> sought) {
+  OrdinaryService(VirtualCluster cluster) {
     this.cluster = cluster;
     this.random = cluster.world().random().split();
     List<SimulatedKv> clients =
@@ -42,7 +42,7 @@ final class OrdinaryService {
     this.mix = Mix.ordinary(random, clients);
     cluster.world().trace().say("%s clients run %s".formatted(clients.size(), mix.activities()));
     CallFailures failures = new CallFailures(cluster.world());
-    this.shop = new WebShop(cluster, mix, sought);
+    this.shop = new WebShop(cluster, mix);
     this.events = new RoutineEvents(cluster, shop, failures);
     cluster.world().onFailedCall(failures::judge);
   }
@@ -51,7 +51,7 @@ final class OrdinaryService {
     return run.on(
         RoutineEvents.start(run.options(), run.seed()),
         cluster -> {
-          int calls = new OrdinaryService(cluster, KnownFault.sought()).run();
+          int calls = new OrdinaryService(cluster).run();
           return new Outcome(run.seed(), calls, EVENTS, cluster.digest());
         });
   }

@@ -54,20 +54,17 @@ final class WebShop implements Workload {
   private final EventualModel model = new EventualModel();
   private final List<EventualClient> shoppers = new ArrayList<>();
 
-  /** The number of a product that is deleted but still read, or -1. */
-  private final int withdrawn;
-
   private int visits;
   private int calls;
   private int inFlight;
   private boolean hasEnded;
 
   /** Creates the pool and the products. */
-  WebShop(VirtualCluster cluster, Mix mix, List<KnownFault> sought) {
+  WebShop(VirtualCluster cluster, Mix mix) {
     this.cluster = cluster;
     this.mix = mix;
     this.random = cluster.world().random().split();
-    this.withdrawn = sought.contains(KnownFault.QUORUM_READ_STOPS_PURGE) ? POPULAR : -1;
+
     cluster.setUp(new Request.CreatePool(POOL, PoolMode.EVENTUAL, random.nextInt(1, 3), ""));
     cluster.setUp(new Request.CreateKeyspace(PRODUCTS, POOL, RouteRule.single()));
     cluster.setUp(new Request.CreateKeyspace(VISITS, POOL, RouteRule.tag()));
@@ -76,9 +73,8 @@ final class WebShop implements Workload {
     IntStream.range(0, PRODUCT_COUNT).forEach(i -> products.put(product(i), product(i)));
     AsyncKeyspace keyspace = keyspace(PRODUCTS);
     cluster.await(keyspace.batch(products.build()));
-    if (withdrawn >= 0) {
-      cluster.await(keyspace.delete(product(withdrawn)));
-    }
+    // A product that is deleted but still read must not hold up the purge of other tombstones.
+    cluster.await(keyspace.delete(product(POPULAR)));
     for (String name : List.of("fast0", "fast1", "strong")) {
       shoppers.add(
           new EventualClient(name, keyspace(CARTS), name.equals("strong"), cluster.world(), model)
@@ -159,7 +155,7 @@ final class WebShop implements Workload {
             .get(product(number), ReadOptions.of(Consistency.QUORUM))
             .thenAccept(
                 found -> {
-                  if (found.isPresent() == (number == withdrawn)) {
+                  if (found.isPresent() == (number == POPULAR)) {
                     String what = "a quorum read of %s found %s".formatted(product(number), found);
                     cluster.world().invariants().broken(what, null);
                   }
@@ -195,7 +191,7 @@ final class WebShop implements Workload {
   /** Throws an {@link AssertionError} unless these keys include exactly the products on offer. */
   void checkProducts(String holder, Stream<Bytes> keys) {
     long found = keys.filter(key -> key.startsWith(utf8("product-"))).count();
-    int expected = PRODUCT_COUNT - (withdrawn < 0 ? 0 : 1);
+    int expected = PRODUCT_COUNT - 1;
     if (found != expected) {
       throw new AssertionError(
           "%s has %s products instead of %s".formatted(holder, found, expected));

@@ -18,7 +18,7 @@ class OrdinaryServiceTest {
   private static int run(SimulationOptions options, long seed, Event... events) {
     VirtualCluster cluster = RoutineEvents.start(options, seed);
     return Simulation.explained(
-        cluster, seed, () -> new OrdinaryService(cluster, List.of()).run(List.of(events)));
+        cluster, seed, () -> new OrdinaryService(cluster).run(List.of(events)));
   }
 
   @ParameterizedTest
