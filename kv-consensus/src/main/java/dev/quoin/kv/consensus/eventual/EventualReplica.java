@@ -10,6 +10,8 @@ import dev.quoin.kv.consensus.group.GroupSpec;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SnapshotMetadata;
 import dev.quoin.kv.consensus.log.StoredGroup;
+import dev.quoin.kv.consensus.replica.Damage;
+import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.core.ResponseBudget;
@@ -27,7 +29,6 @@ import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.StorageEngine;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,8 +53,6 @@ public final class EventualReplica implements AutoCloseable {
   private static final int TERM = 1;
 
   private static final long ENTRY_BYTES = 4L << 20;
-  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration MAINTENANCE_INTERVAL = Duration.ofMillis(200);
   private static final System.Logger LOG = System.getLogger(EventualReplica.class.getName());
   private static final String RETIRED = "the replica on this node is being removed";
 
@@ -62,9 +61,9 @@ public final class EventualReplica implements AutoCloseable {
   private final GroupSpec spec;
   private final GroupParts parts;
   private final GroupLog log;
-  private final ReplicaFiles files;
+  private final ReplicaDirectory files;
   private final Stamps stamps;
-  private final PurgeHorizon horizon;
+  private final Upkeep upkeep;
   private final UnsharedWrites unshared;
   private final StorageEngine engine;
   private final LastWriteWinsStore store;
@@ -74,6 +73,7 @@ public final class EventualReplica implements AutoCloseable {
   private final SerialTask merging;
 
   private final PendingWrites pending;
+  private final Damage damage = new Damage();
   private final Queue<Logged> durable = new ConcurrentLinkedQueue<>();
 
   /** The last entry that the log had at the opening. */
@@ -82,39 +82,33 @@ public final class EventualReplica implements AutoCloseable {
   /** Makes the revisions of different processes differ. */
   private final long firstRevision;
 
-  /** Accessed only by the merge task, as are the next five fields. */
+  /** Accessed only by the merge task, as is the next field. */
   private final List<Logged> unmerged = new ArrayList<>();
 
   private long merged;
-  private long sweptNanos;
-  private long syncedNanos;
-  private long markedPurged;
-  private long markedShared;
 
-  private volatile boolean isSyncing;
-  private volatile long synced;
-  private volatile long maintainedNanos;
+  /** The last log entry that the engine has durably. */
+  volatile long synced;
+
   private volatile IntPredicate dropped = keyspace -> false;
   private volatile Configuration configuration = Configuration.NONE;
   private volatile boolean lacksRoom;
-  private volatile @Nullable KvException damage;
-
-  /** Whether damage has stopped the merges. */
-  private volatile boolean isParked;
 
   private volatile boolean isRefilling;
   private volatile boolean isObsolete;
-  private volatile boolean isDigestSuspect;
   private volatile boolean retired;
   private volatile boolean closing;
 
   private EventualReplica(
-      GroupSpec spec, GroupParts parts, Stamps stamps, ReplicaFiles files, StorageEngine engine) {
+      GroupSpec spec,
+      GroupParts parts,
+      Stamps stamps,
+      ReplicaDirectory files,
+      StorageEngine engine) {
     this.spec = spec;
     this.parts = parts;
     this.stamps = stamps;
     this.files = files;
-    this.horizon = new PurgeHorizon(stamps);
     this.unshared = new UnsharedWrites(stamps);
     this.firstRevision = parts.platform().random().nextLong() >>> 2;
     this.pending = new PendingWrites(parts.heap(), parts.memory().merging());
@@ -126,10 +120,10 @@ public final class EventualReplica implements AutoCloseable {
     this.canReadInline = engine.capabilities().contains(Capability.MAPPED_READS);
     this.maxBatchBytes = engine.limits().batchBytes();
     this.merged = log.firstIndex() - 1;
-    this.lastReplayed = log.lastIndex();
-    this.isRefilling = files.hasPredecessors();
     this.synced = log.state().snapshot().index();
-    this.syncedNanos = parts.platform().clock().nanos();
+    this.lastReplayed = log.lastIndex();
+    this.isRefilling = !files.predecessors().isEmpty();
+    this.upkeep = new Upkeep(this, store, parts, stamps);
   }
 
   /**
@@ -138,7 +132,7 @@ public final class EventualReplica implements AutoCloseable {
    * @throws KvException if the engine cannot be opened, or DAMAGED if it has lost durable writes
    */
   public static EventualReplica open(GroupSpec spec, GroupParts parts, Stamps stamps) {
-    ReplicaFiles files = ReplicaFiles.open(parts, spec.number());
+    ReplicaDirectory files = parts.openDirectory(spec.number());
     StorageEngine engine = parts.opener().open(files.engine());
     try {
       EventualReplica replica = new EventualReplica(spec, parts, stamps, files, engine);
@@ -162,15 +156,13 @@ public final class EventualReplica implements AutoCloseable {
     }
     log.checkNoDataLost(store.position());
     new StoredGroup(log).saveIdentity(spec.self(), true);
-    markedPurged = store.purgedUntil();
-    markedShared = store.sharedUntil();
     if (store.isOfEarlierRelease()) {
       store.recordPurged(stamps.purgedByEarlierRelease(store.latest() + 1));
     }
     lacksRoom = !tryToMerge();
     stamps.observe(Math.max(store.latest(), store.purgedUntil()));
     // Without a record, older writes count as shared, so that they cannot undo a delete.
-    unshared.addLost(markedShared == 0 ? UnsharedWrites.NONE : markedShared);
+    unshared.addLost(store.sharedUntil() == 0 ? UnsharedWrites.NONE : store.sharedUntil());
   }
 
   private void replay() {
@@ -260,7 +252,7 @@ public final class EventualReplica implements AutoCloseable {
   }
 
   PurgeHorizon horizon() {
-    return horizon;
+    return upkeep.horizon;
   }
 
   /**
@@ -286,7 +278,7 @@ public final class EventualReplica implements AutoCloseable {
       return refused(ErrorCode.UNAVAILABLE, "the replica is closed");
     } else if (retired) {
       return refused(ErrorCode.UNAVAILABLE, RETIRED);
-    } else if (isParked) {
+    } else if (isParked()) {
       return refused(ErrorCode.UNAVAILABLE, "the replica on this node is damaged");
     } else if (lacksRoom || !parts.diskSpace().hasRoom(bytes + pending.bytes())) {
       return refused(
@@ -302,7 +294,7 @@ public final class EventualReplica implements AutoCloseable {
     PendingWrites.Write write = pending.add(cells, bytes);
     if (write == null) {
       return refused(ErrorCode.OVERLOADED, "too many writes are queued on this node; retry later");
-    } else if (closing || isParked) {
+    } else if (closing || isParked()) {
       pending.fail(closed());
     }
     logging.run();
@@ -383,35 +375,35 @@ public final class EventualReplica implements AutoCloseable {
 
   /** Returns the damage that no single write can repair, or null. */
   public @Nullable KvException damage() {
-    return damage;
+    return damage.cause();
   }
 
   /** Records a failure of the engine as {@link #damage}, if it is that. Returns whether it is. */
   public boolean record(KvException failure) {
     if (!TableReader.isUnreadable(failure)) {
       return false;
-    } else if (damage == null && !closing) {
+    } else if (damage() == null && !closing) {
       LOG.log(
           System.Logger.Level.WARNING,
           "the replica of eventual group %s is damaged, and is rebuilt once the other replicas allow it"
               .formatted(group()),
           failure);
-      damage = failure;
+      damage.recordRead(failure);
     }
     return true;
   }
 
   /** Forgets damage that a complete scrub no longer finds, because its entries were replaced. */
   public void forgetDamage() {
-    if (damage != null && !isParked) {
-      damage = null;
+    if (damage() != null && !isParked()) {
+      damage.forgetIfUnchanged(damage());
       rebuildDigest();
     }
   }
 
   /** Returns whether damage keeps the replica from storing any write. */
   boolean isParked() {
-    return isParked;
+    return damage.isParked();
   }
 
   /**
@@ -426,7 +418,7 @@ public final class EventualReplica implements AutoCloseable {
     isRefilling = false;
   }
 
-  ReplicaFiles files() {
+  ReplicaDirectory files() {
     return files;
   }
 
@@ -472,14 +464,16 @@ public final class EventualReplica implements AutoCloseable {
 
   /** Makes the durable writes visible by merging them into the engine, on an apply thread. */
   private void merge() {
-    if (closing || isParked) {
+    if (closing || isParked()) {
       durable.clear();
       return;
     }
     try {
       lacksRoom = !tryToMerge();
       // Dropping a keyspace or deleting expired entries may be what makes room.
-      maintain();
+      if (upkeep.run(merged, dropped, lacksRoom)) {
+        merging.run();
+      }
     } catch (KvException e) {
       // A failed write, unlike a failed read, means that the device is unusable.
       onFailure(e, e.outcome() == Outcome.NOT_APPLIED);
@@ -532,14 +526,14 @@ public final class EventualReplica implements AutoCloseable {
     unmerged.clear();
   }
 
-  private void onFailure(KvException failure, boolean mayBeRead) {
+  void onFailure(KvException failure, boolean mayBeRead) {
     if (failure.code() == ErrorCode.NO_SPACE) {
       // The next tick retries.
       lacksRoom = true;
-    } else if ((failure.code() == ErrorCode.DAMAGED || mayBeRead || damage != null)
+    } else if ((failure.code() == ErrorCode.DAMAGED || mayBeRead || damage() != null)
         && record(failure)) {
       // The log keeps what is not merged for the replica's successor.
-      isParked = true;
+      damage.park(failure);
       pending.fail(closed());
     } else {
       fail(failure);
@@ -547,85 +541,15 @@ public final class EventualReplica implements AutoCloseable {
   }
 
   /** Reports a fatal error, unless the replica is closing: the next start then replays the log. */
-  private void fail(Throwable why) {
+  void fail(Throwable why) {
     if (!closing) {
       closing = true;
       parts.listener().failed(why);
     }
   }
 
-  /** Purges tombstones and dropped keyspaces, and syncs the engine to allow log truncation. */
-  private void maintain() {
-    long now = parts.platform().clock().nanos();
-    maintainedNanos = now;
-    if (isDigestSuspect) {
-      isDigestSuspect = false;
-      store.rebuildDigest();
-    }
-    if (now - sweptNanos >= SWEEP_INTERVAL.toNanos() || store.needsSweep()) {
-      sweptNanos = now;
-      if (sweep()) {
-        sweptNanos = now - SWEEP_INTERVAL.toNanos();
-        merging.run();
-      }
-    }
-    boolean isDue = now - syncedNanos >= parts.replica().syncInterval().toNanos();
-    if (isDue && !isSyncing) {
-      syncedNanos = now;
-      long index = merged;
-      long purged = store.purgedUntil();
-      long shared = unshared.oldest();
-      if (index > synced || purged != markedPurged || shared != markedShared) {
-        store.recordShared(shared);
-        store.mark(index);
-        markedPurged = purged;
-        markedShared = shared;
-        isSyncing = true;
-        parts.platform().scheduler().execute(() -> sync(index));
-      }
-    }
-  }
-
-  /** Returns whether more work is due. Damage ends the sweep, but need not keep writes out. */
-  private boolean sweep() {
-    try {
-      store.drop(dropped);
-      boolean hasMore = store.sweep(stamps.wall());
-      Fullness own = parts.admission().own();
-      boolean isFull = isFull();
-      boolean isLow = isFull || (own != null && (own.memory().isLow() || own.disk().isLow()));
-      long before = horizon.advance(store.lateDeletions(), isLow);
-      // A write that waits for room may be older than a tombstone, which must then supersede it.
-      return (!lacksRoom && store.purge(before, isFull)) || hasMore;
-    } catch (KvException e) {
-      if (e.outcome() != Outcome.NOT_APPLIED || !record(e)) {
-        throw e;
-      }
-      return false;
-    }
-  }
-
-  private void sync(long index) {
-    try {
-      engine.sync();
-    } catch (KvException e) {
-      onFailure(e, false);
-      isSyncing = false;
-      return;
-    } catch (RuntimeException | Error e) {
-      fail(e);
-      return;
-    }
-    try {
-      release(index);
-    } catch (RuntimeException | Error e) {
-      fail(e);
-    }
-    isSyncing = false;
-  }
-
   /** Releases log entries, unless the replica is closed and a successor may be replaying them. */
-  private synchronized void release(long index) {
+  synchronized void release(long index) {
     if (index > synced && !closing) {
       log.saveSnapshotMetadata(new SnapshotMetadata(index, TERM, Bytes.EMPTY, List.of()));
       log.appliedDurably(index);
@@ -638,13 +562,12 @@ public final class EventualReplica implements AutoCloseable {
    * omits damaged entries, so anti-entropy fetches them again.
    */
   public void rebuildDigest() {
-    isDigestSuspect = true;
+    upkeep.isDigestSuspect = true;
   }
 
   /** Triggers the periodic work if it is due. Should be called on each tick of the node. */
   public void tick() {
-    if (lacksRoom
-        || parts.platform().clock().nanos() - maintainedNanos >= MAINTENANCE_INTERVAL.toNanos()) {
+    if (lacksRoom || upkeep.isDue()) {
       merging.run();
     }
   }
@@ -664,7 +587,7 @@ public final class EventualReplica implements AutoCloseable {
       engine.close();
     } catch (KvException e) {
       // The log still has the writes that a damaged engine cannot sync.
-      if (damage == null && e.code() != ErrorCode.DAMAGED) {
+      if (damage() == null && e.code() != ErrorCode.DAMAGED) {
         throw e;
       }
       LOG.log(System.Logger.Level.DEBUG, "closing a damaged engine failed", e);

@@ -12,15 +12,13 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.ClockRecord;
 import dev.quoin.kv.core.state.ContentPages;
-import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Damage;
-import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 
 /** Reads what is intact in the damaged engine of an eventual replica. Not thread-safe. */
 final class ReadableCells {
@@ -54,54 +52,31 @@ final class ReadableCells {
     }
   }
 
-  /**
-   * Reads an engine that was opened for salvage, which allows only one whole scan of each table.
-   */
-  void readSalvaged(StorageEngine engine) {
-    read(engine, (table, visitor) -> scan(engine, table, visitor));
-    try {
-      engine.verify();
-    } catch (KvException e) {
-      lost(e);
-    }
-  }
-
-  /** Reads an engine that cannot salvage but still opens, skipping the unreadable ranges. */
-  void readOpen(StorageEngine engine) {
-    TableReader reader = TableReader.of(engine).reporting(range -> lost(range.cause()));
-    read(
-        engine,
-        (table, visitor) -> {
-          var unused =
-              reader.read(
-                  engine.table(table),
-                  null,
-                  row -> {
-                    visit(visitor, row::key, row::stored);
-                    return true;
-                  });
-        });
-  }
-
   /** Returns whether writes that no peer has may be among those that were not passed on. */
   boolean mayHaveLostUnshared() {
     return (losses > 0 && sharedUntil != UnsharedWrites.NONE)
         || (latestUnnamed != 0 && latestUnnamed >= sharedUntil);
   }
 
-  private void read(StorageEngine engine, BiConsumer<String, BiConsumer<Bytes, Bytes>> scan) {
+  /**
+   * Reads all tables. An engine that {@code isSalvaged} reports the rest of its damage at the end.
+   */
+  void read(StorageEngine engine, boolean isSalvaged) {
     for (String table : engine.tableNames()) {
       if (table.equals(MetaRecord.TABLE) || table.startsWith(UNNAMED_TABLE)) {
-        scan.accept(table, this::examine);
+        scan(engine, table, this::examine);
       }
     }
     for (String table : engine.tableNames()) {
       if (StoreLayout.isKeyspace(table) && StoreLayout.keyspace(table) != ExpiryIndex.KEYSPACE) {
         int keyspace = StoreLayout.keyspace(table);
-        scan.accept(table, (key, stored) -> add(new Cell(keyspace, key, stored)));
+        scan(engine, table, (key, stored) -> add(new Cell(keyspace, key, stored)));
       }
     }
     flush();
+    if (isSalvaged) {
+      unlessLost(engine::verify);
+    }
   }
 
   private void examine(Bytes key, Bytes stored) {
@@ -114,7 +89,6 @@ final class ReadableCells {
   }
 
   private void add(Cell cell) {
-    cell.header();
     page.add(ContentPages.detached(cell));
     pageBytes += cell.key().length() + cell.stored().length();
   }
@@ -127,38 +101,24 @@ final class ReadableCells {
   }
 
   private void scan(StorageEngine engine, String table, BiConsumer<Bytes, Bytes> visitor) {
-    Cursor cursor;
-    try {
-      cursor = engine.scan(engine.table(table), ScanRange.all());
-    } catch (KvException e) {
-      lost(e);
-      return;
-    }
-    try (cursor) {
-      while (advance(cursor)) {
-        visit(visitor, cursor::key, cursor::value);
-      }
-    }
+    Predicate<TableReader.Row> rows =
+        row -> {
+          unlessLost(() -> visitor.accept(row.key(), row.stored()));
+          if (pageBytes >= HandoffTarget.PAGE_BYTES) {
+            flush();
+          }
+          return true;
+        };
+    TableReader.of(engine)
+        .reporting(range -> lost(range.cause()))
+        .read(engine.table(table), null, rows);
   }
 
-  /** Visits one record. The visitor throws DAMAGED for a corrupt one. */
-  private void visit(BiConsumer<Bytes, Bytes> visitor, Supplier<Bytes> key, Supplier<Bytes> value) {
+  private void unlessLost(Runnable read) {
     try {
-      visitor.accept(key.get(), value.get());
+      read.run();
     } catch (KvException e) {
       lost(e);
-    }
-    if (pageBytes >= HandoffTarget.PAGE_BYTES) {
-      flush();
-    }
-  }
-
-  private boolean advance(Cursor cursor) {
-    try {
-      return cursor.next();
-    } catch (KvException e) {
-      lost(e);
-      return false;
     }
   }
 

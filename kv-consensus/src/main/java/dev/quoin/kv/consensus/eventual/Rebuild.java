@@ -6,6 +6,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupSpec;
 import dev.quoin.kv.consensus.log.StoredGroup;
+import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.spi.internal.Futures;
@@ -196,7 +197,7 @@ public final class Rebuild {
 
   private void openAfterMakingRoom(Members members) {
     if (servesWithoutThisReplica(members)) {
-      ReplicaFiles.open(context.parts(), group).deletePredecessors(false);
+      context.parts().openDirectory(group).deletePredecessors(false);
     }
     reopen(null);
   }
@@ -235,7 +236,7 @@ public final class Rebuild {
         context.host().withdraw(group);
         damaged.closeForSuccessor();
       }
-      ReplicaFiles files = ReplicaFiles.open(context.parts(), group);
+      ReplicaDirectory files = context.parts().openDirectory(group);
       boolean isHandedOver = handOver(files.engine(), target);
       Path aside = files.setEngineAside(!isHandedOver);
       if (!isHandedOver) {
@@ -293,11 +294,7 @@ public final class Rebuild {
       return e.code() == ErrorCode.NOT_FOUND;
     }
     try (StorageEngine opened = engine) {
-      if (isSalvaged) {
-        cells.readSalvaged(opened);
-      } else {
-        cells.readOpen(opened);
-      }
+      cells.read(opened, isSalvaged);
     }
     return !cells.mayHaveLostUnshared();
   }

@@ -5,6 +5,7 @@ import dev.quoin.kv.consensus.peer.GroupPeers;
 import dev.quoin.kv.consensus.replica.ReplicaListener;
 import dev.quoin.kv.consensus.replica.ReplicaMemory;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
+import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.consensus.space.Admission;
@@ -55,4 +56,9 @@ public record GroupParts(
     int snapshotEvery,
     ReplicaOptions replica,
     ReplicaListener listener,
-    IntSupplier featureLevel) {}
+    IntSupplier featureLevel) {
+  /** Opens or creates the directory of a group's replica. */
+  public ReplicaDirectory openDirectory(long group) {
+    return ReplicaDirectory.open(platform.files(), directory.resolve(Long.toString(group)));
+  }
+}

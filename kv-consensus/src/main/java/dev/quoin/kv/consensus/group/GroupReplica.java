@@ -124,9 +124,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
    *     damage
    */
   public static GroupReplica open(GroupSpec spec, GroupParts parts, LeadershipListener leadership) {
-    ReplicaDirectory replicaDir =
-        ReplicaDirectory.open(
-            parts.platform().files(), parts.directory().resolve(Long.toString(spec.number())));
+    ReplicaDirectory replicaDir = parts.openDirectory(spec.number());
     ReplicaEngine engine = new ReplicaEngine(replicaDir, parts.opener());
     boolean opened = false;
     try {

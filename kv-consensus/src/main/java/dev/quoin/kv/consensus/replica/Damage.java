@@ -7,17 +7,23 @@ import dev.quoin.kv.core.entry.TableReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica knows about corruption in its engine, from its discovery until a snapshot replaces
- * the engine. A replica that cannot apply the next entry is <em>parked</em> until then, whether or
- * not there is another one to copy from. Its log is intact, so it still votes and acknowledges
- * entries. Thread-safe.
+ * What a replica of either kind of pool knows about corruption in its engine, from its discovery
+ * until a copy replaces the engine. A replica that cannot apply the next entry is <em>parked</em>
+ * until then, whether or not there is another one to copy from. Its log is intact, so a Raft
+ * replica still votes and acknowledges entries. Thread-safe.
  */
 public final class Damage {
+  /** What the replica can still do. It only gets worse, until the engine is replaced. */
+  private enum State {
+    APPLYING,
+    PARKED,
+    UNUSABLE
+  }
+
+  private volatile State state = State.APPLYING;
   private volatile @Nullable KvException cause;
   private volatile boolean hasHealthyPeer;
-  private volatile boolean isParked;
   private volatile boolean isRepairing;
-  private volatile boolean isTotal;
 
   /** Returns the latest corruption that was found, or null if the engine is intact. */
   public @Nullable KvException cause() {
@@ -55,42 +61,41 @@ public final class Damage {
    */
   @SuppressWarnings("ReferenceEquality") // Every later failure is another object.
   public void forgetIfUnchanged(@Nullable KvException before) {
-    if (cause == before && !isParked) {
+    if (cause == before && !isParked()) {
       cause = null;
     }
   }
 
   /** Records that the replica cannot apply entries. */
-  void park(KvException why) {
-    isParked = true;
+  public synchronized void park(KvException why) {
+    state = isTotal() ? State.UNUSABLE : State.PARKED;
     cause = why;
   }
 
   /** Returns whether the replica applies nothing until its engine is replaced. */
   public boolean isParked() {
-    return isParked;
+    return state != State.APPLYING;
   }
 
   /** Records that none of the data may be used. */
-  void recordTotal(KvException why) {
-    isTotal = true;
-    park(why);
+  synchronized void recordTotal(KvException why) {
+    state = State.UNUSABLE;
+    cause = why;
   }
 
   /**
    * Returns whether none of the data may be read or copied, even if no other replica is healthy.
    */
   public boolean isTotal() {
-    return isTotal;
+    return state == State.UNUSABLE;
   }
 
   boolean pausesApplying() {
-    return isParked || (isRepairing && cause != null);
+    return isParked() || (isRepairing && cause != null);
   }
 
-  void clear() {
-    isTotal = false;
-    isParked = false;
+  synchronized void clear() {
+    state = State.APPLYING;
     cause = null;
   }
 

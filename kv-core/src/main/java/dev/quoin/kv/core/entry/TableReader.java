@@ -130,15 +130,7 @@ public final class TableReader {
    *     precede the damage, unless the reader is {@link #reporting}
    */
   public @Nullable Bytes read(Table table, @Nullable Bytes from, Predicate<Row> page) {
-    Bytes next = null;
-    try {
-      next = scan(table, from == null || from.isEmpty() ? null : from, page);
-    } catch (KvException e) {
-      // A table that was created after a snapshot is empty in it.
-      if (e.code() != ErrorCode.NOT_FOUND) {
-        throw e;
-      }
-    }
+    Bytes next = scan(table, from == null || from.isEmpty() ? null : from, page);
     checkNotDropped(engine, table);
     return next;
   }
@@ -168,6 +160,9 @@ public final class TableReader {
               return null;
             }
           } catch (KvException e) {
+            if (e.code() == ErrorCode.NOT_FOUND) {
+              return null; // a table that was created after a snapshot is empty in it
+            }
             failure = skipped(e);
             continue;
           }

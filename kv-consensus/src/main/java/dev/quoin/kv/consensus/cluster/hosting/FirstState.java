@@ -46,8 +46,8 @@ record FirstState(GroupParts parts, NodeId self, CatalogState state) {
   }
 
   private long startChild(Split split, long group) {
-    directory(group).destroy();
-    try (StorageEngine engine = parts.opener().open(directory(group).engine())) {
+    parts.openDirectory(group).destroy();
+    try (StorageEngine engine = parts.opener().open(parts.openDirectory(group).engine())) {
       KeyspaceStateMachine.initializeChild(engine, split.baseIndex());
     }
     return split.baseIndex();
@@ -65,17 +65,18 @@ record FirstState(GroupParts parts, NodeId self, CatalogState state) {
     for (; lost != null && !hasData(lost); gaps++) {
       lost = recoveries.get(lost);
     }
-    if (stored.identity() == null || !parts.platform().files().exists(directory(group).engine())) {
-      directory(group).destroy();
+    if (stored.identity() == null
+        || !parts.platform().files().exists(parts.openDirectory(group).engine())) {
+      parts.openDirectory(group).destroy();
       if (lost != null) {
         applyWholeLog(lost);
         // From now on the engine is this group's, and a restart leaves its directory alone.
         stored.saveIdentity(self, true);
         parts.log().sync();
-        directory(lost).moveEngineTo(directory(group));
+        parts.openDirectory(lost).moveEngineTo(parts.openDirectory(group));
       }
     }
-    try (StorageEngine engine = parts.opener().open(directory(group).engine())) {
+    try (StorageEngine engine = parts.opener().open(parts.openDirectory(group).engine())) {
       KeyspaceStateMachine machine =
           KeyspaceStateMachine.open(engine, StoreLayout.unlogged(engine));
       // Clients may hold versions that only the lost replicas had, and conditions on those must
@@ -95,7 +96,7 @@ record FirstState(GroupParts parts, NodeId self, CatalogState state) {
 
   /** Applies uncommitted entries too, because any of them may have been acknowledged. */
   private void applyWholeLog(long lost) {
-    ReplicaDirectory directory = directory(lost);
+    ReplicaDirectory directory = parts.openDirectory(lost);
     if (directory.isMarkedAsDiffering()) {
       throw ReplicaDirectory.difference();
     }
@@ -113,10 +114,5 @@ record FirstState(GroupParts parts, NodeId self, CatalogState state) {
     long gaps = GAPS_OF_RESTORES + 3L * (lineage.splits().size() + lineage.recoveries().size());
     return gaps * Lineage.INDEX_GAP
         + Math.floorMod(parts.platform().random().nextLong(), Lineage.INDEX_GAP);
-  }
-
-  private ReplicaDirectory directory(long group) {
-    return ReplicaDirectory.open(
-        parts.platform().files(), parts.directory().resolve(Long.toString(group)));
   }
 }

@@ -350,14 +350,9 @@ public final class HostedGroups implements AutoCloseable {
       parts.log().forget(group);
       // Sync first, or a restart could find the group in the log without its engine.
       parts.log().sync();
-      directory(group).destroy();
+      parts.openDirectory(group).destroy();
     }
     retired.remove(group);
-  }
-
-  private ReplicaDirectory directory(long group) {
-    return ReplicaDirectory.open(
-        parts.platform().files(), parts.directory().resolve(Long.toString(group)));
   }
 
   /** Returns whether any group has work beyond puts and deletes, or is not in its steady state. */

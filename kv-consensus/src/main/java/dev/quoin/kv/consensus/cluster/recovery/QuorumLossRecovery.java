@@ -12,7 +12,6 @@ import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
 import dev.quoin.kv.consensus.cluster.recovery.ShardSalvage.Copy;
 import dev.quoin.kv.consensus.cluster.recovery.ShardSalvage.Loss;
 import dev.quoin.kv.consensus.eventual.CellCodec;
-import dev.quoin.kv.consensus.eventual.ReplicaFiles;
 import dev.quoin.kv.consensus.group.GroupLogView;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SharedLog;
@@ -284,8 +283,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
         }
         lost.addAll(readable.losses());
         new GroupLogView(disk.log().group(group)).checkFollows(own.position());
-        if (ReplicaFiles.open(storage.platform().files(), disk.directory().groups(), group)
-            .hasPredecessors()) {
+        if (!disk.directory().replica(group).predecessors().isEmpty()) {
           lost.add(Loss.unknown("a damaged replica was still being refilled"));
         } else {
           hasIntact |= readable.losses().isEmpty();

@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   engine-N+1    a snapshot that is being received
  *   engine-blank  an empty stand-in for an active engine that does not open
  *   snapshot-M    a checkpoint that is being sent
+ *   damaged-M     a predecessor of an eventual replica's engine, which marks that as incomplete
  * </pre>
  *
  * A received snapshot becomes active atomically in {@link #adopt}, so a partial one is never
@@ -41,7 +43,7 @@ public final class ReplicaDirectory {
   private static final String ENGINE = "engine-";
   private static final String SNAPSHOT = "snapshot-";
   private static final String DELETED_SUFFIX = ".gone";
-  private static final String KEPT = "kept";
+  private static final String DAMAGED = "damaged-";
   private static final Pattern NUMBERED_ENGINE = Pattern.compile(ENGINE + "([0-9]{1,18})");
   private static final System.Logger LOG = System.getLogger(ReplicaDirectory.class.getName());
 
@@ -185,18 +187,81 @@ public final class ReplicaDirectory {
     if (!provenance.isDisputed() || marks(engine).differs()) {
       return null;
     }
-    Path folder = root.toAbsolutePath().resolve("../..").normalize().resolve(KEPT);
-    String name = "group-" + root.getFileName() + "-";
+
     if (provenance.copyOf() != null) {
       // Its origin may be gone. One copy of each is enough, however often the replica is replaced.
-      Path copy = folder.resolve(name + "copy-of-" + provenance.copyOf());
+      Path copy = keptFolder().resolve(keptPrefix() + "copy-of-" + provenance.copyOf());
       return files.exists(copy) ? null : copy;
     }
+    return unused(keptFolder(), keptPrefix());
+  }
+
+  private Path keptFolder() {
+    return root.toAbsolutePath().resolve("../..").normalize().resolve("kept");
+  }
+
+  private String keptPrefix() {
+    return "group-" + root.getFileName() + "-";
+  }
+
+  private Path unused(Path folder, String prefix) {
     int suffix = 1;
-    while (files.exists(folder.resolve(name + suffix))) {
+    while (files.exists(folder.resolve(prefix + suffix))) {
       suffix++;
     }
-    return folder.resolve(name + suffix);
+    return folder.resolve(prefix + suffix);
+  }
+
+  /** Returns the damaged engines that the active one replaces, while it is being refilled. */
+  public List<Path> predecessors() {
+    return list(root, DAMAGED);
+  }
+
+  private List<Path> list(Path folder, String prefix) {
+    try {
+      return files.list(folder).stream()
+          .filter(path -> path.getFileName().toString().startsWith(prefix))
+          .toList();
+    } catch (IOException e) {
+      throw failed(folder, e);
+    }
+  }
+
+  /**
+   * Durably makes the closed engine a predecessor, and returns its new directory. If it {@code
+   * isKept}, only a mark stays here.
+   */
+  public Path setEngineAside(boolean isKept) {
+    try {
+      Path aside = unused(root, DAMAGED);
+      if (isKept) {
+        files.createDirectories(aside);
+        files.syncDirectory(root);
+        aside = unused(keptFolder(), keptPrefix());
+      }
+      files.createDirectories(engine());
+      move(engine(), aside);
+      return aside;
+    } catch (IOException e) {
+      throw failed(root, e);
+    }
+  }
+
+  /** Deletes the predecessors' files. Unless {@code isRefilled}, the mark remains. */
+  public void deletePredecessors(boolean isRefilled) {
+    try {
+      for (Path predecessor : predecessors()) {
+        for (Path file : files.list(predecessor)) {
+          files.delete(file);
+        }
+        if (isRefilled) {
+          files.delete(predecessor);
+        }
+      }
+      files.syncDirectory(root);
+    } catch (IOException e) {
+      throw failed(root, e);
+    }
   }
 
   /**
@@ -213,8 +278,10 @@ public final class ReplicaDirectory {
   }
 
   private void move(Path engine, Path target) throws IOException {
+    Path parent = Objects.requireNonNull(target.getParent());
+    files.createDirectories(parent);
     files.rename(engine, target);
-    files.syncDirectory(Objects.requireNonNull(target.getParent()));
+    files.syncDirectory(parent);
     files.syncDirectory(root);
   }
 
@@ -269,7 +336,6 @@ public final class ReplicaDirectory {
     Path directory = root.resolve(ENGINE + engine);
     Path target = files.exists(directory) ? keptPath(engine) : null;
     if (target != null) {
-      files.createDirectories(Objects.requireNonNull(target.getParent()));
 
       move(directory, target);
       LOG.log(

@@ -1,0 +1,116 @@
+package dev.quoin.kv.consensus.eventual;
+
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.consensus.group.GroupParts;
+import dev.quoin.kv.consensus.space.Fullness;
+import dev.quoin.kv.core.state.LastWriteWinsStore;
+import java.time.Duration;
+import java.util.function.IntPredicate;
+
+/** The periodic work of an {@link EventualReplica}, which runs between its merges. */
+final class Upkeep {
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration INTERVAL = Duration.ofMillis(200);
+
+  final PurgeHorizon horizon;
+  volatile boolean isDigestSuspect;
+
+  private final EventualReplica replica;
+  private final LastWriteWinsStore store;
+  private final GroupParts parts;
+  private final Stamps stamps;
+  private long sweptNanos;
+  private long syncedNanos;
+  private long markedPurged;
+  private long markedShared;
+  private volatile boolean isSyncing;
+  private volatile long maintainedNanos;
+
+  Upkeep(EventualReplica replica, LastWriteWinsStore store, GroupParts parts, Stamps stamps) {
+    this.replica = replica;
+    this.store = store;
+    this.parts = parts;
+    this.stamps = stamps;
+    this.horizon = new PurgeHorizon(stamps);
+    this.syncedNanos = parts.platform().clock().nanos();
+    this.markedPurged = store.purgedUntil();
+    this.markedShared = store.sharedUntil();
+  }
+
+  boolean isDue() {
+    return parts.platform().clock().nanos() - maintainedNanos >= INTERVAL.toNanos();
+  }
+
+  /**
+   * Purges tombstones and dropped keyspaces, and syncs the engine to allow log truncation up to
+   * {@code index}. Returns whether to run again at once.
+   */
+  boolean run(long index, IntPredicate dropped, boolean lacksRoom) {
+    long now = parts.platform().clock().nanos();
+    maintainedNanos = now;
+    if (isDigestSuspect) {
+      isDigestSuspect = false;
+      store.rebuildDigest();
+    }
+    boolean hasMore = false;
+    if (now - sweptNanos >= SWEEP_INTERVAL.toNanos() || store.needsSweep()) {
+      sweptNanos = now;
+      hasMore = sweep(dropped, lacksRoom);
+      sweptNanos -= hasMore ? SWEEP_INTERVAL.toNanos() : 0;
+    }
+    boolean isDue = now - syncedNanos >= parts.replica().syncInterval().toNanos();
+    if (isDue && !isSyncing) {
+      syncedNanos = now;
+      long purged = store.purgedUntil();
+      long shared = replica.unshared().oldest();
+      if (index > replica.synced || purged != markedPurged || shared != markedShared) {
+        store.recordShared(shared);
+        store.mark(index);
+        markedPurged = purged;
+        markedShared = shared;
+        isSyncing = true;
+        parts.platform().scheduler().execute(() -> sync(index));
+      }
+    }
+    return hasMore;
+  }
+
+  /** Returns whether more work is due. Damage ends the sweep, but need not keep writes out. */
+  private boolean sweep(IntPredicate dropped, boolean lacksRoom) {
+    try {
+      store.drop(dropped);
+      boolean hasMore = store.sweep(stamps.wall());
+      Fullness own = parts.admission().own();
+      boolean isFull = replica.isFull();
+      boolean isLow = isFull || (own != null && (own.memory().isLow() || own.disk().isLow()));
+      long before = horizon.advance(store.lateDeletions(), isLow);
+      // A write that waits for room may be older than a tombstone, which must then supersede it.
+      return (!lacksRoom && store.purge(before, isFull)) || hasMore;
+    } catch (KvException e) {
+      if (e.outcome() != Outcome.NOT_APPLIED || !replica.record(e)) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private void sync(long index) {
+    try {
+      replica.engine().sync();
+    } catch (KvException e) {
+      replica.onFailure(e, false);
+      isSyncing = false;
+      return;
+    } catch (RuntimeException | Error e) {
+      replica.fail(e);
+      return;
+    }
+    try {
+      replica.release(index);
+    } catch (RuntimeException | Error e) {
+      replica.fail(e);
+    }
+    isSyncing = false;
+  }
+}
