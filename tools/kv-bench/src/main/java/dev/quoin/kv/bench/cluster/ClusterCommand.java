@@ -7,6 +7,7 @@ import dev.quoin.kv.bench.TimingOptions;
 import dev.quoin.kv.bench.cluster.local.NodeOptions;
 import dev.quoin.kv.bench.report.Numbers;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -44,14 +45,21 @@ public final class ClusterCommand extends BenchCommand {
   @Option(
       names = "--workloads",
       split = ",",
-      description = "Workloads to run: writes, offered, single, reads or all (default: all).")
+      description =
+          "Workloads to run: writes, offered, single, reads, threads, mixed or all (default: all).")
   List<String> workloads = List.of("all");
 
   @Option(names = "--clients", description = "Number of concurrent writers (default: 500).")
   int clients = 500;
 
-  @Option(names = "--readers", description = "Number of concurrent readers (default: 256).")
+  @Option(
+      names = "--readers",
+      description =
+          "Number of concurrent readers, and of clients in the mixed workload (default: 256).")
   int readers = 256;
+
+  @Option(names = "--threads", description = "Number of blocking threads that write (default: 16).")
+  int threads = 16;
 
   @Option(
       names = "--rate",
@@ -60,6 +68,12 @@ public final class ClusterCommand extends BenchCommand {
 
   @Option(names = "--keys", description = "Number of keys (default: 10000).")
   int keys = 10_000;
+
+  @Option(
+      names = "--mixed-keys",
+      description =
+          "Number of keys in the mixed workload (default: 100 times --keys, up to a million keys or 256 MiB of values).")
+  @Nullable Integer mixedKeys;
 
   @Option(
       names = "--value-bytes",
@@ -101,6 +115,8 @@ public final class ClusterCommand extends BenchCommand {
     check(rate >= 1 && rate <= 1e6, "--rate: %s (expected: 1 to 1000000)", rate);
     checkRange("--keys", keys, 1, 10_000_000);
     checkRange("--value-bytes", valueBytes, 1, 1 << 20);
+    checkRange("--threads", threads, 1, 4_000);
+    checkRange("--mixed-keys", mixedKeys(), 1, 10_000_000);
     timing.validate(this);
     checkRange("--nodes", nodes, 1, 9);
     nodeOptions.validate(this);
@@ -119,6 +135,12 @@ public final class ClusterCommand extends BenchCommand {
     return measure(new ClusterComparison(this, loads, this::progress)::run);
   }
 
+  int mixedKeys() {
+    return mixedKeys != null
+        ? mixedKeys
+        : Math.min(100 * Math.min(keys, 10_000), (256 << 20) / valueBytes);
+  }
+
   /** Returns the label of a workload in the report. */
   String describe(Workload workload) {
     return switch (workload) {
@@ -126,6 +148,8 @@ public final class ClusterCommand extends BenchCommand {
       case OFFERED -> Numbers.count(rate) + " writes/s offered";
       case SINGLE -> "1 client writes";
       case READS -> readers + " clients read";
+      case THREADS -> threads + " threads write";
+      case MIXED -> readers + " clients read and write";
       case FSYNC -> ClusterComparison.REPLICAS + " files synced";
       case ECHO -> "1 round trip";
     };

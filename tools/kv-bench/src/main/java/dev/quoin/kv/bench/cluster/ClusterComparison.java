@@ -1,6 +1,7 @@
 package dev.quoin.kv.bench.cluster;
 
 import dev.quoin.kv.bench.cluster.local.LocalCluster;
+import dev.quoin.kv.bench.cluster.store.BlockingWriters;
 import dev.quoin.kv.bench.cluster.store.EtcdStore;
 import dev.quoin.kv.bench.cluster.store.OfferedWrites;
 import dev.quoin.kv.bench.cluster.store.QuoinStore;
@@ -88,7 +89,25 @@ final class ClusterComparison {
 
   private void compare(List<String> endpoints, Path directory, Map<String, String> header)
       throws IOException, InterruptedException {
-    Runner runner = new Runner(new Payload(options.keys, options.valueBytes, options.seed));
+    List<Workload> others = workloads.stream().filter(each -> each != Workload.MIXED).toList();
+    if (!others.isEmpty()) {
+      compare(others, options.keys, endpoints, directory, header);
+    }
+    // Last, so that its keys do not burden the other workloads.
+    if (workloads.contains(Workload.MIXED)) {
+      compare(List.of(Workload.MIXED), options.mixedKeys(), endpoints, directory, header);
+      header.put("mixed", "half reads and half writes, on " + options.mixedKeys() + " keys");
+    }
+  }
+
+  private void compare(
+      List<Workload> loads,
+      int keys,
+      List<String> endpoints,
+      Path directory,
+      Map<String, String> header)
+      throws IOException, InterruptedException {
+    Runner runner = new Runner(new Payload(keys, options.valueBytes, options.seed));
     try (ProtocolTarget echo = ProtocolTarget.echo("64m", directory.resolve("echo.log"));
         QuoinStore quoinStore = new QuoinStore(endpoints, options.clientThreads, runner.payload());
         @Nullable QuoinStore grpc =
@@ -109,15 +128,17 @@ final class ClusterComparison {
       }
       describe(header);
       for (Store store : stores) {
-        progress.accept("writing the keys to " + store);
-        runner.fill(store);
+        if (!store.equals(grpc)) {
+          progress.accept("writing the keys to " + store);
+          runner.fill(store);
+        }
       }
 
       rounds.run(
           0,
           options.timing.rounds(),
           round -> {
-            for (Workload workload : workloads) {
+            for (Workload workload : loads) {
               rounds.progress(options.describe(workload));
               for (Store store : stores) {
                 add(workload, store.toString(), measure(runner, store, workload, round));
@@ -173,6 +194,11 @@ final class ClusterComparison {
               .run(store, seconds, options.seed + round);
       case SINGLE -> runner.run(store, Operation.SET, 1, 1, warmup, seconds);
       case READS -> runner.run(store, Operation.GET, options.readers, 1, warmup, seconds);
+      case THREADS ->
+          runner.run(
+              new BlockingWriters(store), Operation.SET, options.threads, 1, warmup, seconds);
+      case MIXED ->
+          runner.run(store.halfReads(), Operation.SET, options.readers, 1, warmup, seconds);
       case FSYNC, ECHO ->
           throw new IllegalArgumentException(
               workload + " is a baseline and cannot run against a store");

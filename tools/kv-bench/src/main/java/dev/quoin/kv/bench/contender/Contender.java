@@ -56,6 +56,16 @@ public interface Contender extends AutoCloseable {
   /** Passes the key's value to the sink, and returns whether the key exists. */
   boolean get(Object key, ValueSink sink);
 
+  /**
+   * Passes the values of the keys that exist to the sink, in order. By default, each key is read at
+   * its own moment.
+   */
+  default void getAll(List<Object> keys, ValueSink sink) {
+    for (Object key : keys) {
+      var unused = get(key, sink);
+    }
+  }
+
   /** Writes all entries with the store's durability, atomically if the store supports it. */
   void batch(List<Object> keys, List<Object> values) throws IOException;
 

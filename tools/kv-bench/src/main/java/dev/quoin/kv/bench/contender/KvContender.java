@@ -10,7 +10,9 @@ import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** An engine that is used through {@code Kv}, as applications use it. */
@@ -50,6 +52,19 @@ final class KvContender extends EngineContender {
   public boolean get(Object key, ValueSink sink) {
     Optional<Entry> entry = keyspace.get((Bytes) key);
     return entry.isPresent() && pass(entry.get().value(), sink);
+  }
+
+  @Override
+  public void getAll(List<Object> keys, ValueSink sink) {
+    List<Bytes> wanted = new ArrayList<>(keys.size());
+    keys.forEach(key -> wanted.add((Bytes) key));
+    Map<Bytes, Entry> found = keyspace.getAll(wanted);
+    for (Bytes key : wanted) {
+      Entry entry = found.get(key);
+      if (entry != null) {
+        pass(entry.value(), sink);
+      }
+    }
   }
 
   @Override

@@ -50,6 +50,8 @@ record Summary(List<String> contenders, List<Line> lines) {
           new Measure("get, absent key", Row.MISS, Metric.RATE),
           new Measure("get p99 in overwrites", Row.GET_WHILE_OVERWRITING, Metric.P99),
           new Measure("scan of 20 entries", Row.SHORT_SCAN, Metric.RATE),
+          new Measure("getAll after writes", Row.GET_ALL_AFTER_WRITES, Metric.RATE),
+          new Measure("scan of 20 after writes", Row.SCAN_AFTER_WRITES, Metric.RATE),
           new Measure("scan", Row.SCAN, Metric.RATE),
           new Measure("%s%% reads, %s threads", Row.MIXED, Metric.RATE),
           new Measure("reopen after close", Row.REOPEN, Metric.SECONDS),

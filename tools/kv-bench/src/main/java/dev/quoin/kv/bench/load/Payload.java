@@ -17,7 +17,9 @@ public final class Payload {
   /** The value size in a batch, which is small so that batches are cheap to send. */
   public static final int BATCH_VALUE_BYTES = 16;
 
-  private static final int VALUES = 64;
+  /** The number of different values, which the keys take in turn. */
+  public static final int VALUES = 64;
+
   private static final int BATCHES = 256;
   private static final String LETTERS =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";

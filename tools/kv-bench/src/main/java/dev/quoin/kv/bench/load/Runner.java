@@ -74,7 +74,16 @@ public final class Runner {
     Load load = Load.filling(payload, FILLING_PIPELINE);
     List<LoadConnection> connections = open(target, FILLING_CONNECTIONS);
     try {
-      await(begin(connections, load), "writing the keys to " + target);
+      CompletableFuture<Void> filled = begin(connections, load);
+      // Many keys take long, so the timeout begins only when the writes stop succeeding.
+      do {
+        filled
+            .copy()
+            .exceptionally(failure -> null)
+            .completeOnTimeout(null, 10, TimeUnit.SECONDS)
+            .join();
+      } while (!filled.isDone() && load.drainLatencies().getTotalCount() > 0);
+      await(filled, "writing the keys to " + target);
     } finally {
       connections.forEach(LoadConnection::close);
     }

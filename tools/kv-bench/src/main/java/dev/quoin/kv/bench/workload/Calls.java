@@ -4,6 +4,7 @@ import dev.quoin.kv.bench.contender.Contender;
 import dev.quoin.kv.bench.run.Phase;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongToIntFunction;
 import java.util.function.LongUnaryOperator;
@@ -179,6 +180,35 @@ final class Calls {
     };
   }
 
+  /** Returns reads of two keys in one call. They must run in chunks of one. */
+  static Phase.Operations pairs(Contender store, Dataset data, Ledger ledger, Permutation order) {
+    return new Gets(store, data, ledger::version, 0, i -> order.at(i % data.entries())) {
+      @Override
+      public void prepare(int slot, long index) {
+        super.prepare(0, 2 * index);
+        super.prepare(1, 2 * index + 1);
+      }
+
+      @Override
+      public void run(int slot) {
+        current = 0;
+        store.getAll(List.of(keys[0], keys[1]), this);
+      }
+
+      @Override
+      public void value(byte[] array, int offset, int length) {
+        super.value(array, offset, length);
+        current++;
+      }
+
+      @Override
+      public void verify(int slot) {
+        super.verify(0);
+        super.verify(1);
+      }
+    };
+  }
+
   /** Reads of keys that were written. The results are verified after the clock has stopped. */
   static class Gets implements Phase.Operations, Contender.ValueSink {
     final Object[] keys = new Object[Phase.CHUNK];
@@ -192,7 +222,7 @@ final class Calls {
     private final LongToIntFunction expected;
     private final int newest;
     private final LongUnaryOperator order;
-    private int current;
+    int current;
 
     /**
      * Creates the reads.

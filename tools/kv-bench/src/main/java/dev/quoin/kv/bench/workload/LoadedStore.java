@@ -83,6 +83,18 @@ final class LoadedStore {
     if (plan.has(Row.OVERWRITE)) {
       overwrite();
     }
+    if (plan.has(Row.SCAN_AFTER_WRITES)) {
+      afterWrites(Row.GET_ALL_AFTER_WRITES, 2, Calls.pairs(store, data, ledger, order));
+      trial.attempt(
+          Row.SCAN_AFTER_WRITES,
+          () -> {
+            requireOrder();
+            afterWrites(
+                Row.SCAN_AFTER_WRITES,
+                SHORT_SCAN_ENTRIES,
+                Calls.shortScans(store, data, ledger, SHORT_SCAN_ENTRIES, order));
+          });
+    }
     if (plan.has(Row.DELETE)) {
       trial.step("delete");
       Phase.Totals deletes =
@@ -100,10 +112,24 @@ final class LoadedStore {
     }
   }
 
-  private void shortScans(Permutation order) throws Exception {
+  private void afterWrites(Row row, int entries, Phase.Operations reads) throws Exception {
+    trial.step(row.text());
+    Phase.Totals totals =
+        new Phase(1, 1, plan.capNanos() / 2)
+            .run(
+                operations / ReadsAfterWrites.WRITES_PER_READ,
+                t -> new ReadsAfterWrites(store, data, ledger, trial.shuffled(12), reads));
+    trial.emit(row, totals.result(1, entries * array(data.valueBytes())));
+  }
+
+  private void requireOrder() throws Trial.Skipped {
     if (!trial.kind.ordered()) {
       throw new Trial.Skipped("the store does not order its keys");
     }
+  }
+
+  private void shortScans(Permutation order) throws Exception {
+    requireOrder();
     Phase.Totals scans =
         new Phase(1, Math.max(1, trial.chunk() / SHORT_SCAN_ENTRIES), plan.capNanos() / 2)
             .run(

@@ -57,6 +57,10 @@ public enum Row {
   GET_WHILE_COMPACTING("overwrite", MAP_READ),
   /** Compaction after {@link #OVERWRITE}, run to completion. */
   SETTLE_OVERWRITTEN("overwrite", null),
+  /** Reads of two random keys at once, each after a batch of 50 overwrites, which is not timed. */
+  GET_ALL_AFTER_WRITES("after-writes", null),
+  /** Likewise, scans of 20 entries. */
+  SCAN_AFTER_WRITES("after-writes", null),
   /** Deletes of up to half of the keys, in random order. */
   DELETE("delete", null),
 

@@ -73,6 +73,7 @@ public final class StoreRun {
             Row.OVERWRITE,
             Row.REOPEN,
             Row.SHORT_SCAN,
+            Row.SCAN_AFTER_WRITES,
             Row.DELETE)
         .anyMatch(plan::has)) {
       trial.attempt(Row.RUN, this::loadedStore);

@@ -28,7 +28,7 @@ public final class Trial {
   private static final int BULK_ENTRIES = 5_000;
 
   /** The most data in a bulk write, or in the operations that a thread prepares at once. */
-  private static final int MAX_PREPARED_BYTES = 8 << 20;
+  static final int MAX_PREPARED_BYTES = 8 << 20;
 
   private static final int PROBED_ENTRIES = 10;
 

@@ -44,6 +44,8 @@ class ClusterCommandTest {
         .containsPattern("3 files synced +floor")
         .containsPattern("1 round trip +floor")
         .containsPattern("8 clients read +quoin")
+        .containsPattern("16 threads write +quoin")
+        .containsPattern("8 clients read and write +quoin")
         .contains("== ratios ==", "p50 / (one fsync + two round trips)")
         .doesNotContain("etcd");
     assertThat(json)
@@ -91,7 +93,8 @@ class ClusterCommandTest {
   void clusterBenchmarkRejectsInvalidOptions() {
     assertThat(bench.execute("--workloads=sleep")).isEqualTo(2);
     assertThat(bench.err())
-        .contains("--workloads: sleep (expected: all or some of writes, offered, single, reads)");
+        .contains(
+            "--workloads: sleep (expected: all or some of writes, offered, single, reads, threads, mixed)");
     assertThat(bench.execute("--endpoints=nowhere")).isEqualTo(2);
     assertThat(bench.execute("--etcd=nowhere")).isEqualTo(2);
     assertThat(bench.execute("--clients=0")).isEqualTo(2);

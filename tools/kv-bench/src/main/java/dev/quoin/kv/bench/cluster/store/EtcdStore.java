@@ -34,7 +34,8 @@ public final class EtcdStore extends Store implements AutoCloseable {
     this.values = new ByteSequence[payload.keyCount()];
     for (int i = 0; i < keys.length; i++) {
       keys[i] = ByteSequence.from(payload.key(i));
-      values[i] = ByteSequence.from(payload.value(i));
+      values[i] =
+          i < Payload.VALUES ? ByteSequence.from(payload.value(i)) : values[i % Payload.VALUES];
     }
     String[] addresses = endpoints.stream().map(at -> "http://" + at).toArray(String[]::new);
     for (int i = 0; i < clientCount; i++) {

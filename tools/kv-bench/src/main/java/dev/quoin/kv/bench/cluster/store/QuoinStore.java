@@ -1,6 +1,7 @@
 package dev.quoin.kv.bench.cluster.store;
 
 import dev.quoin.kv.AsyncKeyspace;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
@@ -25,6 +26,7 @@ public final class QuoinStore extends Store implements AutoCloseable {
   private final Payload payload;
   private final List<String> endpoints;
   private final KvClient client;
+  private final Keyspace blocking;
   private final AsyncKeyspace keyspace;
 
   /** Creates a client with the given number of event loop threads. It connects on first use. */
@@ -43,7 +45,8 @@ public final class QuoinStore extends Store implements AutoCloseable {
     this.endpoints = endpoints;
     this.client =
         KvClient.builder().transport(transport).endpoints(endpoints.toArray(String[]::new)).build();
-    this.keyspace = client.keyspace(Kv.DEFAULT_KEYSPACE).async();
+    this.blocking = client.keyspace(Kv.DEFAULT_KEYSPACE);
+    this.keyspace = blocking.async();
   }
 
   /** Describes the endpoints and the client for the report header. */
@@ -97,6 +100,11 @@ public final class QuoinStore extends Store implements AutoCloseable {
   @Override
   public CompletableFuture<?> call(Operation operation, int key) {
     return send(keyspace, PutOptions.ALWAYS, ReadOptions.DEFAULT, operation, key);
+  }
+
+  @Override
+  void put(int key) {
+    blocking.put(payload.keyBytes(key), payload.valueBytes(key));
   }
 
   private CompletableFuture<?> send(

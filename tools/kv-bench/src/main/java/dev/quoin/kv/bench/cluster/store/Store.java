@@ -12,6 +12,7 @@ import dev.quoin.kv.bench.run.CpuTime;
 import dev.quoin.kv.spi.internal.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,22 @@ public abstract class Store implements LoadTarget, Caller {
    *     wrong size
    */
   public abstract CompletableFuture<?> call(Operation operation, int key);
+
+  /** Writes one key and waits for the result, through the client's blocking call if it has one. */
+  void put(int key) {
+    call(Operation.SET, key).join();
+  }
+
+  /** Returns a view of this store that turns a random half of the calls into reads. */
+  public Store halfReads() {
+    return new Store(name) {
+      @Override
+      public CompletableFuture<?> call(Operation operation, int key) {
+        return Store.this.call(
+            ThreadLocalRandom.current().nextBoolean() ? Operation.GET : operation, key);
+      }
+    };
+  }
 
   @Override
   public void call(int key, Callback callback) {
@@ -76,6 +93,14 @@ public abstract class Store implements LoadTarget, Caller {
     return name;
   }
 
+  static void ended(Batches batches, @Nullable Throwable failure) {
+    if (failure == null) {
+      batches.ended(null);
+    } else {
+      PAUSE.execute(() -> batches.ended(failure.toString()));
+    }
+  }
+
   private record Client(Store store) implements LoadConnection {
     @Override
     public CompletableFuture<Void> run(Load load) {
@@ -89,14 +114,6 @@ public abstract class Store implements LoadTarget, Caller {
             store
                 .call(load.operation(), load.nextKey())
                 .whenComplete((response, failure) -> ended(batches, cause(failure)));
-      }
-    }
-
-    private static void ended(Batches batches, @Nullable Throwable failure) {
-      if (failure == null) {
-        batches.ended(null);
-      } else {
-        PAUSE.execute(() -> batches.ended(failure.toString()));
       }
     }
 
