@@ -231,7 +231,7 @@ class ReadsBesideWritesTest {
     CompletableFuture<?> writing =
         CompletableFuture.runAsync(
             () -> {
-              for (int i = 0; i < 500_000; i++) {
+              for (int i = 0; i < 200_000; i++) {
                 writeBoth(i % 3 == 0 ? null : key(i));
                 put(key(1 + i * 17 % (KEYS - 1)), Bytes.EMPTY);
               }

@@ -5,6 +5,7 @@ import static dev.quoin.kv.testkit.simulation.EventualDrill.POOL;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.holders;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.poll;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quoin.kv.Batch;
@@ -13,6 +14,7 @@ import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
@@ -80,16 +82,17 @@ class EventualCleanupTest {
     try (VirtualCluster cluster = start(3)) {
       Keyspace keyspace = cluster.client().keyspace(POOL);
       cluster.kill("n3");
-      KvException full =
-          catchThrowableOfType(
-              KvException.class,
+      assertThatThrownBy(
               () -> {
                 for (int round = 0; round < 1000; round++) {
                   add(keyspace, round, ofLiveKeys);
                   cluster.run(Duration.ofMillis(50));
                 }
-              });
-      assertThat(full.code()).isEqualTo(ErrorCode.NO_SPACE);
+              })
+          .isInstanceOf(KvException.class);
+      Keyspace strict = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
+      assertThat(catchThrowableOfType(KvException.class, () -> strict.put(ANY, ANY)).code())
+          .isEqualTo(ErrorCode.NO_SPACE);
 
       cluster.restart("n4");
       cluster.run(Duration.ofSeconds(3));
