@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.eventual.RepairState.PeerState;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.state.ContentPages;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -198,7 +199,11 @@ public final class Repair {
       fetched.remove(latest);
       sources.add(latest);
     }
-    return members.isMajority(sources) && !replica.isRefilling() ? until : 0;
+    // A write that was stamped before a session may reach the peer only after it.
+    long inFlight = HybridLogicalClock.at(stamps.timing().maxAge().toMillis());
+    return members.isMajority(sources) && !replica.isRefilling()
+        ? Math.max(0, until - inFlight)
+        : 0;
   }
 
   /** Returns whether a peer had all the writes that it has ever acknowledged when last synced. */
