@@ -11,12 +11,14 @@ import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
 import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
 import dev.quoin.kv.consensus.cluster.recovery.ShardSalvage.Copy;
 import dev.quoin.kv.consensus.cluster.recovery.ShardSalvage.Loss;
+import dev.quoin.kv.consensus.cluster.recovery.ShardSalvage.Source;
 import dev.quoin.kv.consensus.eventual.CellCodec;
 import dev.quoin.kv.consensus.group.GroupLogView;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SnapshotMetadata;
 import dev.quoin.kv.consensus.log.StoredGroup;
+import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.TableReader;
@@ -240,10 +242,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
       for (int best = 0; best < holders.size(); best++) {
         GroupLogView log = new GroupLogView(holders.get(best).log().group(source));
         try {
-          Copy copy =
-              salvage.recover(
-                  holders.stream().map(disk -> disk.directory().replica(source)).toList(),
-                  log::applyAll);
+          Copy copy = salvage.recover(sources(source, holders), log::applyAll);
           StorageEngine engine = copy.engine();
           engines.put(number, engine);
           machines.put(number, KeyspaceStateMachine.open(engine, StoreLayout.unlogged(engine)));
@@ -263,6 +262,18 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
     return List.of();
   }
 
+  /** Returns the active engines of a group, and as a last resort those that were set aside. */
+  private static List<Source> sources(long group, List<Disk> holders) {
+    List<ReplicaDirectory> replicas =
+        holders.stream().map(disk -> disk.directory().replica(group)).toList();
+    return Stream.concat(
+            replicas.stream().map(Source::activeIn),
+            replicas.stream()
+                .flatMap(replica -> replica.enginesSetAside().stream())
+                .map(Source::setAside))
+        .toList();
+  }
+
   /** Merges all readable cells. Their damage is a loss unless one replica is intact. */
   private long mergeAll(long group, List<Disk> holders, ShardSalvage salvage) {
     LastWriteWinsStore store = null;
@@ -270,16 +281,16 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
     boolean hasIntact = false;
     for (Disk disk : holders) {
       try {
-        Copy readable = salvage.recover(List.of(disk.directory().replica(group)), any -> {});
+        Copy readable =
+            salvage.recover(List.of(Source.activeIn(disk.directory().replica(group))), any -> {});
         StorageEngine copy = readable.engine();
         LastWriteWinsStore own = LastWriteWinsStore.open(copy, StoreLayout.unlogged(copy));
-        LastWriteWinsStore merged = store;
-        if (merged == null) {
+        if (store == null) {
           store = own;
           engines.put(group, copy);
         } else {
-          forEachCell(copy, cell -> merged.merge(List.of(cell)));
-          forEachCell(copy, RangeTombstone.KEYSPACE, cell -> merged.merge(List.of(cell)));
+          store.recordPurged(own.purgedUntil());
+          merge(copy, 0, store);
         }
         lost.addAll(readable.losses());
         new GroupLogView(disk.log().group(group)).checkFollows(own.position());
@@ -301,6 +312,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
       store = LastWriteWinsStore.open(empty, StoreLayout.unlogged(empty));
     }
     for (Disk disk : holders) {
+      mergeSetAside(disk.directory().replica(group), hasIntact, salvage, store);
       GroupLog log = disk.log().group(group);
       for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
         store.merge(CellCodec.decode(log.entry(index).data()));
@@ -320,6 +332,39 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
       }
     }
     return store.latest();
+  }
+
+  /**
+   * Merges the engines that a rebuild has set aside. Their writes from before the last purge may
+   * have been deleted since, and count only where the alternative is a replica that was never
+   * refilled.
+   */
+  private void mergeSetAside(
+      ReplicaDirectory replica, boolean hasIntact, ShardSalvage salvage, LastWriteWinsStore store) {
+    int needed = hasIntact ? 0 : replica.predecessors().size();
+    for (Path engine : replica.enginesSetAside()) {
+      long since = needed-- > 0 ? 0 : store.purgedUntil();
+      try {
+        merge(salvage.recover(List.of(Source.setAside(engine)), any -> {}).engine(), since, store);
+      } catch (KvException e) {
+        // The active engines decide which losses are reported.
+        if (!TableReader.isUnreadable(e)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Merges the cells of an engine that were written at or after a hybrid time. */
+  private void merge(StorageEngine engine, long since, LastWriteWinsStore store) {
+    Consumer<Cell> merge =
+        cell -> {
+          if (cell.version().index() >= since) {
+            store.merge(List.of(cell));
+          }
+        };
+    forEachCell(engine, merge);
+    forEachCell(engine, RangeTombstone.KEYSPACE, merge);
   }
 
   private void report(long group, Loss loss) {

@@ -119,11 +119,11 @@ final class ShardSalvage {
    * @param advance brings a copy of any of them to the same state, or throws DAMAGED if it cannot
    * @throws KvException DAMAGED if none of them is usable
    */
-  Copy recover(List<ReplicaDirectory> replicas, Consumer<StorageEngine> advance) {
+  Copy recover(List<Source> replicas, Consumer<StorageEngine> advance) {
     List<KvException> failures = new ArrayList<>();
     List<Copy> copies = new ArrayList<>();
-    List<ReplicaDirectory> uncopied = new ArrayList<>();
-    for (ReplicaDirectory replica : replicas) {
+    List<Source> uncopied = new ArrayList<>();
+    for (Source replica : replicas) {
       Copy copy = attempt(() -> checkpoint(replica, advance), failures);
       if (copy == null) {
         uncopied.add(replica);
@@ -133,7 +133,7 @@ final class ShardSalvage {
         copies.add(copy);
       }
     }
-    for (ReplicaDirectory replica : uncopied) {
+    for (Source replica : uncopied) {
       Stream.ofNullable(attempt(() -> readableParts(replica, advance), failures))
           .forEach(copies::add);
     }
@@ -151,8 +151,9 @@ final class ShardSalvage {
     try {
       return copy.get();
     } catch (KvException e) {
-      // The last two are from an engine that has no salvage, or finds no store to salvage.
+      // The others are from an engine that misses its marker, has no salvage, or finds no store.
       if (!TableReader.isUnreadable(e)
+          && e.code() != ErrorCode.INVALID_ARGUMENT
           && e.code() != ErrorCode.UNSUPPORTED
           && e.code() != ErrorCode.NOT_FOUND) {
         throw e;
@@ -177,21 +178,30 @@ final class ShardSalvage {
     return engine;
   }
 
-  private static List<Loss> knownLosses(ReplicaDirectory replica) {
-    List<Loss> losses = new ArrayList<>();
-    if (replica.isMarkedAsDiffering()) {
-      losses.add(Loss.unknown("the only usable replica is known to differ from the others"));
-    } else if (replica.provenance().isDisputed()) {
-      losses.add(
-          Loss.unknown(
-              "the replicas differed, and %s is used; recover from each disk alone to compare them"
-                  .formatted(replica.engine())));
+  /** The directory of an engine, and what is known to be wrong with it. */
+  record Source(Path engine, List<Loss> losses) {
+    static Source activeIn(ReplicaDirectory replica) {
+      List<Loss> losses = new ArrayList<>();
+      if (replica.isMarkedAsDiffering()) {
+        losses.add(Loss.unknown("the only usable replica is known to differ from the others"));
+      } else if (replica.provenance().isDisputed()) {
+        losses.add(
+            Loss.unknown(
+                "the replicas differed, and %s is used; recover from each disk alone to compare them"
+                    .formatted(replica.engine())));
+      }
+      return new Source(replica.engine(), losses);
     }
-    return losses;
+
+    static Source setAside(Path engine) {
+      return new Source(
+          engine,
+          List.of(Loss.unknown("%s is used, which a rebuild had set aside".formatted(engine))));
+    }
   }
 
   /** Copies the files of a replica, including any damage in them. */
-  private Copy checkpoint(ReplicaDirectory replica, Consumer<StorageEngine> advance) {
+  private Copy checkpoint(Source replica, Consumer<StorageEngine> advance) {
     Path directory = newDirectory();
     try (StorageEngine original = storage.open(replica.engine())) {
       // Without checksums, a damaged pointer would hide entries from every scan.
@@ -202,15 +212,15 @@ final class ShardSalvage {
     }
     StorageEngine engine = open(directory);
     advance.accept(engine);
-    List<Loss> losses = knownLosses(replica);
+    List<Loss> losses = new ArrayList<>(replica.losses);
     TableReader reader = TableReader.of(engine).reporting(range -> losses.add(Loss.of(range)));
     engine.tableNames().forEach(name -> reader.read(engine.table(name), null, row -> true));
     return new Copy(engine, losses);
   }
 
   /** Copies what the engine's own salvage can read, for a replica that is unusable as it is. */
-  private Copy readableParts(ReplicaDirectory replica, Consumer<StorageEngine> advance) {
-    List<Loss> losses = knownLosses(replica);
+  private Copy readableParts(Source replica, Consumer<StorageEngine> advance) {
+    List<Loss> losses = new ArrayList<>(replica.losses);
     Consumer<Damage> findings =
         damage -> {
           if (damage.effect() == Damage.Effect.LOST || damage.effect() == Damage.Effect.STALE) {

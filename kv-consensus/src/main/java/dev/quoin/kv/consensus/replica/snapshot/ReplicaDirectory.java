@@ -10,13 +10,16 @@ import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -215,6 +218,31 @@ public final class ReplicaDirectory {
   /** Returns the damaged engines that the active one replaces, while it is being refilled. */
   public List<Path> predecessors() {
     return list(root, DAMAGED);
+  }
+
+  /** Returns the engines of this group that a rebuild has set aside, the latest first. */
+  public List<Path> enginesSetAside() {
+    List<Path> kept = files.exists(keptFolder()) ? list(keptFolder(), keptPrefix()) : List.of();
+    Comparator<Path> byNumber =
+        Comparator.<Path>comparingInt(path -> path.toString().length())
+            .thenComparing(Path::toString);
+    return Stream.of(predecessors(), kept)
+        .flatMap(paths -> paths.stream().sorted(byNumber.reversed()))
+        .filter(this::hasFiles)
+        .toList();
+  }
+
+  /**
+   * Returns false for a plain file too, such as an archive that an operator has made of an engine.
+   */
+  private boolean hasFiles(Path engine) {
+    try {
+      return !files.list(engine).isEmpty();
+    } catch (NotDirectoryException e) {
+      return false;
+    } catch (IOException e) {
+      throw failed(engine, e);
+    }
   }
 
   private List<Path> list(Path folder, String prefix) {

@@ -14,9 +14,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
-import dev.quoin.kv.consensus.cluster.recovery.QuorumLossRecovery;
 import dev.quoin.kv.core.entry.MetaRecord;
-import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.ClockRecord;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -27,10 +25,8 @@ import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -218,43 +214,8 @@ class EventualAbsenceTest {
 
       for (List<String> nodes : List.of(List.of("n1", "n2", "n3"), List.of("n3", "n2", "n1"))) {
         Path copies = directory.resolve(nodes.get(0));
-        for (String node : nodes) {
-          copy(cluster.node(node).copyDisk(), Path.of("/" + node), copies.resolve(node));
-        }
-        SimulationOptions options = SimulationOptions.defaults();
-        List<Bytes> live = new ArrayList<>();
-        try (QuorumLossRecovery recovery =
-            new QuorumLossRecovery(
-                nodes.stream().map(copies::resolve).toList(),
-                Files.createDirectory(copies.resolve("scratch")),
-                Platform.system(),
-                options.log(),
-                name -> options.engine())) {
-          recovery.replay(
-              row -> {
-                if (!new Cell(row.keyspace(), row.key(), Objects.requireNonNull(row.stored()))
-                    .isTombstone()) {
-                  live.add(row.key());
-                }
-              });
-        }
-        assertThat(live).containsExactly(RECENT);
+        assertThat(RecoveredKeys.of(cluster, nodes, copies)).containsExactly(RECENT);
       }
-    }
-  }
-
-  private static void copy(CrashableFiles disk, Path from, Path to) throws IOException {
-    Files.createDirectories(to);
-    for (Path path : disk.list(from)) {
-      Path target = to.resolve(String.valueOf(path.getFileName()));
-      byte[] content;
-      try {
-        content = disk.readAll(path);
-      } catch (IOException isDirectory) {
-        copy(disk, path, target);
-        continue;
-      }
-      Files.write(target, content);
     }
   }
 

@@ -21,7 +21,9 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
+import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
 import dev.quoin.kv.spi.storage.ScanRange;
@@ -34,8 +36,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Eventual replicas whose engines have damage that no single write repairs. */
 class EventualRebuildTest {
@@ -65,6 +71,10 @@ class EventualRebuildTest {
   }
 
   private VirtualCluster start(int nodes) {
+    return start(nodes, Seeds.next("a simulated cluster"));
+  }
+
+  private VirtualCluster start(int nodes, long seed) {
     SimulationOptions options = SimulationOptions.defaults().nodes(nodes);
     options =
         options.engine(
@@ -75,7 +85,7 @@ class EventualRebuildTest {
                       engines.add(new BadBlock(engine));
                       return engines.get(engines.size() - 1);
                     }));
-    VirtualCluster cluster = EventualDrill.start(options, 1, Seeds.next("a simulated cluster"));
+    VirtualCluster cluster = EventualDrill.start(options, 1, seed);
     cluster.client().keyspace(POOL).put(SHARED, utf8(PRECIOUS), STRONG);
     cluster.run(Duration.ofSeconds(2));
     return cluster;
@@ -149,9 +159,15 @@ class EventualRebuildTest {
     }
   }
 
-  @Test
-  void strongWriteThatAFullReplicaHasMissedSurvivesTheRebuildOfBothItsHolders() {
-    try (VirtualCluster cluster = start(3)) {
+  /** With the second seed, the full replica compares its digest while the write is in flight. */
+  static LongStream seeds() {
+    return LongStream.of(Seeds.next("a simulated cluster"), 6334581723587669474L);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void strongWriteThatAFullReplicaHasMissedSurvivesTheRebuildOfBothItsHolders(long seed) {
+    try (VirtualCluster cluster = start(3, seed)) {
       Keyspace keyspace = cluster.client().keyspace(POOL);
       Bytes deleted = utf8("deleted");
       keyspace.put(deleted, deleted, STRONG);
@@ -252,6 +268,66 @@ class EventualRebuildTest {
       }
       awaitHealth(cluster);
       assertThat(cluster.contents(POOL)).containsOnlyKeys(SHARED, SOLE);
+    }
+  }
+
+  @Test
+  void recoveryReadsThePredecessorOfAReplicaThatWasNeverRefilled(@TempDir Path copies)
+      throws IOException {
+    try (VirtualCluster cluster = start(3)) {
+      for (int i = 0; i < 300; i++) {
+        cluster.client().keyspace(POOL).put(SOLE, Bytes.copyOf(new byte[1000]));
+      }
+      cluster.run(Duration.ofSeconds(5));
+      cluster.kill("n1");
+      CrashableFiles disk = cluster.node("n1").copyDisk();
+      ReplicaDirectory.open(disk, directory(cluster, "n1")).setEngineAside(false);
+      cluster.node("n1").useDisk(disk);
+
+      assertThat(RecoveredKeys.of(cluster, List.of("n1"), copies)).containsExactly(SHARED, SOLE);
+    }
+  }
+
+  @Test
+  void recoveryRevivesNoDeletedKeyFromKeptFiles(@TempDir Path copies) throws IOException {
+    try (VirtualCluster cluster = start(3)) {
+      writeAloneAndKill(cluster, "n1");
+      assertThat(cluster.node("n1").changeStored("sole")).isPositive();
+      cluster.restart("n1");
+      cluster.heal();
+      awaitHealth(cluster);
+      cluster.client().keyspace(POOL).delete(SHARED);
+      poll(
+          cluster,
+          "the tombstone to be purged",
+          () -> EventualDrill.total(cluster, EventualPoolStatus::purgedTombstones) == 3);
+      cluster.client().keyspace(POOL).put(SOLE, SOLE);
+      cluster.run(Duration.ofSeconds(3));
+      cluster.kill("n1");
+
+      assertThat(RecoveredKeys.of(cluster, List.of("n1"), copies)).containsExactly(SOLE);
+    }
+  }
+
+  @Test
+  void recoveryFallsBackOnTheKeptEngineOfARaftShard(@TempDir Path copies) throws IOException {
+    try (VirtualCluster cluster = start(3)) {
+      cluster.client().keyspace(Kv.DEFAULT_KEYSPACE).put(SOLE, SOLE);
+      cluster.run(Duration.ofSeconds(5));
+      ShardMap map = cluster.shardMap();
+      cluster.kill("n1");
+      CrashableFiles disk = cluster.node("n1").copyDisk();
+      for (ShardMap.Shard shard :
+          map.pools().get(map.keyspace(Kv.DEFAULT_KEYSPACE).pool()).shards()) {
+        ReplicaDirectory replica =
+            ReplicaDirectory.open(disk, Path.of("/n1/groups/" + shard.group()));
+        replica.setEngineAside(true);
+        disk.createDirectories(replica.engine());
+        disk.replace(replica.engine().resolve("unreadable"), new byte[100]);
+      }
+      cluster.node("n1").useDisk(disk);
+
+      assertThat(RecoveredKeys.of(cluster, List.of("n1"), copies)).containsOnly(SHARED, SOLE);
     }
   }
 }
