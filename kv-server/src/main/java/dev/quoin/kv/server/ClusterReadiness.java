@@ -17,9 +17,6 @@ import java.util.Map;
  * on it}, so that stopping the next node leaves no group without its majority. It then stays ready
  * as long as any replica has a leader and is not stalled: one group that loses its majority must
  * not take the node's other groups out of service.
- *
- * <p>Eventual pools need no majority. A node that starts without one is therefore ready for them
- * after a while, and starts over once the other nodes return.
  */
 final class ClusterReadiness {
   /**
@@ -27,9 +24,6 @@ final class ClusterReadiness {
    * orchestrator may start the next founder only once the previous one is ready.
    */
   private static final Duration FOUNDING_GRACE = Duration.ofSeconds(10);
-
-  /** Long enough to reach every node that is running, so that a rolling update still waits. */
-  private static final Duration MINORITY_GRACE = Duration.ofSeconds(15);
 
   private final Cluster cluster;
   private final boolean isFounder;
@@ -61,10 +55,7 @@ final class ClusterReadiness {
         || self.state() == CatalogState.NodeState.REMOVED) {
       return false;
     }
-    if (!startObstacles().isEmpty()) {
-      return clock.nanos() - startedNanos >= MINORITY_GRACE.toNanos()
-          && cluster.redundancy().servesOnlyEventualPools(cluster.node());
-    } else if (!servesAnyGroup(catalog, self)) {
+    if (!startObstacles().isEmpty() || !servesAnyGroup(catalog, self)) {
       return false;
     }
     hasBeenReady = true;

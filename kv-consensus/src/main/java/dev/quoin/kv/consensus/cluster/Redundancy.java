@@ -209,30 +209,6 @@ public final class Redundancy {
         && group.voters.stream().anyMatch(it -> voter(it.id, group.number).isHealthy());
   }
 
-  /**
-   * Returns whether a node has an eventual replica that can serve clients, and waits only for
-   * groups that have no majority.
-   */
-  public boolean servesOnlyEventualPools(String node) {
-    CatalogState.Node self = catalog.nodes().get(node);
-    if (self == null || !isPresent(self.id())) {
-      return false;
-    }
-    List<Long> stuck = withoutMajority();
-    Set<String> usable = catalog.usable();
-    return groups.stream()
-            .allMatch(group -> stuck.contains(group.number) || debt(self, group, usable) == null)
-        && !stuck.isEmpty()
-        && groups.stream()
-            .filter(group -> catalog.isEventual(group.number))
-            .flatMap(group -> group.voters.stream())
-            .anyMatch(
-                it ->
-                    it.id.equals(self.id())
-                        && it.health != ReplicaHealth.STALLED
-                        && it.health != ReplicaHealth.DAMAGED);
-  }
-
   /** Returns why a group has no replica to spare. */
   private String weakness(Group group) {
     if (group.healthy() == 0 && lacksLeader(group)) {

@@ -220,16 +220,13 @@ class EventualAbsenceTest {
   }
 
   @Test
-  void nodeThatRestartsAloneBecomesReadyForItsEventualPoolButNotAtOnce() {
+  void nodeThatRestartsAloneServesItsEventualPoolButStaysUnready() {
     try (VirtualCluster cluster = start(3)) {
       cluster.nodes().forEach(cluster::kill);
 
       cluster.restart("n1");
-      cluster.run(Duration.ofSeconds(10));
+      cluster.run(Duration.ofSeconds(30));
       assertThat(cluster.node("n1").isReady()).isFalse();
-      cluster.run(Duration.ofSeconds(10));
-
-      assertThat(cluster.node("n1").isReady()).isTrue();
       through(cluster, "n1").put(SOLE, SOLE);
       assertThat(through(cluster, "n1").get(SOLE)).isPresent();
     }
