@@ -26,10 +26,19 @@ public final class DeltaSorter {
   /** The memory of a sorted write with a short key. */
   private static final int BYTES_PER_WRITE = 32;
 
+  /** If cursors have passed all of so few writes, they read where the program writes. */
+  private static final int FEW_WRITES = 8;
+
+  /** This many of the following reads then merge so few writes without sorting them first. */
+  private static final int DIRECT_MERGES = 64;
+
   private final Merger merger;
   private final SegmentSet segments;
   private final Delta delta;
   private final long seed;
+
+  /** Updated without synchronization, because it affects only the speed. */
+  private int directMerges;
 
   public DeltaSorter(Merger merger, SegmentSet segments, Delta delta, long seed) {
     this.merger = merger;
@@ -54,7 +63,12 @@ public final class DeltaSorter {
 
   private boolean isWorthSorting(View view) {
     long queued = delta.published() - view.position();
-    return merger.passedWrites() < queued && queued * BYTES_PER_WRITE <= maxBytes(view);
+    boolean arePassed = merger.passedWrites() >= queued;
+    if (queued > 0 && queued <= FEW_WRITES && (arePassed || directMerges > 0)) {
+      directMerges = arePassed ? DIRECT_MERGES : directMerges - 1;
+      return false;
+    }
+    return !arePassed && queued * BYTES_PER_WRITE <= maxBytes(view);
   }
 
   private static long maxBytes(View view) {

@@ -280,7 +280,11 @@ public final class KeyRun {
   }
 
   int compare(int i, byte[] key, int from, int to) {
-    return Arrays.compareUnsigned(keys, keyStart(i), keyEnd(i), key, from, to);
+    int byHead =
+        Long.compareUnsigned(Keys.head(keys, keyStart(i), keyEnd(i)), Keys.head(key, from, to));
+    return byHead != 0
+        ? byHead
+        : Arrays.compareUnsigned(keys, keyStart(i), keyEnd(i), key, from, to);
   }
 
   /** Returns the number of distinct keys. Valid only after {@link #sort}. */

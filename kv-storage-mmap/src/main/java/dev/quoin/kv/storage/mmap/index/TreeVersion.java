@@ -55,7 +55,7 @@ public final class TreeVersion {
     }
     throw KvException.notApplied(
         ifEnded,
-        "the store has ended this snapshot, because its open snapshots need at least %s MiB more heap for old versions of the index; retry with fewer snapshots and backups at once, or raise the heap size"
+        "the store has ended this read, because its open reads need at least %s MiB more heap for old versions of the index; retry with fewer snapshots, counts and backups at once, or raise the heap size"
             .formatted((missingBytes >> 20) + 1));
   }
 

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class View {
   private final long position;
   private final Map<Integer, Node> roots;
+  private final long bytes;
   private final Keys keys;
   private final @Nullable SortedWrites sorted;
 
@@ -24,12 +25,18 @@ public final class View {
   }
 
   public View(long position, Map<Integer, Node> roots, Keys keys) {
-    this(position, roots, keys, null);
+    this(position, roots, roots.values().stream().mapToLong(Node::bytes).sum(), keys, null);
   }
 
-  private View(long position, Map<Integer, Node> roots, Keys keys, @Nullable SortedWrites sorted) {
+  private View(
+      long position,
+      Map<Integer, Node> roots,
+      long bytes,
+      Keys keys,
+      @Nullable SortedWrites sorted) {
     this.position = position;
     this.roots = roots;
+    this.bytes = bytes;
     this.keys = keys;
     this.sorted = sorted;
   }
@@ -48,22 +55,28 @@ public final class View {
 
   public View withRoot(int table, @Nullable Node root) {
     Map<Integer, Node> more = new HashMap<>(roots);
-    more.compute(table, (id, old) -> root);
-    return new View(position, more, keys, sorted);
+    Node old = root == null ? more.remove(table) : more.put(table, root);
+    long growth = (root == null ? 0 : root.bytes()) - (old == null ? 0 : old.bytes());
+    return new View(position, more, bytes + growth, keys, sorted);
   }
 
   View withPosition(long newPosition) {
-    return new View(newPosition, roots, keys, sorted == null ? null : sorted.from(newPosition));
+    return new View(
+        newPosition, roots, bytes, keys, sorted == null ? null : sorted.from(newPosition));
   }
 
   public View withSegments(@Nullable Segment[] newSegments) {
-    return new View(position, roots, new Keys(newSegments), sorted);
+    return new View(position, roots, bytes, new Keys(newSegments), sorted);
   }
 
   /** Returns a view that also has the sorted writes from {@link #end} to {@code newEnd}. */
   View withSorted(long newEnd, Map<Integer, KeyRun> runs) {
     return new View(
-        position, roots, keys, new SortedWrites(end(), newEnd, runs, sorted).balanced(position));
+        position,
+        roots,
+        bytes,
+        keys,
+        new SortedWrites(end(), newEnd, runs, sorted).balanced(position));
   }
 
   long end() {
@@ -99,10 +112,6 @@ public final class View {
   }
 
   public long bytes() {
-    long bytes = 0;
-    for (Node root : roots.values()) {
-      bytes += root.bytes();
-    }
     return bytes;
   }
 
