@@ -175,7 +175,9 @@ public abstract class Race implements Pending {
       synchronized (Race.this) {
         open--;
         // A node's answer explains more than a failure to reach the next node.
-        if (isSent || failure == null || failure.code() != cause.code()) {
+        if (isSent
+            || failure == null
+            || (failure.code() != cause.code() && failure.code() != ErrorCode.NO_SPACE)) {
           failure = Outcomes.stronger(failure, cause);
         }
         stopped |= !triesNextAfter(cause.code()) && !UnusableNodeException.hasAlternative(cause);

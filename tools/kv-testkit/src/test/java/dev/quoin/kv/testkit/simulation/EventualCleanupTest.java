@@ -89,7 +89,8 @@ class EventualCleanupTest {
                   cluster.run(Duration.ofMillis(50));
                 }
               })
-          .isInstanceOf(KvException.class);
+          .isInstanceOfSatisfying(
+              KvException.class, full -> assertThat(full.code()).isEqualTo(ErrorCode.NO_SPACE));
       Keyspace strict = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       assertThat(catchThrowableOfType(KvException.class, () -> strict.put(ANY, ANY)).code())
           .isEqualTo(ErrorCode.NO_SPACE);
