@@ -242,7 +242,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
       for (int best = 0; best < holders.size(); best++) {
         GroupLogView log = new GroupLogView(holders.get(best).log().group(source));
         try {
-          Copy copy = salvage.recover(sources(source, holders), log::applyAll);
+          Copy copy = recoverRaft(source, holders, log, salvage);
           StorageEngine engine = copy.engine();
           engines.put(number, engine);
           machines.put(number, KeyspaceStateMachine.open(engine, StoreLayout.unlogged(engine)));
@@ -262,16 +262,24 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
     return List.of();
   }
 
-  /** Returns the active engines of a group, and as a last resort those that were set aside. */
-  private static List<Source> sources(long group, List<Disk> holders) {
+  /** Recovers from the active engines of a group, or as a last resort from those set aside. */
+  private static Copy recoverRaft(
+      long group, List<Disk> holders, GroupLogView log, ShardSalvage salvage) {
     List<ReplicaDirectory> replicas =
         holders.stream().map(disk -> disk.directory().replica(group)).toList();
-    return Stream.concat(
-            replicas.stream().map(Source::activeIn),
-            replicas.stream()
-                .flatMap(replica -> replica.enginesSetAside().stream())
-                .map(Source::setAside))
-        .toList();
+    try {
+      return salvage.recover(replicas.stream().map(Source::activeIn).toList(), log::applyAll);
+    } catch (KvException e) {
+      List<Source> aside =
+          replicas.stream()
+              .flatMap(replica -> replica.enginesSetAside().stream())
+              .map(Source::setAside)
+              .toList();
+      if (e.code() != ErrorCode.DAMAGED || aside.isEmpty()) {
+        throw e;
+      }
+      return salvage.recover(aside, log::applyAll);
+    }
   }
 
   /** Merges all readable cells. Their damage is a loss unless one replica is intact. */
@@ -279,6 +287,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
     LastWriteWinsStore store = null;
     List<Loss> lost = new ArrayList<>();
     boolean hasIntact = false;
+    boolean knowsPurges = false;
     for (Disk disk : holders) {
       try {
         Copy readable =
@@ -292,6 +301,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
           store.recordPurged(own.purgedUntil());
           merge(copy, 0, store);
         }
+        knowsPurges |= own.position() > 0;
         lost.addAll(readable.losses());
         new GroupLogView(disk.log().group(group)).checkFollows(own.position());
         if (!disk.directory().replica(group).predecessors().isEmpty()) {
@@ -312,7 +322,21 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
       store = LastWriteWinsStore.open(empty, StoreLayout.unlogged(empty));
     }
     for (Disk disk : holders) {
-      mergeSetAside(disk.directory().replica(group), hasIntact, salvage, store);
+      ReplicaDirectory replica = disk.directory().replica(group);
+      // A write from before the last purge may have been deleted since. It counts only where the
+      // alternative is a replica that was never refilled.
+      int needed = hasIntact ? 0 : replica.predecessors().size();
+      for (Path engine : replica.enginesSetAside()) {
+        if (needed-- > 0) {
+          mergeSetAside(engine, 0, salvage, store);
+          lost.add(
+              Loss.unknown(
+                  engine
+                      + " is used, so keys that were deleted after it was set aside may return"));
+        } else if (knowsPurges) {
+          mergeSetAside(engine, store.purgedUntil(), salvage, store);
+        }
+      }
       GroupLog log = disk.log().group(group);
       for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
         store.merge(CellCodec.decode(log.entry(index).data()));
@@ -334,23 +358,14 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
     return store.latest();
   }
 
-  /**
-   * Merges the engines that a rebuild has set aside. Their writes from before the last purge may
-   * have been deleted since, and count only where the alternative is a replica that was never
-   * refilled.
-   */
   private void mergeSetAside(
-      ReplicaDirectory replica, boolean hasIntact, ShardSalvage salvage, LastWriteWinsStore store) {
-    int needed = hasIntact ? 0 : replica.predecessors().size();
-    for (Path engine : replica.enginesSetAside()) {
-      long since = needed-- > 0 ? 0 : store.purgedUntil();
-      try {
-        merge(salvage.recover(List.of(Source.setAside(engine)), any -> {}).engine(), since, store);
-      } catch (KvException e) {
-        // The active engines decide which losses are reported.
-        if (!TableReader.isUnreadable(e)) {
-          throw e;
-        }
+      Path engine, long since, ShardSalvage salvage, LastWriteWinsStore store) {
+    try {
+      merge(salvage.recover(List.of(Source.setAside(engine)), any -> {}).engine(), since, store);
+    } catch (KvException e) {
+      // The active engines decide which losses are reported.
+      if (!TableReader.isUnreadable(e)) {
+        throw e;
       }
     }
   }

@@ -305,7 +305,16 @@ class EventualRebuildTest {
       cluster.run(Duration.ofSeconds(3));
       cluster.kill("n1");
 
-      assertThat(RecoveredKeys.of(cluster, List.of("n1"), copies)).containsExactly(SOLE);
+      assertThat(RecoveredKeys.of(cluster, List.of("n1"), copies.resolve("intact")))
+          .containsExactly(SOLE);
+
+      CrashableFiles disk = cluster.node("n1").copyDisk();
+      for (Path file : disk.list(directory(cluster, "n1").resolve("engine-1"))) {
+        disk.replace(file, new byte[100]);
+      }
+      cluster.node("n1").useDisk(disk);
+      assertThat(RecoveredKeys.of(cluster, List.of("n1"), copies.resolve("unreadable")))
+          .doesNotContain(SHARED);
     }
   }
 
