@@ -55,14 +55,15 @@ final class PurgeHorizon {
    * Returns the hybrid time before which tombstones may be purged.
    *
    * @param late is told how far the rounds have come
-   * @param isLow whether the node is short of space, which ends the grace period and the wait for
-   *     former replicas
+   * @param isLow whether the node is short of space, which ends the grace period
+   * @param isNearlyFull whether it is about to reject writes, which also ends the wait for former
+   *     replicas. Their last writes may then undo deletes, so this comes as late as possible
    */
-  long advance(LateDeletions late, boolean isLow) {
+  long advance(LateDeletions late, boolean isLow, boolean isNearlyFull) {
     long synced = syncedUntil;
     long members = ofMembers.advance(synced);
     long all = ofAllNodes.advance(mayAwaitHandoff.getAsBoolean() ? 0 : synced);
-    long settled = isLow ? members : Math.min(members, all);
+    long settled = isNearlyFull ? members : Math.min(members, all);
     late.advance(Math.max(ofMembers.unconfirmed, ofAllNodes.unconfirmed), settled);
     return isLow ? settled : Math.min(settled, stamps.ago(stamps.timing().grace()));
   }

@@ -4,6 +4,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.space.Fullness;
+import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.core.state.LastWriteWinsStore;
 import java.time.Duration;
 import java.util.function.IntPredicate;
@@ -82,11 +83,11 @@ final class Upkeep {
       store.drop(dropped);
       boolean hasMore = store.sweep(stamps.wall());
       Fullness own = parts.admission().own();
-      boolean isFull = replica.isFull();
-      boolean isLow = isFull || (own != null && (own.memory().isLow() || own.disk().isLow()));
-      long before = horizon.advance(store.lateDeletions(), isLow);
+      boolean isNearlyFull = replica.isFull() || (own != null && !own.allows(Priority.BACKGROUND));
+      boolean isLow = isNearlyFull || (own != null && (own.memory().isLow() || own.disk().isLow()));
+      long before = horizon.advance(store.lateDeletions(), isLow, isNearlyFull);
       // A write that waits for room may be older than a tombstone, which must then supersede it.
-      return (!lacksRoom && store.purge(before, isFull)) || hasMore;
+      return (!lacksRoom && store.purge(before, isNearlyFull)) || hasMore;
     } catch (KvException e) {
       if (e.outcome() != Outcome.NOT_APPLIED || !replica.record(e)) {
         throw e;
