@@ -130,12 +130,13 @@ class ManualTest {
             "mmap engine does %s puts, %s overwrites and %s gets per second"
                 .formatted(mmap.get("put, random order"), mmap.get("overwrite"), mmap.get("get")))
         .contains(
-            "do %s writes per second for 500 concurrent clients".formatted(writes("quoin")),
-            "etcd does " + writes("etcd"));
+            "do %s writes per second for 500 concurrent clients".formatted(rate("writes", "quoin")),
+            rate("threads", "quoin") + " for 16 blocking threads",
+            "etcd does %s, %s".formatted(rate("writes", "etcd"), rate("threads", "etcd")));
   }
 
-  private static String writes(String store) throws IOException {
+  private static String rate(String workload, String store) throws IOException {
     return Numbers.count(
-        cluster().median(Map.of(Label.WORKLOAD, "writes", Label.STORE, store)).get(Metric.RATE));
+        cluster().median(Map.of(Label.WORKLOAD, workload, Label.STORE, store)).get(Metric.RATE));
   }
 }
