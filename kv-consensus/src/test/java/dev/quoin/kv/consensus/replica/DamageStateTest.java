@@ -7,28 +7,28 @@ import dev.quoin.kv.KvException;
 import org.junit.jupiter.api.Test;
 
 class DamageStateTest {
-  private static final KvException CORRUPT = KvException.notApplied(ErrorCode.DAMAGED, "corrupt");
+  private final KvException corrupt = KvException.notApplied(ErrorCode.DAMAGED, "corrupt");
 
   private final Damage damage = new Damage();
 
   @Test
   void scrubForgetsDamageThatDoesNotStopApplying() {
-    assertThat(damage.recordRead(CORRUPT)).isTrue();
+    assertThat(damage.recordRead(corrupt)).isTrue();
     assertThat(damage.isParked()).isFalse();
 
-    damage.forgetIfUnchanged(CORRUPT);
+    damage.forgetIfUnchanged(corrupt);
     assertThat(damage.cause()).isNull();
   }
 
   @Test
   void onlyANewEngineImprovesAParkedOrUnusableReplica() {
-    damage.park(CORRUPT);
-    damage.forgetIfUnchanged(CORRUPT);
-    assertThat(damage.cause()).isSameAs(CORRUPT);
+    damage.park(corrupt);
+    damage.forgetIfUnchanged(corrupt);
+    assertThat(damage.cause()).isSameAs(corrupt);
     assertThat(damage.isTotal()).isFalse();
 
-    damage.recordTotal(CORRUPT);
-    damage.park(CORRUPT);
+    damage.recordTotal(corrupt);
+    damage.park(corrupt);
     assertThat(damage.isTotal()).isTrue();
 
     damage.clear();
