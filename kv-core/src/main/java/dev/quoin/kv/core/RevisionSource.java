@@ -18,7 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Allocates the revisions of an embedded store. Revisions are counted up to a ceiling that is made
  * durable in advance, and a reopened store continues at that ceiling, so a crash cannot cause a
- * revision to be reused.
+ * revision to be reused. The hybrid time is saved with the ceiling, as a floor for the clock.
  *
  * <p>The ceiling is raised in the background when half of the reserved revisions are used, because
  * its sync also flushes all earlier writes, which can take seconds.
@@ -37,12 +37,6 @@ final class RevisionSource {
   private final ReentrantLock reserveLock = new ReentrantLock();
   private volatile long ceiling;
 
-  /**
-   * The hybrid time at which a restored or salvaged store began. A running store does not raise it,
-   * or a clock that was briefly ahead would stay ahead after a restart.
-   */
-  private final long timeFloor;
-
   RevisionSource(StorageEngine engine, Table meta, Platform platform) {
     this.engine = engine;
     this.meta = meta;
@@ -56,7 +50,6 @@ final class RevisionSource {
       ceiling = fields.getLong();
       floor = fields.getLong();
     }
-    this.timeFloor = floor;
     this.last = new AtomicLong(ceiling);
     this.time = new HybridLogicalClock(platform.clock(), floor);
   }
@@ -123,7 +116,7 @@ final class RevisionSource {
         return;
       }
       long higher = revision + RESERVED;
-      save(engine, meta, higher, timeFloor);
+      save(engine, meta, higher, time.next());
       ceiling = higher;
     } catch (KvException e) {
       if (engine.isReadOnly()) {
@@ -136,7 +129,7 @@ final class RevisionSource {
     }
   }
 
-  /** Durably saves a ceiling, and the hybrid time below which the clock never starts. */
+  /** Durably saves a ceiling and a hybrid time. */
   static void save(StorageEngine engine, Table meta, long ceiling, long time) {
     ByteBuffer fields = ByteBuffer.allocate(2 * Long.BYTES).putLong(ceiling).putLong(time);
     engine.put(meta, KEY, MetaRecord.seal(KEY, fields), StoreLayout.strongest(engine));

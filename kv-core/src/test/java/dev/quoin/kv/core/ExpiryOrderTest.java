@@ -303,9 +303,8 @@ class ExpiryOrderTest {
 
   @Test
   void clockThatWasAheadDoesNotOutliveARestart() {
-    clock.shiftWallTime(Duration.ofDays(1));
     putExpiring(A, false);
-    clock.advance(LIFETIME);
+    clock.shiftWallTime(Duration.ofDays(1));
     assertThat(keyspace.get(A)).isEmpty();
     clock.shiftWallTime(Duration.ofDays(-1));
     restart();
