@@ -92,7 +92,9 @@ final class CrowdClient extends ClientLoop {
       if (before == null || calls++ == CALLS_PER_KEY) {
         done.complete(true);
       } else if (random.nextInt(3) == 0) {
-        ReadOptions options = random.nextInt(3) == 0 ? ownWrites : ReadOptions.DEFAULT;
+        // Another client may have deleted the key's entry from an earlier job, which only a
+        // linearizable read must see.
+        ReadOptions options = random.nextInt(3) == 0 && calls > 1 ? ownWrites : ReadOptions.DEFAULT;
         then(keyspace.get(key, options), found -> expect("the entry of " + key, found, before));
       } else if (before.isPresent() == random.nextInt(4) > 0) {
         then(keyspace.delete(key), existed -> deleted(before, existed));
