@@ -258,8 +258,21 @@ public final class EventualCalls implements Interceptor {
         stamps.reset();
         afterRefresh();
       } else {
-        reply.failed(failure);
+        (mayHaveDeleted(failure) ? reply.after(Outcome.IN_DOUBT) : reply).failed(failure);
       }
+    }
+
+    /**
+     * Returns whether one shard may have stored a range tombstone while another failed. The node
+     * then counts no entry and allows a retry, but the tombstone deletes entries of other replicas.
+     */
+    private boolean mayHaveDeleted(KvException failure) {
+      return RequestType.of(request) == RequestType.DELETE_RANGE
+          && maps.spansShards(request)
+          && switch (failure.code()) {
+            case UNAVAILABLE, OVERLOADED, NO_SPACE, DEADLINE_EXCEEDED, CANCELLED -> true;
+            default -> false;
+          };
     }
   }
 }

@@ -106,6 +106,7 @@ final class RangeDeletions {
     KeyspaceRoute keyspace = routing.keyspace(delete.keyspace());
     return sum(
         targets,
+        shards.isEventual(keyspace.pool()),
         shard ->
             cutovers.across(
                 routing,
@@ -120,17 +121,17 @@ final class RangeDeletions {
   }
 
   private static CompletableFuture<Answer> sum(
-      List<Shard> targets, Function<Shard, CompletableFuture<Answer>> delete) {
+      List<Shard> targets, boolean isEventual, Function<Shard, CompletableFuture<Answer>> delete) {
     // A shard that throws fails only its own part.
     List<CompletableFuture<Answer>> parts =
         targets.stream()
             .map(shard -> CompletableFuture.completedFuture(shard).thenCompose(delete))
             .toList();
     return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-        .handle((all, failed) -> sum(parts));
+        .handle((all, failed) -> sum(parts, isEventual));
   }
 
-  private static Answer sum(List<CompletableFuture<Answer>> parts) {
+  private static Answer sum(List<CompletableFuture<Answer>> parts, boolean isEventual) {
     List<Answer> answers = new ArrayList<>();
     long count = 0;
     boolean more = false;
@@ -147,7 +148,11 @@ final class RangeDeletions {
         failure = Outcomes.stronger(failure, Failure.of(e));
       }
     }
-    if (failure != null) {
+    if (failure != null && isEventual && count > 0 && outcome == Outcome.NOT_APPLIED) {
+      // The next step asks the failed shards again. In a Raft pool, one of them may have applied
+      // an earlier copy of this step, whose count would be lost.
+      more = true;
+    } else if (failure != null) {
       throw Outcomes.after(count > 0 ? Outcome.PARTIAL : outcome, failure);
     }
     return new Answer(new Response.Removed(count, more), AnswerCollector.seen(answers));

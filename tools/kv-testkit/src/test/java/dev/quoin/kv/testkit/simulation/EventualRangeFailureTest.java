@@ -1,0 +1,74 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.testkit.simulation.EventualDrill.POOL;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.tck.Seeds;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Range deletes through a node that reaches only one of the two shards of an eventual pool. */
+class EventualRangeFailureTest {
+  private static final int KEYS = 40;
+
+  private final VirtualCluster cluster =
+      EventualDrill.start(
+          SimulationOptions.defaults().nodes(4), 2, Seeds.next("a simulated cluster"));
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private long shardsOn(String node) {
+    var map = cluster.shardMap();
+    return map.shards(map.keyspace(POOL), KeyRange.all()).stream()
+        .filter(shard -> shard.replicas().contains(node))
+        .count();
+  }
+
+  private Keyspace throughIsolatedNode() {
+    String node =
+        cluster.nodes().stream().filter(name -> shardsOn(name) == 1).findFirst().orElseThrow();
+    Keyspace keyspace = EventualDrill.through(cluster, node);
+    keyspace.delete(utf8("none"));
+    cluster.cut(node);
+    cluster.run(Duration.ofSeconds(3));
+    return keyspace;
+  }
+
+  private void fill() {
+    for (int i = 0; i < KEYS; i++) {
+      cluster.client().keyspace(POOL).put(utf8("{" + i + "}"), utf8("value"));
+    }
+    cluster.run(Duration.ofSeconds(2));
+  }
+
+  @Test
+  void failureIsInDoubtAlthoughNoEntryWasCounted() {
+    Keyspace isolated = throughIsolatedNode();
+
+    KvException failure =
+        catchThrowableOfType(KvException.class, () -> isolated.deleteRange(KeyRange.all()));
+
+    assertThat(failure.code()).isIn(ErrorCode.UNAVAILABLE, ErrorCode.DEADLINE_EXCEEDED);
+    assertThat(failure.outcome()).isEqualTo(Outcome.IN_DOUBT);
+  }
+
+  @Test
+  void deletionOutlastsAShardThatRejectsItForAMoment() {
+    fill();
+    Keyspace isolated = throughIsolatedNode();
+    cluster.after(500, cluster::heal);
+
+    assertThat(isolated.deleteRange(KeyRange.all())).isEqualTo(KEYS);
+  }
+}
