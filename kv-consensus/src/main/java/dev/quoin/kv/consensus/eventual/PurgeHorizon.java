@@ -54,7 +54,8 @@ final class PurgeHorizon {
   /**
    * Returns the hybrid time before which tombstones may be purged.
    *
-   * @param late is told how far the rounds have come
+   * @param late the deletions that arrived late, which this call updates with the progress of
+   *     repair
    * @param isLow whether the node is short of space, which ends the grace period
    * @param isNearlyFull whether it is about to reject writes, which also ends the wait for former
    *     replicas. Their last writes may then undo deletes, so this comes as late as possible

@@ -33,6 +33,7 @@ import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.PeerTransport;
+import dev.quoin.kv.storage.mmap.log.MmapLogOptions;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
@@ -161,8 +162,24 @@ final class SimulatedNode {
     return disk.exists(path);
   }
 
+  /**
+   * Returns the size of the node's files, without the spare files that the log may keep. A calm
+   * node has one, and a node that has once kept entries for an absent peer has the maximum.
+   */
   long usedDiskBytes() {
-    return disk.usedBytes();
+    Path log = Path.of("/" + name, "log");
+    int allowed = MmapLogOptions.at(log).spareFiles();
+    try {
+      long bytes = disk.usedBytes();
+      for (Path file : disk.exists(log) ? disk.list(log) : List.<Path>of()) {
+        if (file.toString().endsWith(".spare") && allowed-- > 0) {
+          bytes -= disk.size(file);
+        }
+      }
+      return bytes;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns a snapshot of the disk. */

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tombstones go, and get in nobody's way, while a node is down. */
+/** Purges, range deletes and the replacement of a node while one node is down. */
 class EventualCleanupTest {
   private static final Bytes ANY = utf8("any");
 
