@@ -91,7 +91,7 @@ public final class ContentPages implements AutoCloseable {
     this.engine = engine;
     this.digest = digest;
     this.unread.addAll(keyspaces());
-    this.undigested = unread.isEmpty() ? null : engine.snapshot();
+    this.undigested = unread.isEmpty() ? null : snapshot(engine);
     this.ready = unread.isEmpty();
   }
 
@@ -140,7 +140,13 @@ public final class ContentPages implements AutoCloseable {
     digest.clear();
     unread.clear();
     unread.addAll(keyspaces());
-    undigested = engine.snapshot();
+    undigested = snapshot(engine);
+  }
+
+  private static Snapshot snapshot(StorageEngine engine) {
+    Snapshot snapshot = engine.snapshot();
+    snapshot.markAsLongLived();
+    return snapshot;
   }
 
   /** Returns the digest's sums, or null until {@link #computeDigest} has finished. */

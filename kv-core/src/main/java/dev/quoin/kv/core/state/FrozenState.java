@@ -44,6 +44,7 @@ public final class FrozenState implements AutoCloseable {
     // List the tables twice, to include one that is dropped or created at the same time.
     addTables(engine);
     this.snapshot = engine.snapshot();
+    snapshot.markAsLongLived();
     addTables(engine);
     this.reader = TableReader.of(engine, snapshot);
   }

@@ -63,6 +63,7 @@ public final class HeldSnapshot implements AutoCloseable {
     this.rangeBytes = parts.stream().mapToLong(part -> bytes(part.range())).sum();
     this.hasExpiring = hasExpiring;
     this.snapshot = engine.snapshot();
+    snapshot.markAsLongLived();
     this.sourceTime = clock.getAsLong();
     this.time = Math.min(lockedAt, sourceTime);
   }

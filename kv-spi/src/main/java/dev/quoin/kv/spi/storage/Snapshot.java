@@ -11,6 +11,12 @@ package dev.quoin.kv.spi.storage;
  * OVERLOADED}.
  */
 public interface Snapshot extends StorageReader, AutoCloseable {
+  /**
+   * Declares that this snapshot may stay open for long, as during a backup, so that the engine does
+   * not report it as a leak. Does nothing by default.
+   */
+  default void markAsLongLived() {}
+
   /** Releases the snapshot. Idempotent, and safe after the engine is closed. */
   @Override
   void close();

@@ -373,6 +373,11 @@ public final class LmdbEngine implements StorageEngine, NeighbourReader {
     }
 
     @Override
+    public void markAsLongLived() {
+      var unused = view.markReported();
+    }
+
+    @Override
     public void close() {
       view.close();
     }

@@ -78,6 +78,11 @@ final class MmapSnapshot implements Snapshot {
   }
 
   @Override
+  public void markAsLongLived() {
+    lease.markAsLongLived();
+  }
+
+  @Override
   public void close() {
     if (lease.end()) {
       version.release();

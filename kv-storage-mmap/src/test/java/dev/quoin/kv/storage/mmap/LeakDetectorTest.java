@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
+import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.reference.VirtualTime;
@@ -72,6 +73,24 @@ class LeakDetectorTest {
       overwrite(engine);
       assertThat(bytesOnDisk()).isLessThan(baseline * 3 / 2);
       assertThat(hints).hasSize(1);
+    }
+  }
+
+  @Test
+  void longLivedSnapshotIsNotReportedButALaterLeakIs() {
+    try (MmapEngine engine = open()) {
+      overwrite(engine);
+      try (Snapshot snapshot = engine.snapshot()) {
+        snapshot.markAsLongLived();
+        overwrite(engine);
+        overwrite(engine);
+        assertThat(hints).isEmpty();
+      }
+      try (Snapshot leaked = engine.snapshot()) {
+        overwrite(engine);
+        overwrite(engine);
+        assertThat(hints).hasSize(1);
+      }
     }
   }
 

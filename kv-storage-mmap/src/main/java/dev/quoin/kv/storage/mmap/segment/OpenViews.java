@@ -24,6 +24,7 @@ public final class OpenViews {
   public static final class Epoch {
     final long number;
     private final AtomicInteger open = new AtomicInteger();
+    private final AtomicInteger longLived = new AtomicInteger();
     private volatile @Nullable Throwable openedAt;
 
     private Epoch(long number) {
@@ -33,6 +34,11 @@ public final class OpenViews {
     /** Returns whether the epoch has no open leases. A past epoch never gains any after that. */
     boolean isOver() {
       return open.get() == 0;
+    }
+
+    /** Returns whether it has open leases, none of which is meant to last. */
+    boolean mayBeLeaked() {
+      return longLived.get() == 0 && !isOver();
     }
 
     /** Returns the stack trace of one open lease, or null if none was recorded. */
@@ -124,6 +130,7 @@ public final class OpenViews {
     private Epoch epoch;
 
     private @Nullable Throwable origin;
+    private volatile boolean isLongLived;
 
     private Lease(Epoch epoch) {
       this.epoch = epoch;
@@ -147,6 +154,14 @@ public final class OpenViews {
       return other;
     }
 
+    /** Declares that this lease is not a leak, however long it lasts. */
+    public void markAsLongLived() {
+      if (!isLongLived && !hasEnded()) {
+        isLongLived = true;
+        epoch.longLived.incrementAndGet();
+      }
+    }
+
     public boolean hasEnded() {
       return ended.get();
     }
@@ -159,6 +174,9 @@ public final class OpenViews {
           epoch.openedAt = null;
         }
         epoch.open.decrementAndGet();
+        if (isLongLived) {
+          epoch.longLived.decrementAndGet();
+        }
       }
       return first;
     }

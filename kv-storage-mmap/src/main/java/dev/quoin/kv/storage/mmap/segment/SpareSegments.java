@@ -125,7 +125,7 @@ public final class SpareSegments {
     for (Spare spare : spares) {
       if (clock.nanos() - spare.retiredAt > nanos) {
         for (OpenViews.Epoch viewer : spare.viewers) {
-          if (!viewer.isOver()) {
+          if (viewer.mayBeLeaked()) {
             return viewer;
           }
         }
