@@ -64,7 +64,9 @@ public final class StoreExport implements Export, AutoCloseable {
           EngineExport.advance(store.revisions.time(), afterMillis);
           Layout layout = live.layout(identity);
           EngineExport.advance(store.revisions.time(), layout.millis());
-          return new StoreExport(store, new Frozen(store.engine.snapshot(), layout));
+          Snapshot snapshot = store.engine.snapshot();
+          snapshot.markAsLongLived();
+          return new StoreExport(store, new Frozen(snapshot, layout));
         });
   }
 
@@ -103,7 +105,7 @@ public final class StoreExport implements Export, AutoCloseable {
   public String copyId() {
     store.checkOpen();
     Bytes record = store.engine.get(store.engine.table(MetaRecord.TABLE), COPY);
-    return record == null ? "" : Bytes.copyOf(MetaRecord.open(COPY, record)).toUtf8();
+    return record == null ? identity() : Bytes.copyOf(MetaRecord.open(COPY, record)).toUtf8();
   }
 
   private String timeline() {

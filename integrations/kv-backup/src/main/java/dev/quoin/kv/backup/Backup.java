@@ -108,8 +108,8 @@ public final class Backup {
    * incomplete backup is never listed.
    *
    * @throws KvException INVALID_ARGUMENT if the location holds the backups of another store; IN_USE
-   *     if another copy of this store runs scheduled backups there, which can take 25 seconds to
-   *     find out; or another code if the backup fails despite retries
+   *     if another copy of this store owns it, which can take 25 seconds to find out; or another
+   *     code if the backup fails despite retries
    */
   public BackupInfo to(Backups backups) {
     if (kv instanceof EmbeddedKv embedded) {
@@ -123,9 +123,12 @@ public final class Backup {
       }
     }
     RemoteExport source = new RemoteExport(((BackupSource) kv)::export);
+    Runnable checkOwner = admit(source, backups.repository());
     BackupInfo info =
-        BackupRun.run(
-            source, backups.repository(), rate, full, admit(source, backups.repository()));
+        BackupRun.reported(
+            backups.repository().platform.clock(),
+            source::report,
+            () -> BackupRun.run(source, backups.repository(), rate, full, checkOwner));
     if (source.lacksSupplement()) {
       backups
           .repository()

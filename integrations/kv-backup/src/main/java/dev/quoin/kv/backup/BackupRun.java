@@ -6,6 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.export.BackupEvent;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Row;
@@ -19,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +90,27 @@ final class BackupRun {
       repository.delete(Repository.DATA, run.pin.name());
     }
     return manifest.info();
+  }
+
+  /** Runs a backup between the events of its beginning and its end. */
+  static BackupInfo reported(
+      Clock clock, Consumer<BackupEvent> events, Supplier<BackupInfo> backup) {
+    long began = clock.nanos();
+    events.accept(new BackupEvent(BackupEvent.Stage.BEGAN, 0, 0, 0, 0));
+    try {
+      BackupInfo info = backup.get();
+      events.accept(
+          new BackupEvent(
+              BackupEvent.Stage.FINISHED,
+              info.entries(),
+              info.bytes(),
+              info.addedBytes(),
+              clock.nanos() - began));
+      return info;
+    } catch (KvException e) {
+      events.accept(new BackupEvent(BackupEvent.Stage.FAILED, 0, 0, 0, clock.nanos() - began));
+      throw e;
+    }
   }
 
   private Manifest writeParts(boolean full) {

@@ -21,12 +21,12 @@ import java.util.stream.Stream;
  * former owner therefore cannot overwrite its successor's claim. Immutable.
  *
  * @param timeline the owner's timeline
- * @param copy the id that the owner keeps across restarts, if it has one
+ * @param copy the owner's {@code Export.copyId}, or empty if it is unknown
  * @param owner the owner's name, for messages
  * @param group the group of {@code seal}
  * @param seal a recent seal, which sets a cluster apart from a copy of its disks
  * @param millis the store's time at the last renewal
- * @param renewal how often the owner renews the claim
+ * @param renewal how often the owner renews the claim, or zero for the claim of a manual backup
  * @param isReleased whether the owner has stopped
  * @param report the owner's status
  */
@@ -101,6 +101,15 @@ record Claim(
         : Optional.of(
             "the newest manifests in %s are missing; they hold changes up to %s"
                 .formatted(listed.location(), Instant.ofEpochMilli(written)));
+  }
+
+  boolean isManual() {
+    return renewal.isZero();
+  }
+
+  /** Returns the form that a manual backup writes, for which no store needs to wait. */
+  Claim manual() {
+    return new Claim(timeline, copy, owner, group, seal, millis, Duration.ZERO, true, report);
   }
 
   Claim released(Report last) {

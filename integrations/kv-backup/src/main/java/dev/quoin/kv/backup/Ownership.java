@@ -11,6 +11,7 @@ import dev.quoin.kv.core.export.Witness;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -20,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a store may write to a location, which copies of one store would otherwise share.
  *
- * <p>A store that descends from the current {@link Claim}, such as the same cluster under another
- * leader, may write. Any other waits until the owner has released the claim or let it time out,
- * which it measures on its own monotonic clock. If the owner writes meanwhile, the two run side by
- * side. The newcomer then stays refused, because it would otherwise take over at the owner's next
- * restart or outage, which is when the backups are needed.
+ * <p>Every writer leaves a {@link Claim} with its id. A store that descends from the current one,
+ * such as the same cluster under another leader, may write. Any other waits until the owner has
+ * released the claim or let it time out, which it measures on its own monotonic clock. If the owner
+ * writes meanwhile, the two run side by side. The newcomer then stays refused, because it would
+ * otherwise take over at the owner's next restart or outage, which is when the backups are needed.
  *
  * <p>{@link #isHeld}, {@link #check} and {@link #close} are thread-safe. Other calls must be
  * serialized.
@@ -56,6 +57,7 @@ final class Ownership {
   private volatile boolean isHeld;
   private @Nullable Rival rival;
   private long rivalSeenNanos;
+  private long heldSinceMillis;
   private @Nullable String refusedBy;
 
   @GuardedBy("this")
@@ -91,13 +93,18 @@ final class Ownership {
   void renew(Supplier<Claim.Report> report, Consumer<Claim.Report> inherit) {
     Layout layout = repository.retries.callNodes(source::layout);
     String file = Claim.currentFile(repository);
-    if (isHeld && file.compareTo(accepted) <= 0) {
+    if (isHeld && file.equals(accepted)) {
       write(accepted, claim(layout, report.get()));
       return;
     }
     Claim current = Claim.read(repository, file).orElse(null);
     boolean isOwn = current != null && descendsFrom(current, layout);
-    if (isHeld && current != null && !isOwn) {
+    // An older claim has not displaced this store. It appears when a volume is mounted late.
+    if (isHeld
+        && current != null
+        && !isOwn
+        && !current.isManual()
+        && current.millis() >= heldSinceMillis) {
       refusedBy = current.owner();
     }
     isHeld = false;
@@ -116,6 +123,7 @@ final class Ownership {
       inherit.accept(current.report());
     }
     succeed(file, layout, claim(layout, report.get()));
+    heldSinceMillis = layout.millis();
     isHeld = true;
   }
 
@@ -132,12 +140,15 @@ final class Ownership {
     for (boolean hasWaited = false; ; hasWaited = true) {
       accepted = Claim.currentFile(repository);
       Claim current = Claim.read(repository, accepted).orElse(null);
-      if (current != null && descendsFrom(current, layout)) {
+      if (current != null
+          && (isOwnManual(current) || (isLive(current, layout) && descendsFrom(current, layout)))) {
         return;
-      } else if (isVacant(layout, accepted, current)) {
-        if (hasWaited) {
-          succeed(accepted, layout, claim(layout, Claim.Report.NONE).released(Claim.Report.NONE));
-        }
+      } else if ((current != null && descendsFrom(current, layout))
+          || isVacant(layout, accepted, current)) {
+        succeed(
+            accepted,
+            layout,
+            claim(layout, current == null ? Claim.Report.NONE : current.report()).manual());
         return;
       } else if (!hasWaited) {
         repository.warnings.accept(
@@ -165,10 +176,19 @@ final class Ownership {
     if (file.compareTo(accepted) > 0) {
       Layout layout = repository.retries.callNodes(source::layout);
       Optional<Claim> current = Claim.read(repository, file);
-      if (current.filter(claim -> descendsFrom(claim, layout)).isEmpty()) {
+      if (current.filter(claim -> isOwnManual(claim) || descendsFrom(claim, layout)).isEmpty()) {
         throw refusal(current.map(Claim::owner).orElse("another store"), layout);
       }
     }
+  }
+
+  private boolean isOwnManual(Claim claim) {
+    return claim.isManual() && claim.copy().equals(copyId());
+  }
+
+  private boolean isLive(Claim claim, Layout layout) {
+    return !claim.isReleased()
+        && Math.min(layout.millis(), clock.wallMillis()) - claim.millis() < EXPIRED_MILLIS;
   }
 
   private boolean descendsFrom(Claim claim, Layout layout) {
@@ -184,12 +204,11 @@ final class Ownership {
     if (refusedBy != null) {
       throw refusal(refusedBy, layout);
     }
-    if (wasRefused(layout)) {
+    if (wasRefused() || (current != null && isOutlivedBy(current))) {
       throw refusal(current == null ? "another store" : current.owner(), layout);
     }
     Rival found = findRival(layout, file, current);
     if (found == null) {
-      checkManualOwner(layout, current);
       return true;
     }
     if (rival == null || !rival.folder().equals(found.folder())) {
@@ -198,55 +217,42 @@ final class Ownership {
       rivalSeenNanos = clock.nanos();
     } else if (!rival.state().equals(found.state())) {
       refusedBy = found.name();
-      if (current != null && !copyId(layout).isEmpty() && !copyId(layout).equals(current.copy())) {
-        repository.write(Claim.FOLDER, refusalFile(layout), Bytes.EMPTY);
+      boolean isOriginalStore = !layout.isCluster() && copyId().equals(layout.store());
+      if (current != null && !isOriginalStore && !List.of("", current.copy()).contains(copyId())) {
+        repository.write(Claim.FOLDER, refusalFile(), Bytes.EMPTY);
       }
       throw refusal(found.name(), layout);
     }
     return clock.nanos() - rivalSeenNanos >= found.timeout().toNanos();
   }
 
-  /** Refuses a restored copy if its original has since taken a backup that no claim covers. */
-  private void checkManualOwner(Layout layout, @Nullable Claim current) {
-    Optional<ManifestName> later =
-        RestoredCopies.laterBackup(repository, copyId(layout))
-            .filter(
-                backup ->
-                    !backup.timeline().equals(layout.timeline())
-                        && (current == null
-                            || backup.until() > current.millis() + MAX_SKEW_MILLIS));
-    if (later.isPresent()) {
-      throw refusal(
-          "store %s (last backup %s)".formatted(later.get().timeline(), later.get().moment()),
-          layout);
-    }
-    RestoredCopies.admit(repository, copyId(layout));
+  private boolean isOutlivedBy(Claim current) {
+    return current.isManual()
+        && !current.copy().isEmpty()
+        && !isOwnManual(current)
+        && RestoredCopies.isOutlived(repository, copyId(), current.copy());
   }
 
-  private String copyId(Layout layout) {
-    return layout.isCluster() ? layout.timeline() : source.copyId();
+  private String copyId() {
+    return repository.retries.callNodes(source::copyId);
   }
 
   /**
    * Names the file that keeps a restored copy refused after a restart. A copy of disks has no id of
    * its own.
    */
-  private String refusalFile(Layout layout) {
-    return copyId(layout) + ".refused";
+  private String refusalFile() {
+    return copyId() + ".refused";
   }
 
-  private boolean wasRefused(Layout layout) {
-    return repository.list(Claim.FOLDER).containsKey(refusalFile(layout));
+  private boolean wasRefused() {
+    return repository.list(Claim.FOLDER).containsKey(refusalFile());
   }
 
   private @Nullable Rival findRival(Layout layout, String file, @Nullable Claim current) {
     // An owner that stops while it is being watched may only be restarting.
     boolean isWatched = rival != null && rival.folder().equals(Claim.FOLDER);
-    if (current != null
-        && (isWatched
-            || (!current.isReleased()
-                && Math.min(layout.millis(), clock.wallMillis()) - current.millis()
-                    < EXPIRED_MILLIS))) {
+    if (current != null && (isWatched || isLive(current, layout))) {
       return new Rival(
           current.owner(),
           Claim.FOLDER,
@@ -260,13 +266,15 @@ final class Ownership {
     long since =
         Math.max(
             clock.wallMillis() - MAX_SKEW_MILLIS - timeout.toMillis(),
-            current == null ? 0 : current.millis() + MAX_SKEW_MILLIS);
+            current == null ? 0 : current.millis() + (current.isManual() ? 0 : MAX_SKEW_MILLIS));
     return repository.segments().stream()
         .max(ManifestName.BY_END)
         .filter(
             last ->
                 last.until() > since
-                    && (current == null || !last.timeline().equals(current.timeline()))
+                    && (current == null
+                        || current.isManual()
+                        || !last.timeline().equals(current.timeline()))
                     && !wrote(last, layout))
         .map(
             last -> new Rival("store " + last.timeline(), Repository.LOG, last.toString(), timeout))
@@ -303,7 +311,7 @@ final class Ownership {
             : Witness.NONE;
     return new Claim(
         layout.timeline(),
-        copyId(layout),
+        copyId(),
         name(layout),
         group,
         seal,
@@ -317,9 +325,8 @@ final class Ownership {
     repository.newestOf(layout.store());
     String next = Claim.fileAfter(file, repository.platform.random());
     write(next, claim);
-    RestoredCopies.admit(repository, copyId(layout));
-    if (wasRefused(layout)) {
-      repository.delete(Claim.FOLDER, refusalFile(layout));
+    if (wasRefused()) {
+      repository.delete(Claim.FOLDER, refusalFile());
     }
     rival = null;
     try {

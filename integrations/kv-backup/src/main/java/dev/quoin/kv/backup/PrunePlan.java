@@ -1,8 +1,10 @@
 package dev.quoin.kv.backup;
 
 import dev.quoin.kv.spi.runtime.Clock;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,6 +25,7 @@ record PrunePlan(Timelines all, Set<ManifestName> kept, Set<ManifestName> oldSeg
       plan.keep(coverage.all(), retention, repository.platform.clock());
       plan.keep(coverage.intact(), retention, repository.platform.clock());
       restoring.forEach(plan::keepWithArchive);
+      plan.keepNewestOfEachStore(coverage.intact(), repository);
       int known = found.damage();
       coverage
           .intact()
@@ -61,6 +64,15 @@ record PrunePlan(Timelines all, Set<ManifestName> kept, Set<ManifestName> oldSeg
                     && timelines.runOf(name).isEmpty()
                     && !all.only(name.timeline()).runs().isEmpty())
         .forEach(kept::add);
+  }
+
+  /** Two stores can share a location by mistake, if their first backups ended at the same time. */
+  private void keepNewestOfEachStore(Timelines intact, Repository repository) {
+    Map<String, ManifestName> newest = new HashMap<>();
+    for (ManifestName name : intact.backups()) {
+      repository.intactBackup(name).ifPresent(found -> newest.put(found.layout().store(), name));
+    }
+    kept.addAll(newest.values());
   }
 
   private void keepWithArchive(ManifestName backup) {

@@ -1,49 +1,54 @@
 package dev.quoin.kv.backup;
 
 import dev.quoin.kv.Bytes;
-import java.util.Optional;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import java.util.Set;
 
 /**
  * Recognizes a rehearsal copy in a location of manual backups, whose owner renews no claim. A
- * restore records the newest backup. If there is a later one when the copy first writes, the
- * original has lived on. The records are the names of empty files.
+ * restore records the newest backup as the copy's origin, in the name of an empty file.
  */
 final class RestoredCopies {
+  private static final String SUFFIX = ".origin";
+
   private RestoredCopies() {}
 
   static void record(Repository repository, String copyId, ManifestName newest) {
-    repository.writeIfWritable(RestoreCounter.FOLDER, origin(copyId, newest), Bytes.EMPTY);
+    repository.writeIfWritable(RestoreCounter.FOLDER, copyId + "_" + origin(newest), Bytes.EMPTY);
   }
 
-  /** Returns the newest backup if another store took it after a copy was restored. */
-  static Optional<ManifestName> laterBackup(Repository repository, String copyId) {
-    return pendingOrigin(repository, copyId)
-        .flatMap(
-            origin ->
-                Timelines.of(repository)
-                    .newest()
-                    .filter(newest -> origin(copyId, newest).compareTo(origin) > 0));
-  }
-
-  /** Records that a copy may write, so that later backups can be its own. */
-  static void admit(Repository repository, String copyId) {
-    if (pendingOrigin(repository, copyId).isPresent()) {
-      repository.write(Claim.FOLDER, admission(copyId), Bytes.EMPTY);
+  /**
+   * Returns whether the owner is no younger than a copy, and has taken a backup since its restore.
+   */
+  static boolean isOutlived(Repository repository, String copyId, String ownerId) {
+    Set<String> files;
+    try {
+      files = repository.list(RestoreCounter.FOLDER).keySet();
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.FORBIDDEN) {
+        throw e;
+      }
+      // Another user has run the restore.
+      repository.warnings.accept("cannot check for rehearsal copies: " + e.getMessage());
+      return false;
     }
+    String own = origin(files, copyId);
+    return !own.isEmpty()
+        && origin(files, ownerId).compareTo(own) <= 0
+        && repository.backups().stream().anyMatch(backup -> origin(backup).compareTo(own) > 0);
   }
 
-  private static Optional<String> pendingOrigin(Repository repository, String copyId) {
-    return repository.list(RestoreCounter.FOLDER).keySet().stream()
-        .filter(file -> file.startsWith(copyId + "_") && file.endsWith(".origin"))
+  /** Returns an empty string, which sorts first, for a store that was not restored from here. */
+  private static String origin(Set<String> files, String copyId) {
+    return files.stream()
+        .filter(file -> file.startsWith(copyId + "_") && file.endsWith(SUFFIX))
+        .map(file -> file.substring(copyId.length() + 1))
         .findFirst()
-        .filter(file -> !repository.list(Claim.FOLDER).containsKey(admission(copyId)));
+        .orElse("");
   }
 
-  private static String origin(String copyId, ManifestName newest) {
-    return copyId + "_" + ManifestName.stamp(newest.until()) + ".origin";
-  }
-
-  private static String admission(String copyId) {
-    return copyId + ".admitted";
+  private static String origin(ManifestName backup) {
+    return ManifestName.stamp(backup.until()) + SUFFIX;
   }
 }

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.StoreExport;
+import dev.quoin.kv.core.export.BackupEvent;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
@@ -32,6 +33,7 @@ public final class ScheduledBackups implements AutoCloseable {
   private static final Duration MIN_REFRESH = Duration.ofSeconds(5);
   private static final Duration MAX_REFRESH = Duration.ofMinutes(10);
   private static final String ARCHIVING = "archiving";
+  private static final String BACKUP = "the backup";
   private static final String CLAIMING = "claiming the location";
   private static final String WATCHING = "checking the backups";
   private static final String TRIAL = "the trial restore";
@@ -146,7 +148,7 @@ public final class ScheduledBackups implements AutoCloseable {
     ScheduledBackups started = new ScheduledBackups(source, backups, schedule, isOnDuty);
     started.tasks.repeat(ARCHIVING, started::archive);
     started.tasks.repeat(
-        "the backup",
+        BACKUP,
         isLast -> {
           if (!isLast) {
             started.backUp(trial);
@@ -196,8 +198,11 @@ public final class ScheduledBackups implements AutoCloseable {
                 .toNanos();
   }
 
-  /** A failed trial is reported until one succeeds, whichever node runs it. */
+  /** Continues from the claim that this node has just replaced. */
   private void inherit(Claim.Report previous, boolean hasTrials) {
+    // A volume that was mounted late lacks the backups of the last listing.
+    survey = null;
+    // A failed trial is reported until one succeeds, whichever node runs it.
     String failure = previous.failures().get(TRIAL);
     if (hasTrials && failure != null) {
       tasks.failures.put(TRIAL, failure);
@@ -266,7 +271,13 @@ public final class ScheduledBackups implements AutoCloseable {
     }
     if (isDue(now)) {
       withRoom(
-          () -> BackupRun.run(source, repository, schedule.rate(), needsFull, ownership::check));
+          () ->
+              BackupRun.reported(
+                  clock,
+                  this::log,
+                  () ->
+                      BackupRun.run(
+                          source, repository, schedule.rate(), needsFull, ownership::check)));
       needsFull = false;
       refresh(now);
       tasks.attempt("pruning", () -> backups.prune(schedule.retention()));
@@ -276,6 +287,14 @@ public final class ScheduledBackups implements AutoCloseable {
       lastTrial = now;
       tasks.attempt(TRIAL, () -> runTrial(trial));
       refresh(now);
+    }
+  }
+
+  /** A failure is reported with its cause, once, so its retries are not logged. */
+  private void log(BackupEvent event) {
+    if (event.stage() == BackupEvent.Stage.FINISHED
+        || (event.stage() == BackupEvent.Stage.BEGAN && !tasks.failures.containsKey(BACKUP))) {
+      event.log("the scheduled backup to " + repository.target);
     }
   }
 

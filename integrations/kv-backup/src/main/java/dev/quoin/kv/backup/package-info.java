@@ -38,7 +38,7 @@
  *       interval of the restored time, the larger one applies.
  *   <li>{@code changes/}: the rows of the archive's segments.
  *   <li>{@code log/}: the manifests of the archive's segments.
- *   <li>{@code owner/}: the claim and status of the store that runs scheduled backups.
+ *   <li>{@code owner/}: the claim and status of the store that owns the location.
  *   <li>{@code restores/}: the number of stores restored since the newest backup.
  * </ul>
  *

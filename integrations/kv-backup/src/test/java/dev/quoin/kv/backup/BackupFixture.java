@@ -55,6 +55,9 @@ abstract class BackupFixture {
   /** Runs before each read from the target, with the name of the file. */
   volatile Consumer<String> beforeRead = name -> {};
 
+  /** Runs before each listing of the target, with the name of the folder. */
+  volatile Consumer<String> beforeList = folder -> {};
+
   EmbeddedKv kv;
   Keyspace users;
   Backups backups;
@@ -192,6 +195,7 @@ abstract class BackupFixture {
 
     @Override
     public SortedMap<String, Long> list(String folder) {
+      beforeList.accept(folder);
       return real.list(folder);
     }
 

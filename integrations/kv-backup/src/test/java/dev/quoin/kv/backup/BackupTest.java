@@ -131,7 +131,12 @@ final class BackupTest extends BackupFixture {
   @Test
   void backupFailsWhenAKeyspaceIsDroppedDuringTheBackup() {
     fill(users, 10_000);
-    beforeWrite = name -> kv.dropKeyspace("users");
+    beforeWrite =
+        name -> {
+          if (name.endsWith(".rows")) {
+            kv.dropKeyspace("users");
+          }
+        };
     assertFails(ErrorCode.NOT_FOUND, "dropped during the backup", this::backUp);
     assertThat(backups.list()).isEmpty();
   }

@@ -7,10 +7,13 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.StoreExport;
+import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.core.export.RemoteExport;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.internal.FakeClock;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -248,5 +251,155 @@ final class OwnershipTest extends BackupFixture {
       await(() -> scheduled.status().backup() != null);
     }
     assertThat(left).doesNotExist();
+  }
+
+  private static RemoteExport remote(EmbeddedKv store) {
+    return new RemoteExport(call -> RemoteExport.serve(StoreExport.live(store), call));
+  }
+
+  private void backUpFrom(Export source) {
+    moment();
+    Ownership ownership = new Ownership(source, backups.repository(), Claim.MAX_RENEWAL);
+    ownership.awaitAdmission();
+    BackupRun.run(source, backups.repository(), Backup.DEFAULT_RATE, false, ownership::check);
+  }
+
+  private EmbeddedKv reopened(int number) {
+    return store(MmapEngine.open(MmapOptions.at(directory.resolve("store-" + number))));
+  }
+
+  @Test
+  void rehearsalCopyIsAlsoRefusedThroughAClient() {
+    try (EmbeddedKv copy = copy()) {
+      backUpFrom(remote(kv));
+      assertFails(ErrorCode.IN_USE, name(kv), () -> backUpFrom(remote(copy)));
+    }
+  }
+
+  @Test
+  void successorContinuesHoweverItIsBackedUpAndAcrossRestarts() {
+    try (EmbeddedKv copy = copy()) {
+      backUpFrom(remote(copy));
+    }
+    try (EmbeddedKv copy = reopened(1)) {
+      moment();
+      Backup.of(copy).to(backups);
+    }
+    try (EmbeddedKv copy = reopened(1)) {
+      Ownership scheduled = ownership(copy);
+      renew(scheduled);
+      assertThat(scheduled.isHeld()).isTrue();
+      scheduled.close(Claim.Report.NONE);
+    }
+    try (EmbeddedKv copy = reopened(1)) {
+      backUpFrom(remote(copy));
+    }
+    assertThat(backups.list()).hasSize(4);
+    assertThat(files(Claim.FOLDER)).hasSize(1);
+  }
+
+  @Test
+  void successorContinuesAfterTheUpgradeThatRevealsItsId() {
+    try (EmbeddedKv copy = copy()) {
+      backUpFrom(
+          new RemoteExport(
+              call -> {
+                if (call.toByteArray()[1] > 5) {
+                  throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, "unknown method");
+                }
+                return RemoteExport.serve(StoreExport.live(copy), call);
+              }));
+    }
+    try (EmbeddedKv copy = reopened(1)) {
+      backUpFrom(remote(copy));
+    }
+    assertThat(backups.list()).hasSize(3);
+  }
+
+  @Test
+  void olderStoreTakesItsLocationBackFromARehearsalThatCameFirst() {
+    try (EmbeddedKv production = copy()) {
+      backUpFrom(remote(production));
+      try (EmbeddedKv rehearsal = restored(backups.latest())) {
+        backUpFrom(remote(rehearsal));
+        backUpFrom(remote(production));
+        assertFails(ErrorCode.IN_USE, name(production), () -> backUpFrom(remote(rehearsal)));
+      }
+    }
+  }
+
+  @Test
+  void oneOfTwoStoresWhoseFirstBackupsOverlapIsRefused() {
+    fill(users, 1);
+    try (EmbeddedKv other = store(engine())) {
+      fill(other.keyspace("orders"), 1);
+      duringTheNextBackup(() -> Backup.of(other).to(backups));
+      assertFails(ErrorCode.IN_USE, name(other), this::backUp);
+      assertThat(content(backups.latest())).isEqualTo(content(other));
+    }
+  }
+
+  @Test
+  void pruneKeepsTheNewestBackupOfEachStore() {
+    fill(users, 1);
+    try (EmbeddedKv other = store(engine())) {
+      duringTheNextBackup(
+          () -> {
+            Backup.of(other).to(backups);
+            moment();
+          });
+      BackupRun.run(
+          StoreExport.live(kv), backups.repository(), Backup.DEFAULT_RATE, false, () -> {});
+    }
+    backups.prune(new Retention(1, 0, 0, 0, Duration.ZERO));
+    assertThat(backups.list()).hasSize(2);
+  }
+
+  private void duringTheNextBackup(Runnable action) {
+    beforeWrite =
+        name -> {
+          if (name.endsWith(".rows")) {
+            beforeWrite = later -> {};
+            action.run();
+          }
+        };
+  }
+
+  @Test
+  void unreadableRecordsOfRestoresStopNoBackup() {
+    try (EmbeddedKv copy = copy()) {
+      beforeList =
+          folder -> {
+            if (folder.equals(RestoreCounter.FOLDER)) {
+              throw KvException.notApplied(ErrorCode.FORBIDDEN, "access is denied");
+            }
+          };
+      backUpFrom(remote(kv));
+      assertThat(warnings).isEmpty();
+      backUpFrom(remote(copy));
+      assertThat(warnings).singleElement().asString().contains("access is denied");
+    }
+  }
+
+  @Test
+  void ownOldClaimOnAVolumeThatIsMountedLateIsNoRival() throws IOException {
+    for (int start = 0; start < 2; start++) {
+      Ownership earlier = ownership(kv);
+      renew(earlier);
+      earlier.close(Claim.Report.NONE);
+      kv.close();
+      kv = reopened(0);
+    }
+    Path location = directory.resolve("backups");
+    Files.move(location, directory.resolve("volume"));
+    backups = backups();
+    Ownership owner = ownership(kv);
+    renew(owner);
+    Files.move(location, directory.resolve("hidden"));
+    Files.move(directory.resolve("volume"), location);
+
+    renew(owner);
+
+    assertThat(Claim.current(backups.repository()).orElseThrow().timeline()).isEqualTo(name(kv));
   }
 }

@@ -44,10 +44,12 @@ public interface Export {
   Layout layout();
 
   /**
-   * Returns the lasting id that a restore gave a single store, or an empty string if none is known.
+   * Returns the id that sets this store apart from the others that were restored from its backups.
+   * It survives restarts. It is {@link Layout#store} for the original, and empty for a standalone
+   * node of an earlier release.
    */
   default String copyId() {
-    return "";
+    return layout().timeline();
   }
 
   /**

@@ -20,6 +20,8 @@ public final class RemoteExport implements Export {
   private static final int SCAN = 3;
   private static final int CHANGES = 4;
   private static final int CONTAINS = 5;
+  private static final int COPY_ID = 6;
+  private static final int REPORT = 7;
 
   private final UnaryOperator<Bytes> transport;
   private volatile boolean lacksSupplement;
@@ -62,6 +64,31 @@ public final class RemoteExport implements Export {
       }
       // A node of an earlier release lacks the method, and trusts every position.
       return true;
+    }
+  }
+
+  @Override
+  public String copyId() {
+    try {
+      BinaryReader in = send(call(COPY_ID));
+      return in.text("copy", in.remaining());
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.INVALID_ARGUMENT) {
+        throw e;
+      }
+      // A node of an earlier release lacks the method.
+      Layout layout = layout();
+      return layout.isCluster() ? layout.timeline() : "";
+    }
+  }
+
+  /** Asks a node to log an event. A backup does not depend on that, so this never fails. */
+  public void report(BackupEvent event) {
+    try {
+      send(event.write(call(REPORT)));
+    } catch (KvException e) {
+      System.getLogger(RemoteExport.class.getName())
+          .log(System.Logger.Level.DEBUG, "the node has not logged " + event, e);
     }
   }
 
@@ -119,6 +146,8 @@ public final class RemoteExport implements Export {
         out.number(mark.witness().index()).number(mark.witness().time());
       }
       case CONTAINS -> out.flag(export.contains(in.number(), witness(in)));
+      case COPY_ID -> out.text(export.copyId());
+      case REPORT -> BackupEvent.read(in).log("a client's backup");
       case SCAN -> {
         Entries page =
             export.scan(
@@ -139,7 +168,7 @@ public final class RemoteExport implements Export {
         Changes page = export.changes(in.number(), in.number(), in.number());
         out.list(page.rows(), row -> row.write(out)).number(page.position()).flag(page.more());
       }
-      default -> throw in.malformed("method: " + method + " (expected: 1 to 5)");
+      default -> throw in.malformed("method: " + method + " (expected: 1 to 7)");
     }
     return out.finish();
   }

@@ -97,4 +97,16 @@ public final class Units {
     }
     return rounded.longValue();
   }
+
+  /** Formats a size for a message, as in {@code 12.5 MiB}. */
+  public static String size(long bytes) {
+    return bytes < 1 << 20
+        ? (bytes + 1023) / 1024 + " KiB"
+        : String.format(Locale.ROOT, "%.1f MiB", bytes / (double) (1 << 20));
+  }
+
+  /** Formats a duration for a message, as in {@code 3.2 s}. */
+  public static String seconds(long nanos) {
+    return String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
+  }
 }
