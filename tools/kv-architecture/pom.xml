@@ -127,6 +127,12 @@
       <groupId>dev.quoin</groupId>
       <artifactId>kv-cli</artifactId>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-jdk14</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>

@@ -31,6 +31,18 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>kv-cli</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-jdk14</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- One JVM flag quiets this binding, also in the processes of the other stores. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>

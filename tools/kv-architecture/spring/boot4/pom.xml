@@ -94,7 +94,7 @@
       <exclusions>
         <exclusion>
           <groupId>org.slf4j</groupId>
-          <artifactId>slf4j-simple</artifactId>
+          <artifactId>slf4j-jdk14</artifactId>
         </exclusion>
       </exclusions>
     </dependency>

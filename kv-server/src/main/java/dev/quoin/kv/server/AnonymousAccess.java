@@ -11,7 +11,6 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transport.Arrival;
 import dev.quoin.kv.spi.transport.Identity;
@@ -89,7 +88,7 @@ final class AnonymousAccess implements RequestHandler, AutoCloseable {
   private boolean warnIfUsersExist() {
     boolean hasUsers = hasUsers();
     if (hasUsers && !hasWarned.getAndSet(true)) {
-      LOG.log(System.Logger.Level.WARNING, "warning: " + problem());
+      LOG.log(System.Logger.Level.WARNING, problem());
     }
     return hasUsers;
   }
@@ -106,12 +105,10 @@ final class AnonymousAccess implements RequestHandler, AutoCloseable {
         .formatted(node, SETTING);
   }
 
-  /**
-   * Like {@link #start}, but without the store, so it finds only users that this node has saved.
-   */
-  static void check(NodeConfig config, FileStore files) {
-    if (!NodeSettings.of(config).isSet(SETTING)
-        && files.exists(config.store().data().resolve(NodeAssembly.ACCOUNTS_FILE))) {
+  /** Throws as {@link #start} would. */
+  static void check(Components parts) {
+    NodeConfig config = parts.config();
+    if (!NodeSettings.of(config).isSet(SETTING) && StoredUsers.exist(parts)) {
       throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, refusal(config.name()));
     }
   }

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.server.config.ClusterConfig;
+import dev.quoin.kv.server.config.ExtraSettings;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.NodeSettings;
@@ -56,6 +57,7 @@ final class Choices {
     warnOfUnused(config);
     return new Components(
         config,
+        ExtraSettings.of(settings),
         code.platform(),
         code.heap,
         new Once<>(

@@ -108,7 +108,8 @@ final class ClusterBackend implements NodeBackend {
     return ClusterParts.of(parts.consensus().get(), parts.log().get(), parts.engine().get(), peers)
         .platform(parts.platform())
         .engine(parts.config().store().settings(), parts.storageListener())
-        .listener(parts.clusterListener());
+        .listener(parts.clusterListener())
+        .currentFounders(new CachedValue<>(parts.extra().currentFounders())::get);
   }
 
   private static ClusterOptions options(
@@ -193,8 +194,8 @@ final class ClusterBackend implements NodeBackend {
   }
 
   @Override
-  public boolean isReady() {
-    return readiness.isReady();
+  public @Nullable String obstacle() {
+    return readiness.obstacle();
   }
 
   @Override

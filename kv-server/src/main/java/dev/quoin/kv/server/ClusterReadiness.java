@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a cluster node is ready for clients. Thread-safe.
@@ -39,27 +40,41 @@ final class ClusterReadiness {
   }
 
   boolean isReady() {
-    if (cluster.failure().isDone() || cluster.isDirectoryInDoubt()) {
-      return false;
+    return obstacle() == null;
+  }
+
+  /** Returns why the node is not ready, or null if it is. */
+  @Nullable String obstacle() {
+    if (cluster.failure().isDone()) {
+      return "it has failed";
+    } else if (cluster.isDirectoryInDoubt()) {
+      return "its directory may belong to another cluster";
     }
     CatalogState catalog = cluster.catalog();
     if (!catalog.isBootstrapped()) {
-      return isFounder
-          && !cluster.knowsFormedCluster()
-          && cluster.health().rejectedPeers() == 0
-          && clock.nanos() - startedNanos >= FOUNDING_GRACE.toNanos();
+      boolean awaitsNextFounder =
+          isFounder
+              && !cluster.knowsFormedCluster()
+              && cluster.health().rejectedPeers() == 0
+              && clock.nanos() - startedNanos >= FOUNDING_GRACE.toNanos();
+      return awaitsNextFounder ? null : "it has not joined a cluster yet";
     }
     CatalogState.Node self = catalog.nodes().get(cluster.node());
-    if (self == null
-        || self.state() == CatalogState.NodeState.JOINING
-        || self.state() == CatalogState.NodeState.REMOVED) {
-      return false;
+    if (self == null) {
+      return "the cluster has not registered it yet";
+    } else if (self.state() == CatalogState.NodeState.JOINING) {
+      return "it waits for 'kv node add " + self.name() + "'";
+    } else if (self.state() == CatalogState.NodeState.REMOVED) {
+      return "it was removed from the cluster";
     }
-    if (!startObstacles().isEmpty() || !servesAnyGroup(catalog, self)) {
-      return false;
+    List<String> awaited = startObstacles();
+    if (!awaited.isEmpty()) {
+      return String.join("; ", awaited);
+    } else if (!servesAnyGroup(catalog, self)) {
+      return "each of its groups lacks a leader or is stalled";
     }
     hasBeenReady = true;
-    return true;
+    return null;
   }
 
   /** Returns what a starting node waits for, or nothing once it has been ready. */

@@ -1,6 +1,7 @@
 package dev.quoin.kv.server;
 
 import dev.quoin.kv.consensus.cluster.ClusterListener;
+import dev.quoin.kv.server.config.ExtraSettings;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.DispatchListener;
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
  */
 record Components(
     NodeConfig config,
+    ExtraSettings extra,
     Platform platform,
     HeapShare heap,
     Supplier<StorageEngineFactory> engine,
@@ -39,6 +41,7 @@ record Components(
   Components observedBy(OpenEngines engines, Telemetry telemetry) {
     return new Components(
         config,
+        extra,
         platform.withTracer(platform.tracer().with("quoin.node", config.name())),
         heap,
         () -> engines.track(engine.get()),

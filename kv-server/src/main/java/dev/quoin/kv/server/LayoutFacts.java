@@ -67,6 +67,10 @@ final class LayoutFacts {
             .filter(node -> !node.traits().zone().isEmpty())
             .map(node -> node.name() + "=" + node.traits().zone()));
     for (CatalogState.Node node : catalog.nodes().values()) {
+      if (node.state() == CatalogState.NodeState.DRAINING) {
+        facts.put(
+            StatusFacts.UNDRAINED + node.name(), Integer.toString(catalog.involving(node).size()));
+      }
       if (node.traits().isLost()) {
         warn(
             "lost_" + node.name(),
@@ -148,6 +152,14 @@ final class LayoutFacts {
   }
 
   private void addMoves() {
+    cluster
+        .copies()
+        .forEach(
+            (group, progress) ->
+                note(
+                    "copy_" + group,
+                    "node %s is copying group %s: %s done"
+                        .formatted(cluster.node(), group, progress)));
     List<Long> stuck = cluster.health().withoutMajority();
     catalog
         .moves()

@@ -19,6 +19,7 @@ import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import java.nio.file.Path;
@@ -43,25 +44,26 @@ public final class NodeAssembly {
   /**
    * The properties of a node that are not settings, because only a simulation changes them.
    *
-   * @param metrics whether the node has a metrics registry, which also observes the real JVM
+   * @param isObserved whether the node has a metrics registry and a {@link NodeLog}, which also
+   *     observe the real JVM
    * @param snapshotEvery the number of entries between two snapshots of a shard
    * @param parentRetention how long the parents of a split shard are kept
    * @param cluster adjusts the parts of the replication layer
    * @param passwordHash hashes the password of the first administrator
    */
   public record Tuning(
-      boolean metrics,
+      boolean isObserved,
       int snapshotEvery,
       Duration parentRetention,
       UnaryOperator<ClusterParts> cluster,
       UnaryOperator<String> passwordHash) {
     /** Creates the properties of a node that hashes passwords at the usual cost. */
     public Tuning(
-        boolean metrics,
+        boolean isObserved,
         int snapshotEvery,
         Duration parentRetention,
         UnaryOperator<ClusterParts> cluster) {
-      this(metrics, snapshotEvery, parentRetention, cluster, AccessControl.PASSWORD_HASH);
+      this(isObserved, snapshotEvery, parentRetention, cluster, AccessControl.PASSWORD_HASH);
     }
 
     static final Tuning DEFAULTS =
@@ -100,7 +102,7 @@ public final class NodeAssembly {
     this.closers = closers;
     this.supplied = supplied;
     this.platform = supplied.platform();
-    this.telemetry = tuning.metrics() ? Telemetry.of(config, engines) : Telemetry.NONE;
+    this.telemetry = tuning.isObserved() ? Telemetry.of(config, engines) : Telemetry.NONE;
     closers.add(telemetry::close);
     this.parts = supplied.observedBy(engines, telemetry);
     this.events = new NodeEvents(config.name(), telemetry.requests(), parts.dispatchListeners());
@@ -122,6 +124,8 @@ public final class NodeAssembly {
   private Node assemble() {
     // Invalid settings of a transport should fail before the store is created.
     List<ListenerTransport> transports = createTransports();
+    parts.extra().logging().warnIfSet();
+    NodeLog log = tuning.isObserved() ? NodeLog.begin(config, platform) : null;
     NodeBackend backend = openBackend();
     scheduleBackups(backend);
     Compactions compactions = new Compactions(engines, platform.scheduler());
@@ -134,6 +138,14 @@ public final class NodeAssembly {
         config.security().enabled()
             ? startAccessControl(traced, requests, backend)
             : startAnonymousAccess(traced, backend);
+    if (config.cluster() == null) {
+      boolean getsAdministrator =
+          config.security().enabled() && !config.security().password().isEmpty();
+      StoredUsers.mark(
+          platform.files(),
+          config.store().data(),
+          getsAdministrator || backend.exists(Identity.ACCOUNTS));
+    }
     RequestHandler handler = gate(access, backend);
     Probe probe = new Probe(backend, telemetry, parts.heap(), access);
     Map<String, Listener> listeners = listen(transports, handler, probe);
@@ -143,6 +155,10 @@ public final class NodeAssembly {
     Node node =
         new Node(config, platform, events, dispatcher, facts, listeners, backend, probe, closers);
     telemetry.watch(node, backend, probe);
+    if (log != null) {
+      log.watch(probe, backend.cluster());
+      closers.add(log::close);
+    }
     var unused =
         backend.failure().thenRun(() -> platform.scheduler().execute(node::closeAfterFailure));
     return node;
@@ -217,7 +233,9 @@ public final class NodeAssembly {
             config.cluster() == null ? null : data.resolve(ACCOUNTS_FILE),
             data.resolve("token-keys"),
             tuning.passwordHash());
-    AccessControl control = AccessControl.start(next, storage, config.security(), platform, events);
+    AccessControl control =
+        AccessControl.start(
+            next, storage, config.security(), parts.extra().tokenTypes(), platform, events);
     closers.add(control::close);
     CatalogGuard guard = new CatalogGuard(control, requests.backend(), backend);
     requests.add(RequestType.TRANSACT, guard::transact);

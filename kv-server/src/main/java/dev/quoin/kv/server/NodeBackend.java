@@ -22,7 +22,12 @@ interface NodeBackend extends CatalogGuard.Keyspaces {
   Map<String, String> facts();
 
   /** Returns whether the backend expects to be able to execute requests. */
-  boolean isReady();
+  default boolean isReady() {
+    return obstacle() == null;
+  }
+
+  /** Returns why the backend is not ready, or null if it is. */
+  @Nullable String obstacle();
 
   int sessions();
 

@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds problems that would prevent a node from starting. The check opens neither the store nor a
- * port and writes nothing, so it can run while the node is running.
+ * Finds problems that would prevent a node from starting. The check opens no port and writes
+ * nothing, so it can run while the node is running.
  */
 public final class NodeCheck {
   private final NodeConfig config;
@@ -79,8 +79,8 @@ public final class NodeCheck {
     if (config.security().enabled()) {
       check(() -> AccessControl.checkKeys(config.security(), parts.platform()));
       check(this::checkAdministrator);
-    } else {
-      check(() -> AnonymousAccess.check(config, parts.platform().files()));
+    } else if (problems.isEmpty()) {
+      check(() -> AnonymousAccess.check(parts));
     }
     BackupConfig backup = config.backup();
     if (backup != null) {

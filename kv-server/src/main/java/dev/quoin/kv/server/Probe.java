@@ -5,6 +5,7 @@ import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.transport.NodeProbe;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** Supplies a node's readiness and metrics endpoints. */
 final class Probe implements NodeProbe {
@@ -28,10 +29,22 @@ final class Probe implements NodeProbe {
 
   @Override
   public boolean isReady() {
-    return !isStopping
-        && backend.isReady()
-        && !lacksTokenKeys()
-        && !(access instanceof AnonymousAccess anonymous && anonymous.isRefusing());
+    return !isStopping && obstacle() == null;
+  }
+
+  boolean isStopping() {
+    return isStopping;
+  }
+
+  /** Returns why the running node is not ready, or null if it is. */
+  @Nullable String obstacle() {
+    String ofBackend = backend.obstacle();
+    if (ofBackend != null) {
+      return ofBackend;
+    } else if (access instanceof AnonymousAccess anonymous && anonymous.isRefusing()) {
+      return "the store has users, but quoin.security.enabled is not set";
+    }
+    return lacksTokenKeys() ? "it has not fetched the token keys" : null;
   }
 
   boolean lacksTokenKeys() {

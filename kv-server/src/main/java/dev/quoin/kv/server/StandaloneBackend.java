@@ -91,8 +91,8 @@ final class StandaloneBackend implements NodeBackend {
   }
 
   @Override
-  public boolean isReady() {
-    return !device.failure.isDone();
+  public @Nullable String obstacle() {
+    return device.failure.isDone() ? "its storage device has failed" : null;
   }
 
   @Override

@@ -122,7 +122,7 @@ final class NodeCommands {
       throw wrongState(node, "DRAINING or JOINING; drain it first");
     }
     List<Long> held = draft.before.held(node);
-    if (!held.isEmpty() || isMoving(node, draft)) {
+    if (!draft.before.involving(node).isEmpty()) {
       throw new RefusedException(
           Refusal.WRONG_STATE,
           "node %s holds replicas of %s groups or is part of a move; wait until it is drained"
@@ -164,12 +164,6 @@ final class NodeCommands {
       throw removed(node);
     }
     draft.nodes.put(name, node.withTraits(change.apply(node.traits())));
-  }
-
-  private static boolean isMoving(Node node, Draft draft) {
-    return draft.moves.values().stream()
-        .map(CatalogState.ActiveMove::move)
-        .anyMatch(move -> node.isIncarnation(move.add()) || node.isIncarnation(move.remove()));
   }
 
   private static Node find(String name, Draft draft) {

@@ -8,6 +8,7 @@ import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import java.time.Duration;
 import java.util.Map;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
  * @param memoryBytes a simulated node's budget for the indexes of its replicas, or 0
  * @param executions creates an observer for each replica
  * @param tombstoneGrace how long eventual replicas keep tombstones; only a simulation changes it
+ * @param currentFounders the founders that the configuration names now, which may have moved
  */
 @Internal
 public record ClusterParts(
@@ -37,7 +39,8 @@ public record ClusterParts(
     ClusterListener listener,
     long memoryBytes,
     Supplier<ExecutionListener> executions,
-    Duration tombstoneGrace) {
+    Duration tombstoneGrace,
+    Supplier<Map<String, Endpoint>> currentFounders) {
   /** The default of {@link #tombstoneGrace}. */
   public static final Duration DEFAULT_TOMBSTONE_GRACE = Duration.ofHours(1);
 
@@ -62,7 +65,8 @@ public record ClusterParts(
         ClusterListener.NONE,
         0,
         () -> ExecutionListener.NONE,
-        DEFAULT_TOMBSTONE_GRACE);
+        DEFAULT_TOMBSTONE_GRACE,
+        Map::of);
   }
 
   public ClusterParts platform(Platform other) {
@@ -77,7 +81,8 @@ public record ClusterParts(
         listener,
         memoryBytes,
         executions,
-        tombstoneGrace);
+        tombstoneGrace,
+        currentFounders);
   }
 
   /** Returns a copy with other engine settings and another storage listener. */
@@ -93,7 +98,8 @@ public record ClusterParts(
         listener,
         memoryBytes,
         executions,
-        tombstoneGrace);
+        tombstoneGrace,
+        currentFounders);
   }
 
   public ClusterParts listener(ClusterListener other) {
@@ -108,7 +114,8 @@ public record ClusterParts(
         other,
         memoryBytes,
         executions,
-        tombstoneGrace);
+        tombstoneGrace,
+        currentFounders);
   }
 
   public ClusterParts memoryBytes(long other) {
@@ -123,7 +130,8 @@ public record ClusterParts(
         listener,
         other,
         executions,
-        tombstoneGrace);
+        tombstoneGrace,
+        currentFounders);
   }
 
   public ClusterParts executions(Supplier<ExecutionListener> other) {
@@ -138,7 +146,8 @@ public record ClusterParts(
         listener,
         memoryBytes,
         other,
-        tombstoneGrace);
+        tombstoneGrace,
+        currentFounders);
   }
 
   public ClusterParts tombstoneGrace(Duration other) {
@@ -153,6 +162,23 @@ public record ClusterParts(
         listener,
         memoryBytes,
         executions,
+        other,
+        currentFounders);
+  }
+
+  public ClusterParts currentFounders(Supplier<Map<String, Endpoint>> other) {
+    return new ClusterParts(
+        platform,
+        consensus,
+        log,
+        engine,
+        engineSettings,
+        storage,
+        peers,
+        listener,
+        memoryBytes,
+        executions,
+        tombstoneGrace,
         other);
   }
 }

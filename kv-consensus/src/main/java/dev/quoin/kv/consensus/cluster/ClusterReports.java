@@ -94,6 +94,11 @@ public interface ClusterReports {
     return Map.of();
   }
 
+  /** Returns the bytes done of each copy that this node is receiving, as text by group. */
+  default Map<Long, String> copies() {
+    return Map.of();
+  }
+
   /** Returns the progress of each split as text, by pool. Only the catalog's leader knows it. */
   default Map<String, String> splits() {
     return Map.of();

@@ -211,6 +211,7 @@ final class AntiEntropySession {
     }
     entries += page.cells().size();
     bytes += size;
+    state.catchUpBytes.addAndGet(state.behindNanos == 0 ? 0 : size);
     CompletableFuture<Void> paced = new CompletableFuture<>();
     var unused =
         context

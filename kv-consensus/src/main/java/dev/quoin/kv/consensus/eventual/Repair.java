@@ -153,6 +153,11 @@ public final class Repair {
     return state(group).behindNanos != 0;
   }
 
+  /** Returns the bytes that a local replica has fetched since it fell behind, or 0. */
+  public long catchUpBytes(long group) {
+    return isBehind(group) ? state(group).catchUpBytes.get() : 0;
+  }
+
   /** Returns the statistics of a local replica. */
   public Totals totals(long group) {
     RepairState state = state(group);
@@ -354,7 +359,10 @@ public final class Repair {
           makeUrgent(peer);
         }
       }
-      state.behindNanos = hasSynced ? 0 : state.behindNanos;
+      if (hasSynced) {
+        state.behindNanos = 0;
+        state.catchUpBytes.set(0);
+      }
     }
   }
 

@@ -83,6 +83,9 @@ final class RepairState {
   final AtomicLong entries = new AtomicLong();
   final AtomicLong bytes = new AtomicLong();
 
+  /** The bytes fetched since the replica fell behind. */
+  final AtomicLong catchUpBytes = new AtomicLong();
+
   /** Whether the replica was full at the last tick. */
   boolean wasFull;
 

@@ -18,6 +18,7 @@ import dev.quoin.kv.consensus.replica.Replica;
 import dev.quoin.kv.consensus.replica.ReplicaParts;
 import dev.quoin.kv.consensus.replica.TracedCommands;
 import dev.quoin.kv.consensus.replica.TracedEntry;
+import dev.quoin.kv.consensus.replica.snapshot.CopyProgress;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
@@ -206,6 +207,11 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   /** Returns whether a transfer shares the engine's files, so that compacting would free none. */
   public boolean isPinned() {
     return snapshots.isPinning() || transfer.isRunning();
+  }
+
+  /** Returns the progress of the copy that this replica is receiving, or null. */
+  public @Nullable CopyProgress copyProgress() {
+    return transfer.progress();
   }
 
   public ReplicaHealth health() {

@@ -5,11 +5,13 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.replica.Replica;
+import dev.quoin.kv.consensus.replica.snapshot.CopyProgress;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotInstall;
 import dev.quoin.kv.core.state.FrozenState;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.internal.Units;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
@@ -71,6 +73,7 @@ final class StateTransfer {
   private volatile long offeredIndex;
 
   private final AtomicInteger failures = new AtomicInteger();
+  private volatile long beganNanos;
   private volatile long failedAtNanos;
 
   /** The node that the next attempt asks if it may, or null for the first of its choices. */
@@ -123,6 +126,11 @@ final class StateTransfer {
   /** Returns whether an attempt is running now, as opposed to waiting for the next. */
   synchronized boolean isRunning() {
     return install != null && !install.isDone();
+  }
+
+  /** Returns the progress of the running attempt, or null. */
+  synchronized @Nullable CopyProgress progress() {
+    return install == null || install.isDone() ? null : install.progress();
   }
 
   /** Returns whether the replica is waiting for a snapshot that it repeatedly fails to fetch. */
@@ -258,6 +266,10 @@ final class StateTransfer {
             policy(),
             this::ownState);
     if (register(attempt)) {
+      beganNanos = parts.platform().clock().nanos();
+      LOG.log(
+          failures.get() < MAX_FAILURES ? System.Logger.Level.INFO : System.Logger.Level.DEBUG,
+          "copying group %s from node %s".formatted(spec.number(), peer));
       (replica.damage().cause() == null ? attempt.begin() : attempt.beginFullCopy())
           .thenApply(
               applied -> {
@@ -319,10 +331,13 @@ final class StateTransfer {
       succeeded(peer);
       LOG.log(
           System.Logger.Level.INFO,
-          "group {0}: installing a snapshot from {1} that covers entries up to {2}",
-          Long.toString(spec.number()),
-          peer,
-          String.valueOf(applied));
+          "copied group %s from node %s: %s in %s; installing a snapshot up to entry %s"
+              .formatted(
+                  spec.number(),
+                  peer,
+                  Units.size(attempt.progress().doneBytes()),
+                  Units.seconds(parts.platform().clock().nanos() - beganNanos),
+                  applied));
       var unused =
           replica
               .replace(applied, engine::adopt)

@@ -76,13 +76,14 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
       RequestHandler node,
       Storage storage,
       SecurityConfig config,
+      List<String> tokenTypes,
       Platform platform,
       DispatchListener listener) {
     this.listener = listener;
     this.node = node;
     this.platform = platform;
     this.savedKeys = new SavedCopy(storage.tokenKeys(), platform);
-    this.tokens = Tokens.open(config.tokens(), savedKeys, platform);
+    this.tokens = Tokens.open(config.tokens(), tokenTypes, savedKeys, platform);
     this.audit = AuditLog.open(config.audit(), platform);
     this.administrator = new FirstAdministrator(config, storage, audit, platform);
     this.accounts =
@@ -98,6 +99,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
    * Starts loading the accounts. Requests fail with UNAVAILABLE until they are loaded.
    *
    * @param node handles the authorized requests
+   * @param tokenTypes the types of tokens to accept besides the standard ones
    * @param listener is notified of rejected requests
    * @throws KvException IO_ERROR if the audit log cannot be opened; INVALID_ARGUMENT if the token
    *     keys cannot be read
@@ -106,9 +108,11 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
       RequestHandler node,
       Storage storage,
       SecurityConfig config,
+      List<String> tokenTypes,
       Platform platform,
       DispatchListener listener) {
-    AccessControl control = new AccessControl(node, storage, config, platform, listener);
+    AccessControl control =
+        new AccessControl(node, storage, config, tokenTypes, platform, listener);
     control.repeat(control.accounts::refresh, KnownAccounts.PERIOD);
     if (control.tokens != null) {
       control.repeat(control::refreshKeys, KEY_PERIOD);
@@ -121,7 +125,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
    * they are unusable.
    */
   public static void checkKeys(SecurityConfig config, Platform platform) {
-    Tokens.open(config.tokens(), new SavedCopy(null, platform), platform);
+    Tokens.open(config.tokens(), List.of(), new SavedCopy(null, platform), platform);
   }
 
   // ---- Authentication

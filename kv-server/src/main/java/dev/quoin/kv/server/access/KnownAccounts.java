@@ -157,7 +157,7 @@ final class KnownAccounts implements AutoCloseable {
       // The log of kv server shows no levels.
       LOG.log(
           System.Logger.Level.WARNING,
-          "warning: cannot read the user accounts, so {0}: {1}",
+          "cannot read the user accounts, so {0}: {1}",
           table == null ? "no user can log in" : "removed users and roles still apply on this node",
           lastFailure);
     }

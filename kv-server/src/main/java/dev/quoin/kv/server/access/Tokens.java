@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
 import org.jose4j.jws.AlgorithmIdentifiers;
@@ -54,10 +55,14 @@ final class Tokens {
   private static final Pattern ROLE_SEPARATOR = Pattern.compile("[\\s,]+");
 
   private final SecurityConfig.Tokens config;
+  private final List<String> types;
   private final KeySource source;
   private final Platform platform;
+  private final AtomicBoolean hasLoggedType = new AtomicBoolean();
 
-  private Tokens(SecurityConfig.Tokens config, KeySource source, Platform platform) {
+  private Tokens(
+      SecurityConfig.Tokens config, List<String> types, KeySource source, Platform platform) {
+    this.types = types.stream().map(Tokens::plainType).toList();
     this.config = config;
     this.source = source;
     this.platform = platform;
@@ -67,15 +72,16 @@ final class Tokens {
    * Returns null if tokens are disabled. Throws INVALID_ARGUMENT if a configured file is unusable.
    * Does not contact a JWKS URL.
    */
-  static @Nullable Tokens open(SecurityConfig.Tokens config, SavedCopy copy, Platform platform) {
+  static @Nullable Tokens open(
+      SecurityConfig.Tokens config, List<String> types, SavedCopy copy, Platform platform) {
     Path file = config.keys();
     if (file != null) {
-      return new Tokens(config, new KeyFile(file, platform.files()), platform);
+      return new Tokens(config, types, new KeyFile(file, platform.files()), platform);
     }
     JwksConfig jwks = config.jwks();
     return jwks == null
         ? null
-        : new Tokens(config, new FetchedKeys(jwks, copy, platform), platform);
+        : new Tokens(config, types, new FetchedKeys(jwks, copy, platform), platform);
   }
 
   static boolean isToken(String text) {
@@ -184,7 +190,8 @@ final class Tokens {
       throw e;
     } catch (MalformedClaimException | RuntimeException e) {
       // The input is untrusted, so any parser exception means that the token is malformed.
-      LOG.log(System.Logger.Level.DEBUG, "rejected a malformed token", e);
+      // Its message may quote the token.
+      LOG.log(System.Logger.Level.DEBUG, "rejected a malformed token: " + e.getClass().getName());
       throw refused("is malformed; it needs a user name in 'sub' and an expiry time in 'exp'");
     }
   }
@@ -193,14 +200,26 @@ final class Tokens {
    * Rejects the tokens that a provider signs for other purposes (RFC 8725, section 3.11). Logout
    * tokens and security events need not declare a type, but have the claim "events" (RFC 8417).
    */
-  private static void checkType(@Nullable String type, JwtClaims claims) {
-    boolean isOtherType =
-        type != null
-            && type.toLowerCase(Locale.ROOT).endsWith("+jwt")
-            && !LOGIN_TYPE.matcher(type).matches();
-    if (isOtherType || claims.getClaimValue("events") instanceof Map) {
+  private void checkType(@Nullable String type, JwtClaims claims) {
+    if (claims.getClaimValue("events") instanceof Map) {
       throw refused("is not an access token or an ID token");
     }
+    String plain = type == null ? "" : plainType(type);
+    if (plain.endsWith("+jwt") && !LOGIN_TYPE.matcher(plain).matches() && !types.contains(plain)) {
+      KvException refusal =
+          refused(
+              "is not an access token or an ID token; to accept its type \"%s\", add it to quoin.security.tokens.types"
+                  .formatted(plain));
+      if (!hasLoggedType.getAndSet(true)) {
+        LOG.log(System.Logger.Level.WARNING, "rejected a login: " + refusal.getMessage());
+      }
+      throw refusal;
+    }
+  }
+
+  /** A media type ignores case, and may omit its prefix (RFC 7515, section 4.1.9). */
+  private static String plainType(String type) {
+    return type.toLowerCase(Locale.ROOT).replaceFirst("^application/", "");
   }
 
   /**

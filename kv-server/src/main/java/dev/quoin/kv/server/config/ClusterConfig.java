@@ -179,7 +179,7 @@ public record ClusterConfig(
         repairDelay);
   }
 
-  private static Map<String, Endpoint> founders(Settings settings) {
+  static Map<String, Endpoint> founders(Settings settings) {
     Map<String, Endpoint> founders = new TreeMap<>();
     settings.checkNames();
     for (String name : settings.names()) {

@@ -156,6 +156,13 @@ public record NodeConfig(
           NodeSettings.CONSENSUS,
           "microraft in a NodeConfig; for another, read the settings with NodeSettings, and pass them to Node.builder()");
     }
+    Settings tokens = settings.block("security").block("tokens");
+    if (!SecurityConfig.tokenTypes(tokens).isEmpty()) {
+      throw tokens.unexpected(
+          "types",
+          "none in a NodeConfig; read the settings with NodeSettings, and pass them to Node.builder()");
+    }
+    LoggingConfig.read(settings.block("logging")).warnIfSet();
     return config;
   }
 
@@ -180,6 +187,7 @@ public record NodeConfig(
     shutdown.rejectUnknown();
     SecurityConfig security = SecurityConfig.read(settings.block("security"));
     BackupConfig backup = BackupConfig.read(settings.block("backup"), store.data(), environment);
+    LoggingConfig.read(settings.block("logging"));
     settings.rejectUnknown();
     return new NodeConfig(
         name, clusterId, cluster, store, sessions, listeners, dispatch, timeout, security, backup);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The validated settings of a node, for {@link dev.quoin.kv.server.NodeBuilder#settings}. Unlike a
@@ -28,15 +29,24 @@ public final class NodeSettings {
     Replaceable(Object value, String... path) {
       this(value, List.of(path));
     }
+
+    String name() {
+      return Layers.ROOT + "." + String.join(".", path);
+    }
   }
 
   private final NodeConfig config;
   private final Function<HeapShare, NodeConfig> sized;
   private final String consensus;
+  private final ExtraSettings extra;
   private final Set<String> set = new HashSet<>();
 
   private NodeSettings(
-      Function<HeapShare, NodeConfig> sized, String consensus, Predicate<Replaceable> isSet) {
+      Function<HeapShare, NodeConfig> sized,
+      String consensus,
+      ExtraSettings extra,
+      Predicate<Replaceable> isSet) {
+    this.extra = extra;
     this.sized = sized;
     this.config = sized.apply(HeapShare.WHOLE);
     this.consensus = consensus;
@@ -52,9 +62,7 @@ public final class NodeSettings {
     if (config.cluster() != null) {
       all.add(new Replaceable(config.cluster().peerTransport(), "cluster", "peer", "transport"));
     }
-    all.stream()
-        .filter(isSet)
-        .forEach(it -> set.add(Layers.ROOT + "." + String.join(".", it.path)));
+    all.stream().filter(isSet).forEach(it -> set.add(it.name()));
   }
 
   /**
@@ -64,7 +72,7 @@ public final class NodeSettings {
    * @param environment the variables by name, as from {@link System#getenv()}
    */
   public static NodeSettings read(Path file, Map<String, String> environment) {
-    return of(Layers.file(file), environment);
+    return of(Layers.file(file), file, environment);
   }
 
   /**
@@ -73,7 +81,7 @@ public final class NodeSettings {
    * @param origin a name for the text's source, used in error messages
    */
   public static NodeSettings parse(String text, String origin, Map<String, String> environment) {
-    return of(Layers.text(text, origin), environment);
+    return of(Layers.text(text, origin), null, environment);
   }
 
   /**
@@ -82,7 +90,7 @@ public final class NodeSettings {
    */
   public static NodeSettings of(
       Map<String, String> values, String origin, Map<String, String> environment) {
-    return of(Layers.values(values, origin), environment);
+    return of(Layers.values(values, origin), null, environment);
   }
 
   /**
@@ -93,14 +101,17 @@ public final class NodeSettings {
     return new NodeSettings(
         heap -> config,
         ConsensusFactory.DEFAULT_NAME,
+        ExtraSettings.DEFAULTS,
         it -> !it.path.equals(List.of("cluster", CONSENSUS)) && !DefaultValues.contains(it.value));
   }
 
-  private static NodeSettings of(Layers layers, Map<String, String> environment) {
+  private static NodeSettings of(
+      Layers layers, @Nullable Path file, Map<String, String> environment) {
     Settings settings = layers.withEnvironment(environment);
     return new NodeSettings(
         heap -> NodeConfig.read(settings.unread(), environment, heap),
         settings.unread().block("cluster").text(CONSENSUS),
+        ExtraSettings.read(settings.unread(), file, environment),
         it -> settings.isSet(ConfigUtil.joinPath(it.path)));
   }
 
@@ -115,6 +126,14 @@ public final class NodeSettings {
   public NodeConfig config(long memoryBytes) {
     HeapShare heap = new HeapShare(memoryBytes);
     return heap.equals(HeapShare.WHOLE) ? config : sized.apply(heap);
+  }
+
+  ExtraSettings extra() {
+    return extra;
+  }
+
+  NodeSettings with(ExtraSettings other) {
+    return new NodeSettings(sized, consensus, other, it -> set.contains(it.name()));
   }
 
   /** Returns {@code quoin.cluster.consensus}. */

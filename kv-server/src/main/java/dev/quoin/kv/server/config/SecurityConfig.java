@@ -113,12 +113,17 @@ public record SecurityConfig(
             tokens.name("roles"),
             JwksConfig.read(tokens.block("jwks")),
             subjects(tokens.block("subjects")));
+    tokenTypes(tokens);
     tokens.rejectUnknown();
     if (tokenConfig.keys() != null && tokenConfig.jwks() != null) {
       throw tokens.unexpected("keys", "no key file, because jwks.url is set; set only one of them");
     }
     settings.rejectUnknown();
     return new SecurityConfig(enabled, name, password, auditConfig, tokenConfig);
+  }
+
+  static List<String> tokenTypes(Settings tokens) {
+    return tokens.words("types", "a list of token types in double quotes");
   }
 
   private static Map<String, List<String>> subjects(Settings settings) {

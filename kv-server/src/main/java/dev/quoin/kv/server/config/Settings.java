@@ -113,19 +113,23 @@ final class Settings {
     return text;
   }
 
-  /** Returns a list of identifiers. A string, as from a variable, is split at commas and spaces. */
+  /** Returns a list of strings. A string, as from a variable, is split at commas and spaces. */
+  List<String> words(String name, String expected) {
+    return read(
+        name,
+        expected,
+        () ->
+            config.getAnyRef(quoted(name)) instanceof String text
+                ? Pattern.compile("[\\s,]+")
+                    .splitAsStream(text.strip())
+                    .filter(each -> !each.isEmpty())
+                    .toList()
+                : config.getStringList(quoted(name)));
+  }
+
+  /** Like {@link #words}, for a list of identifiers. */
   List<String> identifiers(String name, String expected) {
-    List<String> all =
-        read(
-            name,
-            expected,
-            () ->
-                config.getAnyRef(quoted(name)) instanceof String text
-                    ? Pattern.compile("[\\s,]+")
-                        .splitAsStream(text.strip())
-                        .filter(each -> !each.isEmpty())
-                        .toList()
-                    : config.getStringList(quoted(name)));
+    List<String> all = words(name, expected);
     if (!all.stream().allMatch(Settings::isIdentifier)) {
       throw unexpected(name, expected);
     }

@@ -48,7 +48,11 @@ class TokensTest {
   private Tokens tokens(String content) throws IOException {
     Files.writeString(file(), content);
     SecurityConfig.Tokens config = new SecurityConfig.Tokens(file(), "us", "quoin", "realm.roles");
-    return Tokens.open(config, new SavedCopy(null, Platform.system()), Platform.system());
+    return Tokens.open(
+        config,
+        List.of("application/VND.acme.access+jwt"),
+        new SavedCopy(null, Platform.system()),
+        Platform.system());
   }
 
   private static String publicKeys(JsonWebKey... keys) {
@@ -293,6 +297,8 @@ class TokensTest {
   @CsvSource({
     "JWT, verify, accepted",
     "application/AT+JWT, verify, accepted",
+    "vnd.acme.access+jwt, verify, accepted",
+    "vnd.other.access+jwt, verify, quoin.security.tokens.types",
     "logout+jwt, verify, not an access token",
     "secevent+jwt, verify, not an access token",
     "JWT, encrypt, is not signed"

@@ -124,7 +124,7 @@ class ConfigurationPageTest {
   }
 
   @Test
-  void referenceConfigurationHasExactlyTheTenKnownTopLevelSections() {
+  void referenceConfigurationHasExactlyTheKnownTopLevelSections() {
     Config reference = Layers.reference();
     assertThat(reference.getObject("quoin").keySet())
         .containsExactlyInAnyOrder(
@@ -137,6 +137,7 @@ class ConfigurationPageTest {
             "backup",
             "limits",
             "security",
+            "logging",
             "shutdown");
   }
 }

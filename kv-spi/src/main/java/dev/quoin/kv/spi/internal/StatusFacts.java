@@ -21,6 +21,9 @@ public record StatusFacts(Map<String, String> all) {
   /** Followed by a keyspace's name, the fact with the number of entries that the node evicted. */
   public static final String EVICTIONS = "evictions_";
 
+  /** Followed by the name of a draining node, the number of groups that prevent its removal. */
+  public static final String UNDRAINED = "undrained_";
+
   /** The fact that says why no node may stop now, in phrases that "; " joins, or {@link #SAFE}. */
   public static final String STOP_OBSTACLES = "stop_obstacles";
 

@@ -161,12 +161,6 @@ final class MoveExecutor {
   }
 
   private void begin(Move move) {
-    LOG.log(
-        System.Logger.Level.INFO,
-        "moving a replica of group {0}: adding {1}, removing {2}",
-        Long.toString(move.group()),
-        move.add(),
-        move.remove());
     starting = submit(new StartMove(move));
   }
 

@@ -178,15 +178,7 @@ final class SplitExecutor {
                     .submit(
                         Submission.of(new Command.SetRole(attempt, ShardRole.SERVING)),
                         remote.deadline()))
-        .thenRun(
-            () -> {
-              LOG.log(
-                  System.Logger.Level.INFO,
-                  "pool {0} now has {1} shards",
-                  split.pool(),
-                  Integer.toString(split.children().size()));
-              progress.isActive = true;
-            });
+        .thenRun(() -> progress.isActive = true);
   }
 
   /** Ends the stage once no parent has the outcome of a transaction left to pass on. */

@@ -25,6 +25,7 @@ import dev.quoin.kv.consensus.peer.EventualWrite;
 import dev.quoin.kv.consensus.peer.LocalShard;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
+import dev.quoin.kv.consensus.replica.snapshot.CopyProgress;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
@@ -128,6 +129,16 @@ public final class EventualGroups {
   Map<Long, ReplicaHealth> health() {
     Map<Long, ReplicaHealth> all = new TreeMap<>();
     specs().keySet().forEach(group -> all.put(group, health(group)));
+    return all;
+  }
+
+  /** Returns the progress of the local replicas that are fetching what they lack, by group. */
+  Map<Long, CopyProgress> copies() {
+    Map<Long, CopyProgress> all = new TreeMap<>();
+    replicas
+        .keySet()
+        .forEach(group -> all.put(group, new CopyProgress(repair.catchUpBytes(group), 0)));
+    all.values().removeIf(CopyProgress.NONE::equals);
     return all;
   }
 

@@ -25,6 +25,7 @@ import dev.quoin.kv.consensus.replica.ExecutionListener;
 import dev.quoin.kv.consensus.replica.ReplicaListener;
 import dev.quoin.kv.consensus.replica.ReplicaMemory;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
+import dev.quoin.kv.consensus.replica.snapshot.CopyProgress;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.consensus.space.Admission;
 import dev.quoin.kv.consensus.space.DiskSpace;
@@ -398,6 +399,15 @@ public final class Replication implements AutoCloseable {
   /** Returns the faults that the scrub has found and no rebuild repairs, as sentences by group. */
   public Map<Long, String> findings() {
     return scrubber.findings();
+  }
+
+  /** Returns the progress of the copies that the local replicas are receiving, by group. */
+  public Map<Long, CopyProgress> copies() {
+    Map<Long, CopyProgress> all = eventual.copies();
+    for (GroupReplica replica : groups.all()) {
+      all.compute(replica.member().id(), (group, none) -> replica.copyProgress());
+    }
+    return all;
   }
 
   public HostedGroups groups() {

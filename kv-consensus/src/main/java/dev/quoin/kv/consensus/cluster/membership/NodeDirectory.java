@@ -33,6 +33,9 @@ import java.nio.file.Path;
  * </pre>
  */
 public final class NodeDirectory implements AutoCloseable {
+  /** The name of the file with the node's copy of the catalog. */
+  public static final String CATALOG = "catalog";
+
   /** The engine name in the directory's marker, which stops any storage engine from opening it. */
   private static final String KIND = "cluster";
 
@@ -250,7 +253,7 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   public Path catalog() {
-    return directory.path().resolve("catalog");
+    return directory.path().resolve(CATALOG);
   }
 
   public Path log() {

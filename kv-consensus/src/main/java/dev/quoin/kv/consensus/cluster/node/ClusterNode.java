@@ -34,6 +34,7 @@ import dev.quoin.kv.consensus.cluster.routing.ShardMapCache;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.ShardQuery;
+import dev.quoin.kv.consensus.replica.snapshot.CopyProgress;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.EvictionLog;
@@ -47,6 +48,7 @@ import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Closers;
+import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
@@ -144,7 +146,11 @@ public final class ClusterNode implements Cluster {
               .listen(
                   ListenOptions.at(options.listen()).clusterId(options.wireId()),
                   new PeerCertificates(
-                      channels, options.founders(), view::state, this::respondsAtKnownAddress));
+                      channels,
+                      options.founders(),
+                      parts.currentFounders(),
+                      view::state,
+                      this::respondsAtKnownAddress));
       opened.add(listener::close);
       // Closed before the listener, so that a caller of a closed replica gets an error and tries
       // another node.
@@ -196,6 +202,11 @@ public final class ClusterNode implements Cluster {
   public static List<String> create(
       ClusterOptions options, ClusterParts parts, Path store, RouteChanges routes) {
     return StoreImport.run(options, parts, store, routes);
+  }
+
+  /** Reads the copy of the catalog in a node's directory, which may be in use or empty. */
+  public static CatalogState savedCatalog(FileStore files, Path directory) {
+    return new CatalogFile(files, directory.resolve(NodeDirectory.CATALOG)).load();
   }
 
   /** Throws UNSUPPORTED unless a node with these founders can run on a consensus. */
@@ -465,6 +476,14 @@ public final class ClusterNode implements Cluster {
   @Override
   public Map<Long, ReplicaHealth> replicaHealth() {
     return periodicWork.replicaHealth();
+  }
+
+  @Override
+  public Map<Long, String> copies() {
+    Map<Long, String> copies = new TreeMap<>();
+    status(joined -> joined.replication().copies(), Map.<Long, CopyProgress>of())
+        .forEach((group, progress) -> copies.put(group, progress.toString()));
+    return copies;
   }
 
   @Override

@@ -32,11 +32,14 @@ import java.util.stream.Stream;
  * to join has no known host yet, and needs a server's certificate for some host.
  *
  * @param founders the configured addresses, which count as well as the catalog's
+ * @param currentFounders reads the configuration again, so that a founder can move without a
+ *     restart of the others
  * @param responds whether a node responds at its known address
  */
 record PeerCertificates(
     PeerHandler next,
     Map<String, Endpoint> founders,
+    Supplier<Map<String, Endpoint>> currentFounders,
     Supplier<CatalogState> catalog,
     Predicate<String> responds)
     implements PeerHandler {
@@ -67,8 +70,14 @@ record PeerCertificates(
         }
       }
       if (!hosts.isEmpty()) {
+        Endpoint moved = currentFounders.get().get(node);
+        if (moved != null && names(certificate, moved.host())) {
+          return;
+        }
         throw rejection(
-            node, "it must name the node's last known host, " + String.join(" or ", hosts));
+            node,
+            "it must name the node's last known host, %s; if a founder has moved, update quoin.cluster.founders in every node's file"
+                .formatted(String.join(" or ", hosts)));
       }
       if (!namesAnyHost(certificate)) {
         throw rejection(node, "it has no host among its subject alternative names");

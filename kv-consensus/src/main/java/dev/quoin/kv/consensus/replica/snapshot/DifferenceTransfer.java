@@ -151,6 +151,7 @@ final class DifferenceTransfer extends Transfer {
       this.since = since;
       this.writer = new DifferenceWriter(local, StoreLayout.unlogged(local), isIncremental);
       this.tables = difference.tables().iterator();
+      expect(difference.bytes());
     }
 
     /** Requests the next page, or finishes. {@code cost} is the last page's throttle charge. */
@@ -172,6 +173,7 @@ final class DifferenceTransfer extends Transfer {
 
     private void take(DifferencePage.Location location, DifferencePage page) throws IOException {
       writer.write(location, page);
+      advance(page.bytes());
       after = page.end();
       table = after == null ? null : table;
       long onlyCompared = Math.max(0, page.bytes() - page.transferredBytes());

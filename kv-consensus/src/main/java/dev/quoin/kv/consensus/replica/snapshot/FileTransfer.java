@@ -59,6 +59,7 @@ final class FileTransfer extends Transfer {
     manifest = opened;
     Path incoming = home.clearIncoming();
     checkRoomForCopy(opened.bytes());
+    expect(opened.bytes());
     files.createDirectories(incoming);
     next();
   }
@@ -88,6 +89,7 @@ final class FileTransfer extends Transfer {
   }
 
   private void write(SnapshotChunk.Location requested, SnapshotChunk chunk) throws IOException {
+    advance(requested.length());
     if (!chunk.isValidFor(requested)) {
       throw KvException.notApplied(
           ErrorCode.DAMAGED,

@@ -5,9 +5,11 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.state.FrozenState;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.lang.System.Logger.Level;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * One attempt to fetch a snapshot from another replica of the group. It tries an incremental
@@ -69,6 +71,7 @@ public final class SnapshotInstall implements AutoCloseable {
             policy,
             own,
             new AtomicLong(),
+            new AtomicReference<>(CopyProgress.NONE),
             new CompletableFuture<>());
     this.files = new FileTransfer(parts, parts.done()::completeExceptionally);
     this.stream = new DifferenceTransfer(parts, false, this::streamFailed);
@@ -93,6 +96,11 @@ public final class SnapshotInstall implements AutoCloseable {
   public CompletableFuture<Long> beginFullCopy() {
     (parts.policy().streams() ? stream : files).begin();
     return parts.done();
+  }
+
+  /** Returns the bytes that were received, or compared in an incremental transfer. */
+  public CopyProgress progress() {
+    return Objects.requireNonNull(parts.progress().get());
   }
 
   /** Returns whether the attempt has succeeded, failed or been cancelled. */

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -39,6 +40,7 @@ abstract class Transfer {
       SnapshotInstall.Policy policy,
       SnapshotInstall.OwnState own,
       AtomicLong copyBytes,
+      AtomicReference<CopyProgress> progress,
       CompletableFuture<Long> done) {}
 
   interface PartHandler<T> {
@@ -183,6 +185,17 @@ abstract class Transfer {
 
   /** Throws if the received state must not be used with the index that it turns out to have. */
   void checkApplied(long applied) {}
+
+  /** Starts counting the progress toward about this size. */
+  final void expect(long totalBytes) {
+    parts.progress().set(new CopyProgress(0, totalBytes));
+  }
+
+  final void advance(long bytes) {
+    parts
+        .progress()
+        .updateAndGet(last -> new CopyProgress(last.doneBytes() + bytes, last.totalBytes()));
+  }
 
   /** Rejects a snapshot that does not cover the required index. */
   final void checkIndex(long offered) {

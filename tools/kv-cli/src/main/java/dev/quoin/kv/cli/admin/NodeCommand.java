@@ -9,7 +9,11 @@ import dev.quoin.kv.spi.message.Request.NodeChange;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -45,6 +49,7 @@ public final class NodeCommand {
     @Override
     protected final void run(KvClient client) throws IOException {
       client.admin().changeNode(name, change, isForced());
+      await(client);
       printer()
           .result("OK", Map.of("node", name, "change", change.name().toLowerCase(Locale.ROOT)));
     }
@@ -52,6 +57,9 @@ public final class NodeCommand {
     boolean isForced() {
       return false;
     }
+
+    /** Waits for the effect of the change, if the user has asked for that. */
+    void await(KvClient client) {}
   }
 
   @Command(
@@ -72,6 +80,11 @@ public final class NodeCommand {
             "Drain the node even if some shards are left with too few replicas, or depend on it for their majority.")
     boolean force;
 
+    @Option(
+        names = "--wait",
+        description = "Show the progress, and return when the node can be removed.")
+    boolean waits;
+
     Drain(Terminal terminal) {
       super(terminal, NodeChange.DRAIN);
     }
@@ -79,6 +92,43 @@ public final class NodeCommand {
     @Override
     boolean isForced() {
       return force;
+    }
+
+    @Override
+    void await(KvClient client) {
+      if (waits) {
+        Polling.await(terminal(), () -> progress(client));
+      }
+    }
+
+    private @Nullable String progress(KvClient client) {
+      StatusFacts facts = CatalogFacts.of(client);
+      String reported = facts.withPrefix(StatusFacts.UNDRAINED).get(name);
+      long left = reported == null ? estimate(client, facts) : Long.parseLong(reported);
+      if (left == 0) {
+        return null;
+      }
+      StringJoiner text = new StringJoiner("; ");
+      text.add("groups left on %s: %s".formatted(name, left));
+      facts
+          .withPrefix(ClusterStatus.MOVE_FACT)
+          .forEach((group, step) -> text.add("group " + group + " is " + step));
+      Map<String, String> warnings = facts.withPrefix(ClusterStatus.WARNING_FACT);
+      Stream.of("move", "pinned", "majority")
+          .map(warnings::get)
+          .filter(Objects::nonNull)
+          .forEach(text::add);
+      return text.toString();
+    }
+
+    /** For nodes of earlier releases, which do not report the groups that are left. */
+    private long estimate(KvClient client, StatusFacts facts) {
+      long held =
+          client.admin().map().pools().values().stream()
+              .flatMap(pool -> pool.shards().stream())
+              .filter(shard -> shard.replicas().contains(name))
+              .count();
+      return Math.max(held, facts.withPrefix(ClusterStatus.MOVE_FACT).size());
     }
   }
 

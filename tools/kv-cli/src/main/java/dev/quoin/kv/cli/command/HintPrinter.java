@@ -9,31 +9,11 @@ import java.util.concurrent.atomic.AtomicReference;
 /** Prints the storage engine's hints and warnings to standard error. */
 public final class HintPrinter implements StorageListener {
   private final Terminal terminal;
-  private final boolean printsDamage;
   private final AtomicReference<String> lastWarning = new AtomicReference<>("");
 
   /** Creates a printer for a command, which reports damage itself when it fails. */
   public HintPrinter(Terminal terminal) {
-    this(terminal, false);
-  }
-
-  private HintPrinter(Terminal terminal, boolean printsDamage) {
     this.terminal = terminal;
-    this.printsDamage = printsDamage;
-  }
-
-  /**
-   * Returns a printer that also reports damage, which otherwise only a node's clients would see.
-   */
-  public static HintPrinter forNode(Terminal terminal) {
-    return new HintPrinter(terminal, true);
-  }
-
-  @Override
-  public void damaged(String place) {
-    if (printsDamage) {
-      warn(place + " is damaged");
-    }
   }
 
   @Override

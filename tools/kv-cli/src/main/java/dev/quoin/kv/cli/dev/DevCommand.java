@@ -8,9 +8,12 @@ import dev.quoin.kv.cli.command.StoreOptions;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.TerminalCommand;
 import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.cli.logging.ServerLog;
 import dev.quoin.kv.cli.server.RunningNode;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.server.config.ExtraSettings;
+import dev.quoin.kv.server.config.LoggingConfig;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.runtime.FileInUseException;
@@ -134,7 +137,13 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
           cluster.stream().map(node -> "localhost:" + node.port()).collect(Collectors.joining(","));
       int first = cluster.get(0).port();
       announceWhenReady(endpoints, security, first, first + DevNode.HTTP_OFFSET);
-      return inProcess ? runInThisProcess(cluster) : runInChildProcesses(cluster);
+      if (!inProcess) {
+        return runInChildProcesses(cluster);
+      }
+      NodeSettings settings = NodeSettings.read(cluster.get(0).config(), System.getenv());
+      try (ServerLog log = openLog(ExtraSettings.of(settings).logging())) {
+        return runInThisProcess(cluster);
+      }
     } catch (FileInUseException e) {
       throw KvException.notApplied(
           ErrorCode.IN_USE, "another cluster is running in " + data + ": " + e.getMessage(), e);
@@ -152,8 +161,14 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
             + DevNode.listeners(port, security)
             + security.settings(false)
             + DevNode.backup(backup);
-    return new RunningNode(terminal(), node -> ready(node.endpoints(), security))
-        .run(NodeSettings.parse(text, "kv dev", DevNode.withoutSettings(System.getenv())));
+    try (ServerLog log = openLog(LoggingConfig.DEFAULTS)) {
+      return new RunningNode(terminal(), node -> ready(node.endpoints(), security))
+          .run(NodeSettings.parse(text, "kv dev", DevNode.withoutSettings(System.getenv())));
+    }
+  }
+
+  private ServerLog openLog(LoggingConfig config) {
+    return ServerLog.open(config, System.Logger.Level.WARNING, terminal().err());
   }
 
   private int runInChildProcesses(List<DevNode> cluster) throws IOException {

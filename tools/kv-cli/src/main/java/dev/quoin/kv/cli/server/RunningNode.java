@@ -3,32 +3,27 @@ package dev.quoin.kv.cli.server;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.Engines;
 import dev.quoin.kv.cli.command.Failures;
-import dev.quoin.kv.cli.command.HintPrinter;
 import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.logging.ServerLog;
 import dev.quoin.kv.opentelemetry.OpenTelemetryTracer;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeBuilder;
+import dev.quoin.kv.server.config.ExtraSettings;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
-import java.util.List;
+import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 
-/** Runs a node in this process until the process receives a termination signal. */
+/**
+ * Runs a node in this process until the process receives a termination signal. The caller opens the
+ * {@link ServerLog}.
+ */
 public final class RunningNode {
-  /**
-   * The gRPC loggers that print a stack trace for every non-gRPC connection. Strong references keep
-   * them, and the level set on them, from being garbage collected.
-   */
-  private static final List<Logger> GRPC_LOGGERS =
-      List.of(
-          Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler"),
-          Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport"));
+  private static final System.Logger LOG = System.getLogger(RunningNode.class.getName());
 
   private final Terminal terminal;
   private final Consumer<Node> listening;
@@ -51,13 +46,11 @@ public final class RunningNode {
     }
     return run(
         Node.builder()
-            .settings(settings)
-            .storageListener(HintPrinter.forNode(terminal))
+            .settings(ExtraSettings.withoutLogging(settings))
             .tracer(OpenTelemetryTracer.ofProcess()));
   }
 
   int run(NodeBuilder builder) throws InterruptedException {
-    GRPC_LOGGERS.forEach(logger -> logger.setLevel(Level.SEVERE));
     CountDownLatch stopRequested = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);
     AtomicBoolean clean = new AtomicBoolean();
@@ -88,18 +81,20 @@ public final class RunningNode {
       var unused = failure.thenRun(stopRequested::countDown);
       stopRequested.await();
       boolean failedBefore = failure.isDone();
-      terminal.err().println(failedBefore ? describe(failure) : "stopping");
+      LOG.log(
+          failedBefore ? Level.ERROR : Level.INFO, failedBefore ? describe(failure) : "stopping");
       boolean drained = node.stop(node.config().shutdownTimeout());
       if (failure.isDone()) {
         if (!failedBefore) {
-          terminal.err().println(describe(failure));
+          LOG.log(Level.ERROR, describe(failure));
         }
         return Failures.UNAVAILABLE;
       }
       clean.set(true);
-      terminal
-          .err()
-          .println(drained ? "stopped" : "stopped before all in-flight requests completed");
+      ServerLog.flush();
+      LOG.log(
+          drained ? Level.INFO : Level.WARNING,
+          drained ? "stopped" : "stopped before all in-flight requests completed");
       return 0;
     } finally {
       try {
@@ -111,7 +106,7 @@ public final class RunningNode {
   }
 
   private static String describe(CompletableFuture<KvException> failure) {
-    return "kv: " + failure.join().getMessage() + "; check the disk";
+    return failure.join().getMessage() + "; check the disk";
   }
 
   private static void await(CountDownLatch latch) {

@@ -6,13 +6,19 @@ import dev.quoin.kv.cli.command.Failures;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.TerminalCommand;
 import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.cli.logging.ServerLog;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.EffectiveSetting;
+import dev.quoin.kv.server.config.ExtraSettings;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.EngineDirectory;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -49,8 +55,8 @@ public final class ServerCommand extends TerminalCommand implements Callable<Int
   @Option(
       names = "--check",
       description =
-          "Validate the settings, engine, transports, certificates and keys without opening the"
-              + " store or any port. Exits with 0 if they are valid and with 2 otherwise.")
+          "Validate the settings, engine, transports, certificates and keys without changing the"
+              + " store or opening a port. Exits with 0 if they are valid and with 2 otherwise.")
   boolean check;
 
   ServerCommand(Terminal terminal) {
@@ -72,7 +78,27 @@ public final class ServerCommand extends TerminalCommand implements Callable<Int
           .out()
           .println(node.name() + " is creating a new store in " + data.toAbsolutePath());
     }
-    return new RunningNode(terminal()).run(settings);
+    // The nodes of 'kv dev' share a terminal.
+    Level usual = Long.getLong(PARENT_PROPERTY) == null ? Level.INFO : Level.WARNING;
+    try (ServerLog log =
+        ServerLog.open(ExtraSettings.of(settings).logging(), usual, terminal().err())) {
+      return run(settings);
+    }
+  }
+
+  /** Logs a failure with the advice that any other command would print. */
+  private int run(NodeSettings settings) throws InterruptedException {
+    try {
+      return new RunningNode(terminal()).run(settings);
+    } catch (KvException | UsageException e) {
+      ByteArrayOutputStream text = new ByteArrayOutputStream();
+      PrintStream err = new PrintStream(text, true, StandardCharsets.UTF_8);
+      int code =
+          Failures.report(e, new Terminal(terminal().in(), terminal().out(), err, false, false));
+      System.getLogger(ServerCommand.class.getName())
+          .log(Level.ERROR, text.toString(StandardCharsets.UTF_8).strip());
+      return code;
+    }
   }
 
   private int check(NodeSettings settings) {

@@ -7,6 +7,7 @@ import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.tls.TlsFiles;
@@ -19,6 +20,7 @@ import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.transport.grpc.GrpcPeerTransportFactory;
 import dev.quoin.kv.transport.netty.NettyPeerTransportFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,9 +42,8 @@ class TlsClusterTest {
   private final FakeClock clock = new FakeClock(Platform.system().clock());
   @TempDir private Path directory;
 
-  private Node node(String name, String transport, int port, Path certs) {
-    String text =
-        """
+  private String settings(String name, String transport, int port, Path certs) {
+    return """
         quoin {
           node.name = %1$s
           store.data = "%2$s/%1$s"
@@ -57,9 +58,12 @@ class TlsClusterTest {
           }
         }
         """
-            .formatted(name, directory, port, port + 1, port + 2, transport, certs);
+        .formatted(name, directory, port, port + 1, port + 2, transport, certs);
+  }
+
+  private Node node(String name, String transport, int port, Path certs) {
     return Node.start(
-        NodeConfig.parse(text, "test", Map.of()),
+        NodeConfig.parse(settings(name, transport, port, certs), "test", Map.of()),
         TestNodes.parts(Platform.system().withClock(clock)));
   }
 
@@ -144,6 +148,39 @@ class TlsClusterTest {
       assertThat(KV.succeed("status", endpoints).out()).doesNotContain("expire");
     } finally {
       nodes.parallelStream().forEach(Node::close);
+    }
+  }
+
+  @Test
+  void certificateOfAMovedFounderIsAcceptedOnceTheFileNamesItsHost() throws Exception {
+    Path certs = directory.resolve("certs");
+    KV.succeed("certs", "create", "--dir", certs, "--host", "localhost");
+    int port = FreePorts.next(3);
+    String moved = settings("n1", "netty", port, certs);
+    Path file =
+        Files.writeString(
+            directory.resolve("n1.conf"), moved.replace("n2 = \"localhost", "n2 = \"127.0.0.1"));
+    Tls tls =
+        Tls.open(
+            new TlsFiles(
+                certs.resolve("node.pem"), certs.resolve("node.key"), certs.resolve("ca.pem")));
+    try (Node node = Node.builder().settings(NodeSettings.read(file, Map.of())).start();
+        PeerTransport peers = new NettyPeerTransportFactory().create(Platform.system(), tls)) {
+      PeerLink link = peers.link(new Endpoint("localhost", port), node.config().clusterId(), "n2");
+      Awaits.until(
+          () -> {
+            link.send(1, Bytes.EMPTY);
+            return link.problem() != null;
+          });
+      assertThat(link.problem()).contains("quoin.cluster.founders");
+
+      Files.writeString(file, moved);
+
+      Awaits.until(
+          () -> {
+            link.send(1, Bytes.EMPTY);
+            return link.isConnected() && link.problem() == null;
+          });
     }
   }
 

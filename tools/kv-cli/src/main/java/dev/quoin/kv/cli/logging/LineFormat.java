@@ -1,0 +1,111 @@
+package dev.quoin.kv.cli.logging;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.quoin.kv.server.config.LoggingConfig.Component;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.logging.Formatter;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Formats log records as lines that no text in a message or an exception can break or imitate. */
+final class LineFormat extends Formatter {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  /** Control characters, line separators, and those that reverse the direction of text. */
+  private static final Pattern UNSAFE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
+
+  private static final JsonFactory JSON = new JsonFactory();
+  private static final int LAST_PRINTABLE_ASCII = '~';
+
+  private final boolean isJson;
+
+  LineFormat(boolean isJson) {
+    this.isJson = isJson;
+  }
+
+  @Override
+  public String format(LogRecord record) {
+    String logger = Objects.requireNonNullElse(record.getLoggerName(), "");
+    String message = String.valueOf(formatMessage(record));
+    return (isJson ? json(record, logger, message) : text(record, logger, message))
+        + System.lineSeparator();
+  }
+
+  private static String text(LogRecord record, String logger, String message) {
+    Component component = Sources.of(logger);
+    String prefix =
+        "%s %-5s %s: "
+            .formatted(
+                TIME.format(record.getInstant()),
+                level(record.getLevel()),
+                component == Component.LIBRARIES && !logger.isEmpty() ? logger : component.label());
+    return Stream.concat(
+            Stream.of(message),
+            stackTrace(record).lines().map(line -> "| " + line.replace("\t", "  ")))
+        .map(line -> escape(prefix + line))
+        .collect(Collectors.joining(System.lineSeparator()));
+  }
+
+  private static String escape(String text) {
+    return UNSAFE
+        .matcher(text)
+        .replaceAll(
+            found ->
+                Matcher.quoteReplacement(
+                    found.group().equals("\n")
+                        ? "\\n"
+                        : "\\u%04x".formatted(found.group().codePointAt(0))));
+  }
+
+  private static String json(LogRecord record, String logger, String message) {
+    StringWriter line = new StringWriter();
+    try (JsonGenerator json = JSON.createGenerator(line)) {
+      // Standard error would escape other control characters in a way that is not JSON.
+      json.setHighestNonEscapedChar(LAST_PRINTABLE_ASCII);
+      json.writeStartObject();
+      json.writeStringField("time", TIME.format(record.getInstant()));
+      json.writeStringField("level", level(record.getLevel()));
+      json.writeStringField("component", Sources.of(logger).label());
+      json.writeStringField("logger", logger);
+      json.writeStringField("message", message);
+      if (record.getThrown() != null) {
+        json.writeStringField("stackTrace", stackTrace(record));
+      }
+      json.writeEndObject();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return line.toString();
+  }
+
+  private static String stackTrace(LogRecord record) {
+    StringWriter trace = new StringWriter();
+    if (record.getThrown() != null) {
+      record.getThrown().printStackTrace(new PrintWriter(trace));
+    }
+    return trace.toString();
+  }
+
+  private static String level(Level level) {
+    if (level.intValue() >= Level.SEVERE.intValue()) {
+      return "ERROR";
+    } else if (level.intValue() >= Level.WARNING.intValue()) {
+      return "WARN";
+    }
+    return level.intValue() >= Level.INFO.intValue() ? "INFO" : "DEBUG";
+  }
+}
