@@ -40,3 +40,7 @@ show_build_errors() {
 show_failures() {
   java .ci/ShowFailures.java . | shorten
 }
+
+project_version() {
+  sed -n 's|^  <version>\(.*\)</version>.*|\1|p' pom.xml
+}

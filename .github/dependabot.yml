@@ -1,0 +1,22 @@
+version: 2
+updates:
+  - package-ecosystem: maven
+    directory: /
+    schedule:
+      interval: weekly
+    groups:
+      patches:
+        update-types: [patch]
+    ignore:
+      # Newer releases need JDK 21.
+      - dependency-name: com.google.errorprone:error_prone_core
+      # The starter is compiled against the oldest release line that it supports.
+      - dependency-name: org.springframework*
+        update-types: [version-update:semver-major]
+      # It follows the version that gRPC is built with.
+      - dependency-name: com.google.protobuf:*
+        update-types: [version-update:semver-major]
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: monthly
