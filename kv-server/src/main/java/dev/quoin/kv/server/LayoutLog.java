@@ -112,8 +112,7 @@ final class LayoutLog {
   private String size(long group) {
     return cluster.replicas().stream()
         .filter(
-            replica ->
-                replica.group() == group && !replica.catchingUp() && replica.appliedIndex() > 0)
+            replica -> replica.group() == group && !replica.catchingUp() && replica.dataBytes() > 0)
         .map(replica -> " (" + Units.size(replica.dataBytes()) + " on disk)")
         .findFirst()
         .orElse("");

@@ -251,7 +251,9 @@ public final class ClusterNode implements Cluster {
             "node " + options.node() + " has stopped after a fatal error: " + known.getMessage(),
             known);
     if (!periodicWork.isLeaving() && failure.complete(fatal)) {
-      LOG.log(System.Logger.Level.ERROR, fatal.getMessage(), known);
+      // The catalog's refusal of a removed or replaced node needs no stack trace.
+      Throwable trace = known.code() == ErrorCode.CONDITION_FAILED ? null : known;
+      LOG.log(System.Logger.Level.ERROR, fatal.getMessage(), trace);
       Replication local = lifecycle.replication();
       if (local != null) {
         local.consensus().halt(known);

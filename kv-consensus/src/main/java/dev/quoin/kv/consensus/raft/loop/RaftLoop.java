@@ -209,7 +209,7 @@ public final class RaftLoop implements Executor {
         listener.halted(cause);
       }
       externalTasks.clear();
-      LOG.log(System.Logger.Level.ERROR, "the Raft loop halted after a failure", cause);
+      LOG.log(System.Logger.Level.DEBUG, "the Raft loop halted after a failure", cause);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.quoin.kv.cli.server;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.Engines;
 import dev.quoin.kv.cli.command.Failures;
@@ -106,7 +107,9 @@ public final class RunningNode {
   }
 
   private static String describe(CompletableFuture<KvException> failure) {
-    return failure.join().getMessage() + "; check the disk";
+    KvException cause = failure.join();
+    boolean wasRemoved = cause.code() == ErrorCode.CONDITION_FAILED;
+    return "stopping: " + cause.getMessage() + (wasRemoved ? "" : "; check the disk");
   }
 
   private static void await(CountDownLatch latch) {

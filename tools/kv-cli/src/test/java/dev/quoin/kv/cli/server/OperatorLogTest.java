@@ -9,6 +9,7 @@ import dev.quoin.kv.tck.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -99,6 +100,8 @@ final class OperatorLogTest {
     kv("node drain n4 --wait");
     kv("node remove n4");
     await(1, "node n4 was removed");
+    nodes.get(4).await(Duration.ofMinutes(1));
+    assertThat(log(4)).contains("was removed").doesNotContain("check the disk", "KvException");
 
     kv("pool split default");
     await(1, "the split of pool default finished.*6 shards");
