@@ -108,8 +108,13 @@ final class Replay {
         Upload.prefix(repository, repository.platform.clock().wallMillis())
             + Repository.RESTORE_PIN;
     try {
-      repository.writeIfWritable(Repository.DATA, name, route.base().encode());
-      pins.add(name);
+      // The backup of an empty store creates no folder. If this user did, the nodes might lack
+      // access to it.
+      if (route.base().parts().findAny().isPresent()
+          || !repository.list(Repository.DATA).isEmpty()) {
+        repository.writeIfWritable(Repository.DATA, name, route.base().encode());
+        pins.add(name);
+      }
     } catch (KvException e) {
       repository.warnings.accept("cannot protect this restore from pruning: " + e.getMessage());
     }

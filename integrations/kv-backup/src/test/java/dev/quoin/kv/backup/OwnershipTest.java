@@ -402,4 +402,13 @@ final class OwnershipTest extends BackupFixture {
 
     assertThat(Claim.current(backups.repository()).orElseThrow().timeline()).isEqualTo(name(kv));
   }
+
+  @Test
+  void restoreCreatesNoFolderThatBackupsNeed() {
+    backUp();
+
+    restored(backups.latest()).close();
+
+    assertThat(directory.resolve("backups").resolve(Repository.DATA)).doesNotExist();
+  }
 }
