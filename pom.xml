@@ -139,17 +139,17 @@
     <caffeine.version>3.3.1</caffeine.version>
     <foundationdb.version>7.4.1</foundationdb.version>
     <guice.version>7.0.0</guice.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- The version that micrometer-registry-prometheus is built with. -->
-    <prometheus.version>1.7.0</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.7.0</jline.version>
     <jose4j.version>0.9.7</jose4j.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <!-- The newest version with native epoll for both x86-64 and ARM64. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <!-- Before an update, check that it has native epoll for ARM64 as well as x86-64. -->
+    <netty.version>4.2.22.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>
     <!-- The version that grpc-protobuf is built with. -->
     <protobuf.version>3.25.9</protobuf.version>
@@ -190,6 +190,8 @@
     <chronicle-map.version>2026.1</chronicle-map.version>
     <jetcd.version>0.8.7</jetcd.version>
     <ycsb.version>0.17.0</ycsb.version>
+    <lz4.version>1.17.1</lz4.version>
+    <noop-htrace.version>4.1.7</noop-htrace.version>
 
     <!-- Their transitive dependencies, pinned to one version each. -->
     <guava.version>33.8.0-jre</guava.version>
@@ -558,16 +560,37 @@
         <groupId>org.jetbrains.xodus</groupId>
         <artifactId>xodus-openAPI</artifactId>
         <version>${xodus.version}</version>
+        <exclusions>
+          <!-- Only Xodus's backups use it. -->
+          <exclusion>
+            <groupId>org.apache.commons</groupId>
+            <artifactId>commons-compress</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.jetbrains.xodus</groupId>
         <artifactId>xodus-environment</artifactId>
         <version>${xodus.version}</version>
+        <exclusions>
+          <!-- Only Xodus's backups use it. -->
+          <exclusion>
+            <groupId>org.apache.commons</groupId>
+            <artifactId>commons-compress</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.mapdb</groupId>
         <artifactId>mapdb</artifactId>
         <version>${mapdb.version}</version>
+        <exclusions>
+          <!-- kv-bench has the maintained fork instead. -->
+          <exclusion>
+            <groupId>net.jpountz.lz4</groupId>
+            <artifactId>lz4</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>net.openhft</groupId>
@@ -584,6 +607,11 @@
         <artifactId>core</artifactId>
         <version>${ycsb.version}</version>
         <exclusions>
+          <!-- HTrace is retired, and contains an old Jackson. kv-bench has a replacement that does nothing. -->
+          <exclusion>
+            <groupId>org.apache.htrace</groupId>
+            <artifactId>htrace-core4</artifactId>
+          </exclusion>
           <!-- Jackson 1 is unmaintained, and only YCSB's JSON exporters use it. -->
           <exclusion>
             <groupId>org.codehaus.jackson</groupId>

@@ -60,16 +60,6 @@
           <groupId>io.grpc</groupId>
           <artifactId>grpc-context</artifactId>
         </exclusion>
-        <!-- The HTTP listener does not compress. -->
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-codec-compression</artifactId>
-        </exclusion>
-        <!-- Only gRPC's channelz service and binary log use it. -->
-        <exclusion>
-          <groupId>com.google.protobuf</groupId>
-          <artifactId>protobuf-java-util</artifactId>
-        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
@@ -233,73 +223,6 @@
                 <exclude>META-INF/DEPENDENCIES</exclude>
                 <exclude>META-INF/NOTICE*</exclude>
                 <exclude>META-INF/license/**</exclude>
-                <!-- These channels, codecs and handlers are unused, in both copies of Netty. -->
-                <exclude>**/netty/channel/pool/**</exclude>
-                <exclude>**/netty/channel/socket/oio/**</exclude>
-                <exclude>**/netty/handler/codec/compression/**</exclude>
-                <exclude>**/netty/handler/codec/http/multipart/**</exclude>
-                <exclude>**/netty/handler/codec/http/websocketx/**</exclude>
-                <exclude>**/netty/handler/codec/rtsp/**</exclude>
-                <exclude>**/netty/handler/codec/serialization/**</exclude>
-                <exclude>**/netty/handler/codec/socks*/**</exclude>
-                <exclude>**/netty/handler/codec/spdy/**</exclude>
-                <exclude>**/netty/handler/ipfilter/**</exclude>
-                <exclude>**/netty/handler/pcap/**</exclude>
-                <exclude>**/netty/handler/traffic/**</exclude>
-              </excludes>
-            </filter>
-            <!-- Keep only the error details; the other classes describe Google's services. -->
-            <filter>
-              <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
-              <includes>
-                <include>com/google/rpc/*</include>
-              </includes>
-            </filter>
-            <!-- Nodes offer neither gRPC's channelz service nor its binary log. -->
-            <filter>
-              <artifact>io.grpc:grpc-services</artifact>
-              <excludes>
-                <exclude>io/grpc/binarylog/**</exclude>
-                <exclude>io/grpc/channelz/**</exclude>
-              </excludes>
-            </filter>
-            <!-- The messages for plugins of protoc, and the sources that only protoc reads. -->
-            <filter>
-              <artifact>com.google.protobuf:protobuf-java</artifact>
-              <excludes>
-                <exclude>com/google/protobuf/compiler/**</exclude>
-                <exclude>**/*.proto</exclude>
-              </excludes>
-            </filter>
-            <!-- The unused event bus, graphs and reflection, and the Public Suffix List of the unused InternetDomainName. -->
-            <filter>
-              <artifact>com.google.guava:guava</artifact>
-              <excludes>
-                <exclude>com/google/common/eventbus/**</exclude>
-                <exclude>com/google/common/graph/**</exclude>
-                <exclude>com/google/common/reflect/**</exclude>
-                <exclude>com/google/thirdparty/**</exclude>
-              </excludes>
-            </filter>
-            <!-- The instrumentation of libraries that the distribution does not have. -->
-            <filter>
-              <artifact>io.micrometer:micrometer-core</artifact>
-              <excludes>
-                <exclude>io/micrometer/core/aop/**</exclude>
-                <exclude>io/micrometer/core/instrument/binder/commonspool2/**</exclude>
-                <exclude>io/micrometer/core/instrument/binder/db/**</exclude>
-                <exclude>io/micrometer/core/instrument/binder/grpc/**</exclude>
-                <exclude>io/micrometer/core/instrument/binder/httpcomponents/**</exclude>
-                <exclude>io/micrometer/core/instrument/binder/hystrix/**</exclude>
-                <exclude>io/micrometer/core/instrument/binder/jersey/**</exclude>
-                <exclude>io/micrometer/core/instrument/binder/jetty/**</exclude>
-                <exclude>io/micrometer/core/instrument/binder/jpa/**</exclude>
-                <exclude>io/micrometer/core/instrument/binder/kafka/**</exclude>
-                <exclude>io/micrometer/core/instrument/binder/logging/**</exclude>
-                <exclude>io/micrometer/core/instrument/binder/mongodb/**</exclude>
-                <exclude>io/micrometer/core/instrument/binder/okhttp3/**</exclude>
-                <exclude>io/micrometer/core/instrument/binder/tomcat/**</exclude>
-                <exclude>io/micrometer/core/instrument/dropwizard/**</exclude>
               </excludes>
             </filter>
             <!-- Drop platform-specific files for systems other than Linux, macOS and Windows. -->
@@ -313,13 +236,6 @@
                 <exclude>jnr/constants/platform/linux/powerpc64/**</exclude>
                 <exclude>jnr/constants/platform/linux/s390x/**</exclude>
                 <exclude>jnr/constants/platform/solaris/**</exclude>
-              </excludes>
-            </filter>
-            <filter>
-              <artifact>io.grpc:grpc-netty-shaded</artifact>
-              <excludes>
-                <!-- Without BoringSSL, gRPC uses the JDK's TLS implementation. -->
-                <exclude>META-INF/native/*tcnative*</exclude>
               </excludes>
             </filter>
             <filter>

@@ -230,6 +230,7 @@ class DistributionTest {
   @Test
   void distributionHasLicenseConfigAndManPage() {
     assertThat(kv.home().resolve("LICENSE")).isNotEmptyFile();
+    assertThat(kv.home().resolve("README.md")).isNotEmptyFile();
     assertThat(kv.home().resolve("etc/quoin.conf")).isNotEmptyFile();
     assertThat(kv.home().resolve("share/systemd/quoin.service")).isNotEmptyFile();
     assertThat(kv.home().resolve("share/man/man1/kv.1")).content().contains("kv put KEY [VALUE]");
