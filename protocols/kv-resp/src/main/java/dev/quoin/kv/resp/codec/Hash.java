@@ -83,6 +83,14 @@ public final class Hash {
     }
   }
 
+  /** Throws {@link CommandException} unless a value is a well-formed hash with a field. */
+  public static void check(Bytes value) {
+    if (value.length() <= MARKER.length() + 1) {
+      throw new CommandException("ERR a hash must have at least one field");
+    }
+    decode(value, field -> false, Integer.MAX_VALUE);
+  }
+
   public static Bytes encode(Map<Bytes, Bytes> fields) {
     BinaryWriter out = new BinaryWriter();
     for (int i = 0; i < MARKER.length(); i++) {

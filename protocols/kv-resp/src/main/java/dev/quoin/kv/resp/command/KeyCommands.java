@@ -54,6 +54,13 @@ final class KeyCommands {
               KeyCommands::exists),
           of("TYPE", 2, "readonly", Keys.ONE, "Returns the type of a key.", KeyCommands::type),
           of("COPY", -3, "write", PAIR, "Copies a value to another key.", MoveCommands::copy),
+          of(
+              "MOVE",
+              3,
+              "write",
+              Keys.ONE,
+              "Moves a key to another database.",
+              MoveCommands::toDatabase),
           of("RENAME", 3, "write", PAIR, "Renames a key.", MoveCommands::rename),
           of(
               "RENAMENX",

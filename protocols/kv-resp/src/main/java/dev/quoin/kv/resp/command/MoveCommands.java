@@ -9,6 +9,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.CommandException;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
@@ -22,14 +23,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** COPY, RENAME and RENAMENX, which write a value and its expiry under another key. */
+/** COPY, MOVE, RENAME and RENAMENX, which write a value and its expiry under another key. */
 final class MoveCommands {
   private static final Step.Reply NO_KEY = RespErrors.reply("ERR no such key");
+  private static final Step.Reply SAME_KEY =
+      RespErrors.reply("ERR source and destination objects are the same");
 
   private MoveCommands() {}
 
   /** The source and destination of a copy or rename. */
-  private record Move(String keyspace, Bytes from, String target, Bytes to) {}
+  private record Move(String keyspace, Bytes from, String target, Bytes to) {
+    boolean isOntoItself() {
+      return from.equals(to) && keyspace.equals(target);
+    }
+  }
 
   /** Continues a command once the source entry and its expiry have been read. */
   @FunctionalInterface
@@ -90,18 +97,14 @@ final class MoveCommands {
       if (arguments.is(i, "REPLACE")) {
         replaces = true;
       } else if (arguments.is(i, "DB") && i + 1 < arguments.count()) {
-        try {
-          target = session.keyspaceOf(Long.toString(arguments.integer(++i)));
-        } catch (KvException e) {
-          return RespErrors.reply("ERR " + e.getMessage());
-        }
+        target = database(arguments, ++i, session);
       } else {
         return RespErrors.reply(RespErrors.SYNTAX);
       }
     }
     Move move = new Move(session.keyspace(), arguments.bytes(1), target, arguments.bytes(2));
-    if (move.from().equals(move.to()) && target.equals(session.keyspace())) {
-      return RespErrors.reply("ERR source and destination objects are the same");
+    if (move.isOntoItself()) {
+      return SAME_KEY;
     }
     PutOptions condition = replaces ? PutOptions.ALWAYS : PutOptions.ifAbsent();
     return read(
@@ -114,6 +117,27 @@ final class MoveCommands {
           RespWriter.integer(out, 0);
           return null;
         });
+  }
+
+  /** {@code MOVE key n}. */
+  static Step toDatabase(RespArguments arguments, RespSession session) {
+    Bytes key = arguments.bytes(1);
+    Move move = new Move(session.keyspace(), key, database(arguments, 2, session), key);
+    return move.isOntoItself()
+        ? SAME_KEY
+        : rename(
+            move,
+            PutOptions.ifAbsent(),
+            out -> RespWriter.integer(out, 0),
+            out -> RespWriter.integer(out, 1));
+  }
+
+  private static String database(RespArguments arguments, int index, RespSession session) {
+    try {
+      return session.keyspaceOf(Long.toString(arguments.integer(index)));
+    } catch (KvException e) {
+      throw new CommandException("ERR " + e.getMessage());
+    }
   }
 
   static Step rename(RespArguments arguments, RespSession session) {
@@ -141,7 +165,7 @@ final class MoveCommands {
         (entry, expiry, out) -> {
           if (entry == null) {
             return absent;
-          } else if (move.from().equals(move.to())) {
+          } else if (move.isOntoItself()) {
             return condition.mustBeAbsent()
                 ? (Step.Reply) rest -> RespWriter.integer(rest, 0)
                 : reply;

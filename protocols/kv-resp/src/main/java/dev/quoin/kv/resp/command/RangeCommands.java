@@ -28,17 +28,18 @@ final class RangeCommands {
               RangeCommands::setBit),
           of("GETBIT", 3, "readonly", "Returns the bit at an offset.", RangeCommands::getBit),
           of("BITCOUNT", -2, "readonly", "Counts the bits that are set.", RangeCommands::bitCount),
+          of("BITFIELD", -2, "write", "Reads and writes integers in a value.", BitField::start),
+          of("BITFIELD_RO", -2, "readonly", "Reads integers in a value.", BitField::start),
           of("BITPOS", -3, "readonly", "Finds the first set or clear bit.", RangeCommands::bitPos));
 
-  private static final String TOO_LONG =
-      "ERR string exceeds maximum allowed size (proto-max-bulk-len)";
-  private static final String BAD_OFFSET = "ERR bit offset is not an integer or out of range";
+  static final String TOO_LONG = "ERR string exceeds maximum allowed size (proto-max-bulk-len)";
+  static final String BAD_OFFSET = "ERR bit offset is not an integer or out of range";
 
   /** The largest value that any keyspace accepts. Checked before a value is built. */
-  private static final long MAX_BYTES = 16 << 20;
+  static final long MAX_BYTES = 16 << 20;
 
   /** Redis rejects bit offsets beyond 512 MiB. */
-  private static final long MAX_BITS = 1L << 32;
+  static final long MAX_BITS = 1L << 32;
 
   private RangeCommands() {}
 
@@ -112,7 +113,7 @@ final class RangeCommands {
   }
 
   /** Returns a copy of a value, padded with zeros to at least {@code length}. */
-  private static byte[] grown(@Nullable Bytes value, int length) {
+  static byte[] grown(@Nullable Bytes value, int length) {
     byte[] bytes = value == null ? new byte[0] : value.toByteArray();
     return bytes.length < length ? Arrays.copyOf(bytes, length) : bytes;
   }

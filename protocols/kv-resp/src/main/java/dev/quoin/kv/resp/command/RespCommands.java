@@ -25,6 +25,7 @@ public final class RespCommands {
               HashReads.ALL,
               HashWrites.ALL,
               KeyCommands.ALL,
+              DumpCommands.ALL,
               ConnectionCommands.ALL,
               TransactionCommands.ALL,
               SubscriptionCommands.ALL,
