@@ -28,6 +28,10 @@ public final class RespSession implements Subscriber {
   final KeyCounts counts;
   final CollectedKeys collected;
   final Rewrites rewrites;
+
+  /** The keyspace in which MSET last needed a transaction. */
+  @Nullable String routedKeyspace;
+
   private final String defaultKeyspace;
   private String keyspace;
   private boolean resp3;

@@ -3,6 +3,8 @@ package dev.quoin.kv.resp.command;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.CommandException;
@@ -62,6 +64,8 @@ final class StringCommands {
               new Keys(1, 2, 1),
               "Finds the longest common subsequence.",
               Lcs::start));
+
+  private static final Step.Reply OK = RespWriter::ok;
 
   private StringCommands() {}
 
@@ -149,12 +153,45 @@ final class StringCommands {
     for (int i = 1; i < arguments.count(); i += 2) {
       batch.put(arguments.bytes(i), Hash.checkString(arguments.bytes(i + 1)));
     }
+    // A batch is cheaper than a transaction, and only the node knows the keyspace's routes. Metrics
+    // and the audit log record a refused batch as a failure, so a connection does not repeat it.
+    Request.Batch request = new Request.Batch(session.keyspace(), batch.build());
+    if (request.keyspace().equals(session.routedKeyspace)) {
+      return acrossRoutes(request, session);
+    }
     return new RespCall<>(
-        new Request.Batch(session.keyspace(), batch.build()),
-        Response.Written.class,
-        (written, out) -> {
-          RespWriter.ok(out);
-          return null;
+        request,
+        Response.class,
+        (response, out) -> {
+          if (response instanceof Response.Failed failed
+              && failed.code() == ErrorCode.CROSS_SHARD) {
+            return acrossRoutes(request, session);
+          }
+          return response instanceof Response.Written
+              ? OK
+              : RespErrors.reply(RespErrors.of(response));
+        });
+  }
+
+  private static Step acrossRoutes(Request.Batch request, RespSession session) {
+    session.routedKeyspace = null;
+    List<Request> puts =
+        request.batch().writes().stream()
+            .map(Batch.Put.class::cast)
+            .<Request>map(
+                put ->
+                    new Request.Put(request.keyspace(), put.key(), put.value(), PutOptions.ALWAYS))
+            .toList();
+    return RespCall.transact(
+        new Request.Transact(List.of(), puts, List.of()),
+        () ->
+            RespErrors.reply(
+                "CROSSSLOT the keys have different routes, and keyspace "
+                    + request.keyspace()
+                    + " does not support transactions; set the keys one by one"),
+        (done, out) -> {
+          session.routedKeyspace = request.keyspace();
+          return OK;
         });
   }
 

@@ -16,6 +16,8 @@ import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -186,6 +188,39 @@ final class SeveralKeysTest {
               client.ask(
                   "SET c 0\r\nMSETNX a 1 b 2 c 3\r\nEXISTS a b\r\nMSETNX a 1 b 2\r\nEXISTS a b\r\n"))
           .isEqualTo("+OK\r\n:0\r\n:0\r\n:1\r\n:2\r\n");
+    }
+  }
+
+  @Test
+  void msetAcrossRoutesIsOneTransaction() {
+    StoreHandler routed = new StoreHandler();
+    List<Request> refused = new ArrayList<>();
+    try (EmbeddedClient redis =
+        EmbeddedClient.resp(
+            (context, request, responder) -> {
+              if (request instanceof Request.Batch) {
+                refused.add(request);
+                responder.fail(KvException.notApplied(ErrorCode.CROSS_SHARD, "different routes"));
+              } else {
+                routed.handle(context, request, responder);
+              }
+            })) {
+      assertThat(redis.ask("MSET a 0 b 2 a 1\r\n")).isEqualTo("+OK\r\n");
+      assertThat(routed.requests()).singleElement().isInstanceOf(Request.Transact.class);
+      assertThat(redis.ask("MSET a 3 fail:UNSUPPORTED 4\r\n")).startsWith("-CROSSSLOT ");
+      assertThat(refused).hasSize(1);
+      assertThat(redis.ask("MGET a b\r\n")).isEqualTo("*2\r\n$1\r\n1\r\n$1\r\n2\r\n");
+    }
+  }
+
+  @Test
+  void moveTakesAKeyAndItsExpiryToADatabaseThatLacksIt() {
+    try (EmbeddedClient redis = EmbeddedClient.resp(new StoreHandler())) {
+      String commands =
+          "SET a 1 EXAT 9000000000|MOVE a 1|MOVE a 1|SET a 2|MOVE a 1|SELECT 1|EXPIRETIME a|MOVE a 1|";
+      assertThat(redis.ask(commands.replace("|", "\r\n")).replace("\r\n", "|"))
+          .isEqualTo(
+              "+OK|:1|:0|+OK|:0|+OK|:9000000000|-ERR source and destination objects are the same|");
     }
   }
 }
