@@ -32,8 +32,8 @@ final class TransactionCommands {
           of("UNWATCH", 1, Keys.NONE, "Stops watching all keys.", TransactionCommands::unwatch));
 
   private static final String SUPPORTED =
-      "get, set and expire without conditions, del, incr, decr, append, getset, getdel, mget, mset,"
-          + " exists, other single-value reads and the hash commands";
+      "get, set and the other string, hash and expiry commands on one key, mget, mset, del, exists,"
+          + " type, dump and restore";
 
   private TransactionCommands() {}
 

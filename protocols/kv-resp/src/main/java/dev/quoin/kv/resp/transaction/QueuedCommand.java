@@ -30,10 +30,13 @@ import org.jspecify.annotations.Nullable;
  * @param reply writes the command's reply from the responses to those requests
  * @param rewrite a change whose parts depend on the current value, so that {@link TransactionPlan}
  *     determines them; otherwise null
+ * @param evaluated a request that a transaction cannot contain, so that {@link TransactionPlan}
+ *     evaluates it and passes the response to {@code reply}; otherwise null
  */
-public record QueuedCommand(List<Request> parts, Reply reply, @Nullable Rewrite rewrite) {
+public record QueuedCommand(
+    List<Request> parts, Reply reply, @Nullable Rewrite rewrite, @Nullable Request evaluated) {
   public QueuedCommand(List<Request> parts, Reply reply) {
-    this(parts, reply, null);
+    this(parts, reply, null, null);
   }
 
   @FunctionalInterface
@@ -70,10 +73,24 @@ public record QueuedCommand(List<Request> parts, Reply reply, @Nullable Rewrite 
           "UNLINK",
           "MSET",
           "GETDEL",
-          "GETSET");
+          "GETSET",
+          "GETEX",
+          "SETNX",
+          "SETRANGE",
+          "SETBIT",
+          "BITFIELD",
+          "BITFIELD_RO",
+          "INCRBYFLOAT",
+          "PERSIST",
+          "TTL",
+          "PTTL",
+          "EXPIRETIME",
+          "PEXPIRETIME",
+          "DUMP",
+          "RESTORE");
 
   /** A stand-in response for a put. Transactions return no versions, and RESP replies need none. */
-  private static final Response WRITTEN = new Response.Written(new Version(0, 0));
+  static final Response.Written WRITTEN = new Response.Written(new Version(0, 0));
 
   public static boolean isSupported(String command, String group) {
     return group.equals("hash") || SUPPORTED.contains(command);
@@ -120,7 +137,9 @@ public record QueuedCommand(List<Request> parts, Reply reply, @Nullable Rewrite 
         }
         yield new QueuedCommand(puts, (responses, out) -> RespWriter.ok(out));
       }
-      case "SET" -> standalone instanceof Rewrite ? null : single(standalone);
+        // With both XX and LT, these take two steps.
+      case "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT" ->
+          RequestType.of(standalone.request()) == RequestType.UPDATE ? single(standalone) : null;
       default -> single(standalone);
     };
   }
@@ -155,14 +174,17 @@ public record QueuedCommand(List<Request> parts, Reply reply, @Nullable Rewrite 
     return Objects.requireNonNull(request.key());
   }
 
-  /** Translates a single-key command, or returns null if it is not supported in a transaction. */
-  private static @Nullable QueuedCommand single(Step.Call standalone) {
+  /** Translates a single-key command that takes one step. */
+  private static QueuedCommand single(Step.Call standalone) {
     Request request = standalone.request();
     if (standalone instanceof Rewrite rewrite) {
       Edit edit = rewrite.edit();
       return edit == null
           ? new QueuedCommand(
-              List.of(), (unused, out) -> rewrite.onResponse(Response.Done.INSTANCE, out), rewrite)
+              List.of(),
+              (unused, out) -> rewrite.onResponse(Response.Done.INSTANCE, out),
+              rewrite,
+              null)
           : new QueuedCommand(
               List.of(new Request.Update(String.valueOf(request.keyspace()), key(request), edit)),
               (responses, out) ->
@@ -176,17 +198,25 @@ public record QueuedCommand(List<Request> parts, Reply reply, @Nullable Rewrite 
           ? new QueuedCommand(
               List.of(get(update.keyspace(), update.key()), update),
               (responses, out) -> RespWriter.integer(out, value(responses.get(0)) == null ? 0 : 1))
-          : null;
+          : toEvaluate(standalone);
     }
     PutOptions options =
         type == RequestType.PUT ? ((Request.Put) request).options() : PutOptions.ALWAYS;
     boolean hasCondition = !options.equals(PutOptions.ALWAYS.expires(options.expiry()));
     return hasCondition || type == RequestType.GET_EXPIRY
-        ? null
+        ? toEvaluate(standalone)
         : new QueuedCommand(
             List.of(request),
             (responses, out) ->
                 standalone.onResponse(
                     responses.get(0) instanceof Response.Done ? WRITTEN : responses.get(0), out));
+  }
+
+  private static QueuedCommand toEvaluate(Step.Call standalone) {
+    return new QueuedCommand(
+        List.of(),
+        (responses, out) -> standalone.onResponse(responses.get(0), out),
+        null,
+        standalone.request());
   }
 }

@@ -5,7 +5,6 @@ import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
@@ -24,19 +23,20 @@ import dev.quoin.kv.spi.runtime.Clock;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to execute the commands between MULTI and EXEC as a {@link Request.Transact}.
  *
- * <p>A {@link Rewrite}, such as HSET, needs the current value. The plan reads those keys first,
- * follows each value through the queued commands, and requires the keys to be unchanged at commit.
- * If one has changed, a new plan starts over. Used only on the connection's event loop.
+ * <p>A {@link Rewrite}, such as HSET, needs the current value, and SET NX and TTL also depend on
+ * the current entry. The plan reads those keys first, follows each through the queued commands, and
+ * requires the keys to be unchanged at commit. If one has changed, a new plan starts over. Used
+ * only on the connection's event loop.
  */
 public final class TransactionPlan {
   /** A few bytes of commands can each put another copy of a large hash. */
@@ -48,8 +48,14 @@ public final class TransactionPlan {
   private final Clock clock;
   private final RespVersion session;
 
-  /** The value of each rewritten key after the parts so far; null if it is absent. */
-  private final Map<Bytes, @Nullable Bytes> values = new HashMap<>();
+  /** The state of each key that was read, after the parts so far. */
+  private final Map<Bytes, KeyState> states = new HashMap<>();
+
+  /** The watched keys, followed by those that were read. */
+  private final List<Check> checks;
+
+  /** The responses to the evaluated requests, by the index of their command. */
+  private final Map<Integer, Response> evaluations = new HashMap<>();
 
   /**
    * The index of a key's last part, if that is the put of a rewrite, which the next one replaces.
@@ -72,6 +78,7 @@ public final class TransactionPlan {
       RespVersion session) {
     this.keyspace = keyspace;
     this.watched = watched;
+    this.checks = new ArrayList<>(watched);
     this.queued = queued;
     this.clock = clock;
     this.session = session;
@@ -83,17 +90,19 @@ public final class TransactionPlan {
     for (QueuedCommand command : queued) {
       if (command.rewrite() != null) {
         keys.add(key(command.rewrite().request()));
+      } else if (command.evaluated() != null) {
+        keys.add(key(command.evaluated()));
       }
     }
     if (keys.isEmpty()) {
-      return commit(keys, List.of());
+      return commit();
     }
     return RespCall.exclusive(
         new Request.GetAll(keyspace, List.copyOf(keys), ReadOptions.DEFAULT),
         Response.class,
         (response, out) ->
             response instanceof Response.Entries found
-                ? commit(keys, found.entries())
+                ? follow(keys, found.entries())
                 : failure(response));
   }
 
@@ -101,20 +110,56 @@ public final class TransactionPlan {
     return Objects.requireNonNull(request.key());
   }
 
-  private Step commit(Set<Bytes> keys, List<Entry> found) {
+  private Step follow(Set<Bytes> keys, List<Entry> found) {
     Map<Bytes, Entry> entries = new HashMap<>();
     found.forEach(entry -> entries.put(entry.key(), entry));
-    List<Check> checks = new ArrayList<>(watched);
     for (Bytes key : keys) {
       Entry entry = entries.get(key);
-      values.put(key, entry == null ? null : entry.value());
+      states.put(key, new KeyState(entry == null ? null : entry.value(), KeyState.NEVER));
       checks.add(new Check.Unchanged(keyspace, key, entry == null ? null : entry.version()));
     }
+    Set<Bytes> timed = new LinkedHashSet<>();
+    for (QueuedCommand command : queued) {
+      Request request = command.evaluated();
+      if (request != null
+          && !(request instanceof Request.Put)
+          && entries.containsKey(key(request))) {
+        timed.add(key(request));
+      }
+    }
+    return readExpiries(timed.iterator());
+  }
+
+  /** The checks cover these later reads too, because a new expiry gives an entry a new version. */
+  private Step readExpiries(Iterator<Bytes> keys) {
+    if (!keys.hasNext()) {
+      return commit();
+    }
+    Bytes key = keys.next();
+    return RespCall.exclusive(
+        new Request.GetExpiry(keyspace, key, ReadOptions.DEFAULT),
+        Response.class,
+        (response, out) -> {
+          if (!(response instanceof Response.Lifetime lifetime)) {
+            return failure(response);
+          }
+          states.put(key, state(key).with(lifetime));
+          return readExpiries(keys);
+        });
+  }
+
+  private KeyState state(Bytes key) {
+    return Objects.requireNonNull(states.get(key));
+  }
+
+  private Step commit() {
     for (QueuedCommand command : queued) {
       starts.add(parts.size());
       command.parts().forEach(this::add);
       if (command.rewrite() != null) {
         apply(command.rewrite());
+      } else if (command.evaluated() != null) {
+        evaluations.put(starts.size() - 1, evaluate(command.evaluated()));
       }
       if (rewrittenBytes > MAX_REWRITTEN_BYTES) {
         return failure(
@@ -145,20 +190,44 @@ public final class TransactionPlan {
         });
   }
 
+  /** Returns the response that the node would give, and adds the write if its condition holds. */
+  private Response evaluate(Request request) {
+    Bytes key = key(request);
+    KeyState state = state(key);
+    if (request instanceof Request.Put put) {
+      if (state.value() != null) {
+        return new Response.ConditionFailed(QueuedCommand.WRITTEN.version());
+      }
+      add(
+          new Request.Put(
+              keyspace, key, put.value(), PutOptions.ALWAYS.expires(put.options().expiry())));
+      return QueuedCommand.WRITTEN;
+    } else if (request instanceof Request.Update update
+        && update.edit() instanceof Edit.Expire expire) {
+      if (!state.allows(expire, clock.wallMillis())) {
+        return new Response.Updated(null, 0);
+      }
+      add(new Request.Update(keyspace, key, new Edit.Expire(expire.expiry(), Edit.When.ALWAYS)));
+      return new Response.Updated(QueuedCommand.WRITTEN.version(), 0);
+    }
+    return state.lifetime();
+  }
+
   private void apply(Rewrite rewrite) {
     Bytes key = key(rewrite.request());
-    Rewrite.Decision decision = rewrite.decide(values.get(key));
+    Rewrite.Decision decision = rewrite.decide(state(key).value());
     if (decision.deletes()) {
       add(new Request.Delete(keyspace, key, DeleteOptions.ALWAYS));
     } else if (decision.value() != null) {
       rewrittenBytes += decision.value().length();
       Integer last = replaceable.get(key);
       if (last != null
+          && state(key).value() != null
           && decision.expiry() instanceof Expiry.Kept
           && parts.get(last) instanceof Request.Put earlier) {
         rewrittenBytes -= earlier.value().length();
         parts.set(last, new Request.Put(keyspace, key, decision.value(), earlier.options()));
-        values.put(key, decision.value());
+        states.put(key, new KeyState(decision.value(), state(key).expiresAtMillis()));
       } else {
         add(
             new Request.Put(
@@ -172,31 +241,7 @@ public final class TransactionPlan {
     Bytes key = key(part);
     parts.add(part);
     replaceable.remove(key);
-    if (values.containsKey(key)) {
-      values.put(key, valueAfter(part, values.get(key)));
-    }
-  }
-
-  private @Nullable Bytes valueAfter(Request part, @Nullable Bytes value) {
-    if (part instanceof Request.Put put) {
-      return isPast(put.options().expiry()) ? null : put.value();
-    } else if (part instanceof Request.Update update
-        && update.edit() instanceof Edit.Expire expire) {
-      return isPast(expire.expiry()) ? null : value;
-    } else if (part instanceof Request.Update update
-        && update.edit() instanceof Edit.Increment increment) {
-      try {
-        return Bytes.utf8(Long.toString(increment.addTo(update.key(), value)));
-      } catch (KvException e) {
-        // The node fails the whole transaction in the same way, and reports it.
-        return value;
-      }
-    }
-    return part instanceof Request.Delete ? null : value;
-  }
-
-  private boolean isPast(Expiry expiry) {
-    return expiry instanceof Expiry.At at && at.epochMillis() <= clock.wallMillis();
+    states.computeIfPresent(key, (same, state) -> state.after(part, clock.wallMillis()));
   }
 
   private void reply(List<Response> responses, ByteBuf out) {
@@ -204,7 +249,14 @@ public final class TransactionPlan {
     for (int i = 0; i < queued.size(); i++) {
       QueuedCommand command = queued.get(i);
       int start = starts.get(i);
-      command.reply().write(responses.subList(start, start + command.parts().size()), out);
+      Response evaluation = evaluations.get(i);
+      command
+          .reply()
+          .write(
+              evaluation != null
+                  ? List.of(evaluation)
+                  : responses.subList(start, start + command.parts().size()),
+              out);
     }
   }
 

@@ -9,6 +9,9 @@ import dev.quoin.kv.resp.testing.ManualExecutor;
 import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Platform;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +79,25 @@ final class TransactionCommandsTest {
         "GETDEL a; $1|5|",
         "GETDEL none; $-1|",
         "GETSET a 6; $1|5|",
+        "SET a 1 NX; $-1|",
+        "SET b 1 NX EX 9; +OK|",
+        "SET a 1 XX GET; $1|5|",
+        "SET b 1 XX; $-1|",
+        "SETNX a 1; :0|",
+        "SETNX b 1; :1|",
+        "EXPIRE a 100 NX; :1|",
+        "EXPIRE a 100 XX; :0|",
+        "EXPIRE a 100 GT; :0|",
+        "EXPIRE a 100 LT; :1|",
+        "EXPIRE b 100 NX; :0|",
+        "PERSIST a; :0|",
+        "TTL a; :-1|",
+        "PTTL b; :-2|",
+        "GETEX a EX 100; $1|5|",
+        "SETRANGE a 1 x; :2|",
+        "SETBIT a 7 0; :1|",
+        "INCRBYFLOAT a 0.5; $3|5.5|",
+        "BITFIELD a INCRBY u8 0 1; *1|:54|",
       })
   void commandRepliesTheSameInsideAndOutsideMulti(String command, String reply) {
     ask("SET a 5|");
@@ -87,13 +109,9 @@ final class TransactionCommandsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "SET a 1 NX",
-        "SET a 1 XX",
-        "SETNX a 1",
-        "EXPIRE a 1 NX",
         "EXPIRE a 1 XX LT",
-        "PERSIST a",
-        "SETRANGE a 1 x",
+        "MSETNX a 1",
+        "RENAME a b",
         "SCAN 0",
         "SELECT 1",
         "FLUSHALL",
@@ -205,5 +223,73 @@ final class TransactionCommandsTest {
     assertThat(ask("MULTI|SET a " + value + "|")).isEqualTo("+OK|+QUEUED|");
     assertThat(ask("SET b " + value + "|")).startsWith("-BUSY ");
     assertThat(ask("EXEC|GET a|")).isEqualTo(ABORTED + "$-1|");
+  }
+
+  @Test
+  void rateLimiterSetsTheExpiryOnlyAtTheStartOfAWindow() {
+    assertThat(ask("MULTI|SET n 0 NX EXAT 9000000000|INCR n|EXPIRETIME n|EXEC|"))
+        .endsWith("*3|+OK|:1|:9000000000|");
+    assertThat(ask("MULTI|SET n 0 NX EXAT 9000000060|INCR n|EXPIRETIME n|EXEC|"))
+        .endsWith("*3|$-1|:2|:9000000000|");
+  }
+
+  @Test
+  void execStartsOverIfTheExpiryChangesAfterItWasRead() {
+    ManualExecutor executor = new ManualExecutor();
+    StoreHandler slow = new StoreHandler(executor);
+    try (EmbeddedClient limiter = EmbeddedClient.resp(slow);
+        EmbeddedClient other =
+            EmbeddedClient.resp(
+                (context, request, responder) -> responder.answer(slow.execute(request), true))) {
+      ask(other, "SET n 1|");
+      StringBuilder received = new StringBuilder(ask(limiter, "MULTI|INCR n|EXPIRETIME n|EXEC|"));
+      for (int step = 0; executor.queued() > 0; step++) {
+        if (step == 2) {
+          assertThat(slow.requests()).last().isInstanceOf(Request.Transact.class);
+          ask(other, "EXPIREAT n 9000000000|");
+        }
+        executor.runOne();
+        received.append(limiter.receive());
+      }
+      assertThat(received).endsWith("*2\r\n:2\r\n:9000000000\r\n");
+    }
+  }
+
+  @Test
+  void randomCommandsHaveTheSameRepliesAndEffectsInsideMulti() {
+    List<String> commands =
+        List.of(
+            "SET K 1",
+            "SET K 2 NX EXAT 9000000001",
+            "SET K 3 XX KEEPTTL",
+            "SET K 4 XX EXAT 1",
+            "SET K 5 GET",
+            "SETNX K 6",
+            "INCR K",
+            "SETRANGE K 0 7",
+            "DEL K",
+            "GET K",
+            "GETEX K EXAT 9000000002",
+            "GETEX K PERSIST",
+            "PERSIST K",
+            "EXPIRETIME K",
+            "EXPIREAT K 9000000003",
+            "EXPIREAT K 9000000004 NX",
+            "EXPIREAT K 1 XX",
+            "EXPIREAT K 9000000003 GT",
+            "EXPIREAT K 9000000002 LT");
+    Random random = new Random(1);
+    for (int round = 0; round < 500; round++) {
+      String program =
+          random
+              .ints(4, 0, commands.size())
+              .mapToObj(commands::get)
+              .collect(Collectors.joining("|", "", "|"));
+      String expected =
+          ask(program.replace(" K ", " a ").replace(" K|", " a|") + "GET a|EXPIRETIME a|");
+      assertThat(ask("MULTI|" + program + "EXEC|GET K|EXPIRETIME K|"))
+          .as(program)
+          .isEqualTo("+OK|" + "+QUEUED|".repeat(4) + "*4|" + expected);
+    }
   }
 }
