@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -149,6 +150,13 @@ final class LayoutFacts {
         StatusFacts.STOP_OBSTACLES,
         obstacles.isEmpty() ? StatusFacts.SAFE : String.join("; ", obstacles));
     list(StatusFacts.STOPPED_NODES, cluster.stoppedNodes().stream());
+    Set<String> running = cluster.runningLevels().keySet();
+    list(
+        StatusFacts.UNREACHABLE_NODES,
+        catalog.nodes().values().stream()
+            .filter(node -> node.state() != CatalogState.NodeState.REMOVED)
+            .map(CatalogState.Node::name)
+            .filter(name -> !running.contains(name)));
   }
 
   private void addMoves() {

@@ -33,6 +33,9 @@ public record StatusFacts(Map<String, String> all) {
   /** The fact that lists the nodes whose peer ports refuse connections. */
   public static final String STOPPED_NODES = "stopped_nodes";
 
+  /** The fact that lists the nodes that do not answer this node's heartbeats. */
+  public static final String UNREACHABLE_NODES = "unreachable_nodes";
+
   /** The facts of a node that did not respond. */
   public static final StatusFacts NONE = new StatusFacts(Map.of());
 
@@ -85,6 +88,11 @@ public record StatusFacts(Map<String, String> all) {
   /** Returns whether a node is known to be stopped, as opposed to just not responding. */
   public boolean isStopped(String node) {
     return list(STOPPED_NODES).contains(node);
+  }
+
+  /** Returns whether a node does not respond, whether or not it is known to be stopped. */
+  public boolean isUnreachable(String node) {
+    return list(UNREACHABLE_NODES).contains(node);
   }
 
   public Compaction compaction() {

@@ -13,6 +13,7 @@ import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
 import dev.quoin.kv.resp.command.SlotMap.Member;
 import dev.quoin.kv.resp.command.SlotMap.Slots;
+import dev.quoin.kv.spi.internal.StatusFacts;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -62,23 +63,24 @@ final class ClusterCommands {
       return RespErrors.wrongArity("cluster|" + subcommand);
     }
     return switch (subcommand) {
-      case "slots" -> replyFromMap((map, out) -> slots(new SlotMap(map), out));
-      case "shards" -> replyFromMap((map, out) -> shards(new SlotMap(map), session, out));
-      case "nodes" -> replyWithSelf((map, me, out) -> nodes(map, me, session, out));
+      case "slots" -> replyWithFacts((map, facts, out) -> slots(new SlotMap(map), facts, out));
+      case "shards" ->
+          replyWithFacts((map, facts, out) -> shards(new SlotMap(map), facts, session, out));
+      case "nodes" -> replyWithFacts((map, facts, out) -> nodes(map, facts, session, out));
       case "myid" ->
-          replyWithSelf(
-              (map, me, out) ->
+          replyWithFacts(
+              (map, facts, out) ->
                   new SlotMap(map)
                       .all().stream()
-                          .filter(member -> member.name().equals(me))
+                          .filter(member -> member.name().equals(facts.node()))
                           .findFirst()
                           .ifPresentOrElse(
                               member -> RespWriter.bulk(out, member.id()),
                               () -> RespWriter.nullBulk(out, session)));
-      case "info" -> replyFromMap((map, out) -> info(map, session, out));
+      case "info" -> replyWithFacts((map, facts, out) -> info(map, facts, session, out));
       case "keyslot" -> {
         int slot = KeySlot.of(arguments.bytes(2));
-        yield replyFromMap((map, out) -> RespWriter.integer(out, slot));
+        yield map((map, out) -> (Step.Reply) rest -> RespWriter.integer(rest, slot));
       }
       default -> countKeys(arguments, session);
     };
@@ -89,32 +91,19 @@ final class ClusterCommands {
     @Nullable Step onResponse(ShardMap map, ByteBuf out);
   }
 
-  /** Writes a reply from the shard map. */
-  private interface MapReply {
-    void write(ShardMap map, ByteBuf out);
+  /** Writes a reply from the shard map and what this node reports. */
+  private interface FactsReply {
+    void write(ShardMap map, StatusFacts facts, ByteBuf out);
   }
 
-  /** Writes a reply from the shard map and the name of this node. */
-  private interface SelfReply {
-    void write(ShardMap map, String me, ByteBuf out);
-  }
-
-  private static Step replyFromMap(MapReply writer) {
-    return map(
-        (map, out) -> {
-          writer.write(map, out);
-          return null;
-        });
-  }
-
-  private static Step replyWithSelf(SelfReply writer) {
+  private static Step replyWithFacts(FactsReply writer) {
     return map(
         (map, out) ->
             new RespCall<>(
                 new Request.Describe(),
                 Response.Described.class,
                 (described, rest) -> {
-                  writer.write(map, described.facts().getOrDefault("node", ""), rest);
+                  writer.write(map, new StatusFacts(described.facts()), rest);
                   return null;
                 }));
   }
@@ -137,10 +126,11 @@ final class ClusterCommands {
         });
   }
 
-  private static void slots(SlotMap members, ByteBuf out) {
+  private static void slots(SlotMap members, StatusFacts facts, ByteBuf out) {
     RespWriter.array(out, members.leaders().size());
     for (Member leader : members.leaders()) {
-      List<Member> followers = members.followers(leader);
+      List<Member> followers =
+          members.followers(leader).stream().filter(it -> !facts.isUnreachable(it.name())).toList();
       RespWriter.array(out, 3 + followers.size());
       ends(leader.slots(), out);
       address(leader, out);
@@ -163,7 +153,7 @@ final class ClusterCommands {
     RespWriter.array(out, 0);
   }
 
-  private static void shards(SlotMap members, RespSession session, ByteBuf out) {
+  private static void shards(SlotMap members, StatusFacts facts, RespSession session, ByteBuf out) {
     RespWriter.array(out, members.leaders().size());
     for (Member leader : members.leaders()) {
       List<Member> followers = members.followers(leader);
@@ -173,12 +163,13 @@ final class ClusterCommands {
       ends(leader.slots(), out);
       RespWriter.bulk(out, "nodes");
       RespWriter.array(out, 1 + followers.size());
-      shardNode(leader, "master", session, out);
-      followers.forEach(follower -> shardNode(follower, "replica", session, out));
+      shardNode(leader, "master", facts, session, out);
+      followers.forEach(follower -> shardNode(follower, "replica", facts, session, out));
     }
   }
 
-  private static void shardNode(Member member, String role, RespSession session, ByteBuf out) {
+  private static void shardNode(
+      Member member, String role, StatusFacts facts, RespSession session, ByteBuf out) {
     RespWriter.map(out, session, 7);
     RespWriter.entry(out, "id", member.id());
     RespWriter.entry(out, "port", member.port());
@@ -186,19 +177,27 @@ final class ClusterCommands {
     RespWriter.entry(out, "endpoint", member.host());
     RespWriter.entry(out, "role", role);
     RespWriter.entry(out, "replication-offset", 0);
-    RespWriter.entry(out, "health", "online");
+    RespWriter.entry(out, "health", facts.isUnreachable(member.name()) ? "fail" : "online");
   }
 
-  private static void nodes(ShardMap map, String me, RespSession session, ByteBuf out) {
+  private static void nodes(ShardMap map, StatusFacts facts, RespSession session, ByteBuf out) {
     SlotMap members = new SlotMap(map);
     StringBuilder text = new StringBuilder();
     for (Member member : members.all()) {
       Member followed = members.primaryOf(member);
       text.append(member.id()).append(' ').append(member.host()).append(':').append(member.port());
       text.append('@').append(member.port() + BUS_OFFSET).append(' ');
-      text.append(member.name().equals(me) ? "myself," : "");
-      text.append(followed == null ? "master -" : "slave " + followed.id());
-      text.append(" 0 0 ").append(map.epoch()).append(" connected");
+      text.append(member.name().equals(facts.node()) ? "myself," : "");
+      text.append(followed == null ? "master" : "slave");
+      boolean isUnreachable = facts.isUnreachable(member.name());
+      if (isUnreachable) {
+        // A node keeps its slots until others lead its shards. Until then, this node may be the one
+        // that is cut off.
+        text.append(followed == null ? ",fail?" : ",fail");
+      }
+      text.append(' ').append(followed == null ? "-" : followed.id());
+      text.append(" 0 0 ").append(map.epoch());
+      text.append(isUnreachable ? " disconnected" : " connected");
       Slots slots = member.slots();
       if (slots != null) {
         text.append(' ').append(slots.first()).append('-').append(slots.last());
@@ -208,23 +207,49 @@ final class ClusterCommands {
     RespWriter.verbatim(out, session, text.toString());
   }
 
-  private static void info(ShardMap map, RespSession session, ByteBuf out) {
+  private static void info(ShardMap map, StatusFacts facts, RespSession session, ByteBuf out) {
     SlotMap members = new SlotMap(map);
+    int failed = failedSlots(map, facts, session.keyspace());
     String text =
         """
         cluster_enabled:1
-        cluster_state:ok
+        cluster_state:%5$s
         cluster_slots_assigned:%1$s
-        cluster_slots_ok:%1$s
+        cluster_slots_ok:%6$s
         cluster_slots_pfail:0
-        cluster_slots_fail:0
+        cluster_slots_fail:%7$s
         cluster_known_nodes:%2$s
         cluster_size:%3$s
         cluster_current_epoch:%4$s
         cluster_my_epoch:%4$s
         """
-            .formatted(SlotMap.SLOTS, members.all().size(), members.leaders().size(), map.epoch());
+            .formatted(
+                SlotMap.SLOTS,
+                members.all().size(),
+                members.leaders().size(),
+                map.epoch(),
+                failed == 0 ? "ok" : "fail",
+                SlotMap.SLOTS - failed,
+                failed);
     RespWriter.verbatim(out, session, text.replace("\n", "\r\n"));
+  }
+
+  /** Returns the share of a keyspace's shards that this node cannot use, as a number of slots. */
+  private static int failedSlots(ShardMap map, StatusFacts facts, String keyspace) {
+    ShardMap.KeyspaceRoute route = map.keyspaces().get(keyspace);
+    int shards = 0;
+    int failed = 0;
+    for (ShardMap.Pool pool : map.pools().values()) {
+      if (route == null || route.pool().equals(pool.name())) {
+        for (ShardMap.Shard shard : pool.shards()) {
+          long reachable = shard.replicas().stream().filter(it -> !facts.isUnreachable(it)).count();
+          int needed = facts.isEventual(pool.name()) ? 1 : shard.replicas().size() / 2 + 1;
+          shards++;
+          failed += shard.leader() == null || reachable < needed ? 1 : 0;
+        }
+      }
+    }
+    return shards == 0 ? SlotMap.SLOTS : (int) Math.ceil((double) SlotMap.SLOTS * failed / shards);
   }
 
   private static Step countKeys(RespArguments arguments, RespSession session) {

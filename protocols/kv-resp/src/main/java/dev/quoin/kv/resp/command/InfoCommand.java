@@ -218,7 +218,8 @@ final class InfoCommand {
         "uptime_in_days:" + TimeUnit.SECONDS.toDays(seconds));
   }
 
-  private static List<String> memory() {
+  private List<String> memory() {
+    boolean evicts = facts.containsKey(StatusFacts.CAPACITY + session.keyspace());
     Runtime runtime = Runtime.getRuntime();
     long used = runtime.totalMemory() - runtime.freeMemory();
     return List.of(
@@ -226,7 +227,7 @@ final class InfoCommand {
         "used_memory_human:" + mebibytes(used),
         "maxmemory:" + runtime.maxMemory(),
         "maxmemory_human:" + mebibytes(runtime.maxMemory()),
-        "maxmemory_policy:noeviction");
+        "maxmemory_policy:" + (evicts ? "allkeys-lru" : "noeviction"));
   }
 
   private static String mebibytes(long bytes) {

@@ -7,12 +7,15 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.resp.testing.EmbeddedClient;
 import dev.quoin.kv.resp.testing.StoreHandler;
+import dev.quoin.kv.spi.internal.StatusFacts;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,7 @@ final class ClusterCommandsTest {
   private static final String NO_CLUSTER = "-ERR This instance has cluster support disabled|";
 
   private final StoreHandler store = new StoreHandler();
+  private final Map<String, String> facts = new HashMap<>(Map.of("node", "n2"));
 
   /** Returns a map of three nodes with one shard per given leader. */
   private static ShardMap map(@Nullable String... leaders) {
@@ -49,7 +53,7 @@ final class ClusterCommandsTest {
     RequestHandler node =
         (context, request, responder) -> {
           if (request instanceof Request.Describe) {
-            responder.answer(new Response.Described(Map.of("node", "n2")), true);
+            responder.answer(new Response.Described(facts), true);
           } else if (!(request instanceof Request.GetShardMap)) {
             store.handle(context, request, responder);
           } else if (map == null) {
@@ -151,5 +155,49 @@ final class ClusterCommandsTest {
         .contains("|# Cluster|cluster_enabled:1|")
         .doesNotContain("# Memory");
     assertThat(ask(map("n1"), "INFO", "INFO foo")).contains("|role:master|").endsWith("$0||");
+  }
+
+  @Test
+  void unreachableNodeIsReportedAsFailedWhileTheClusterIsOk() {
+    facts.put(StatusFacts.UNREACHABLE_NODES, "n3");
+    ShardMap map = map("n1", "n2");
+
+    assertThat(ask(map, "CLUSTER NODES"))
+        .containsPattern("@17420 slave,fail \\w{40} 0 0 7 disconnected\n")
+        .containsOnlyOnce("fail");
+    assertThat(ask(map, "CLUSTER SLOTS")).contains(":7400|", ":7410|").doesNotContain(":7420|");
+    assertThat(ask(map, "CLUSTER SHARDS")).containsOnlyOnce("|health|$4|fail|");
+    assertThat(ask(map, "CLUSTER INFO")).contains("state:ok|", "slots_ok:16384|", "slots_fail:0|");
+  }
+
+  @Test
+  void nodeWithoutAMajorityReportsFailureAndDoesNotClaimAllSlots() {
+    facts.put(StatusFacts.UNREACHABLE_NODES, "n1,n3");
+
+    assertThat(ask(map("n2"), "CLUSTER INFO"))
+        .contains("state:fail|", "slots_ok:0|", "slots_fail:16384|");
+    assertThat(ask(map(null, null), "CLUSTER NODES"))
+        .contains("@17400 master,fail? - 0 0 7 disconnected 0-5460\n");
+  }
+
+  @Test
+  void shardWithoutALeaderFailsItsShareOfTheSlots() {
+    assertThat(ask(map("n1", null), "CLUSTER INFO")).contains("state:fail|", "slots_fail:8192|");
+  }
+
+  @Test
+  void eventualPoolNeedsNoMajority() {
+    facts.put(StatusFacts.UNREACHABLE_NODES, "n1,n3");
+    facts.put(PoolMode.FACT + "default", "");
+
+    assertThat(ask(map("n2"), "CLUSTER INFO")).contains("state:ok|");
+  }
+
+  @Test
+  void evictionPolicyFollowsTheCapacityOfTheSelectedDatabase() {
+    facts.put(StatusFacts.CAPACITY + "db1", "100 entries");
+
+    assertThat(ask(null, "INFO memory")).contains("maxmemory_policy:noeviction|");
+    assertThat(ask(null, "SELECT 1", "INFO memory")).contains("maxmemory_policy:allkeys-lru|");
   }
 }
