@@ -1142,6 +1142,9 @@
     <profile>
       <!-- The tests tagged "integration" and those of the archives, instead of the everyday tests. -->
       <id>integration</id>
+      <modules>
+        <module>tools/kv-architecture/redis</module>
+      </modules>
       <properties>
         <groups>integration</groups>
         <excludedGroups>campaign</excludedGroups>
@@ -1157,6 +1160,7 @@
       <modules>
         <module>tools/kv-architecture/spring/boot3</module>
         <module>tools/kv-architecture/spring/boot4</module>
+        <module>tools/kv-architecture/redis</module>
         <module>tools/kv-architecture/windows</module>
         <module>kv-examples/spring-boot</module>
       </modules>
