@@ -74,6 +74,7 @@ module dev.quoin.kv.spi {
   exports dev.quoin.kv.spi.internal.serialization to
       dev.quoin.kv.boot;
   exports dev.quoin.kv.spi.internal.wiring to
+      dev.quoin.kv.client,
       dev.quoin.kv.consensus,
       dev.quoin.kv.core,
       dev.quoin.kv.server,

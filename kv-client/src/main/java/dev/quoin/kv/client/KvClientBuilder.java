@@ -55,7 +55,7 @@ public final class KvClientBuilder {
   final List<Runnable> closeActions = new ArrayList<>();
   private String name = "default";
   private @Nullable CircuitBreakerRegistry breakerRegistry;
-  private ClientListener givenListener = ClientListener.NONE;
+  ClientListener givenListener = ClientListener.NONE;
   private PoolOptions pool = PoolOptions.defaults();
   private BreakerOptions breaker = BreakerOptions.defaults();
   private RetryOptions retry = RetryOptions.defaults();
@@ -65,8 +65,8 @@ public final class KvClientBuilder {
   private @Nullable Duration hedgeAfter;
   private boolean sessions = true;
   private boolean countsOverloads = true;
-  private Tracer tracer = Tracer.NONE;
-  private @Nullable Supplier<Credentials> credentials;
+  Tracer tracer = Tracer.NONE;
+  @Nullable Supplier<Credentials> credentials;
 
   KvClientBuilder() {}
 

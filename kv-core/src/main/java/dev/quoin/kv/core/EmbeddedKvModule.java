@@ -14,6 +14,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.wiring.IgnoredBindings;
 import dev.quoin.kv.spi.internal.wiring.Wiring;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.runtime.Once;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -44,16 +46,16 @@ public final class EmbeddedKvModule extends AbstractModule {
   private static final Set<String> BUNDLED =
       Set.of("MmapStorageModule", "RocksStorageModule", "LmdbStorageModule");
 
-  private final EmbeddedOptions options;
+  private final @Nullable EmbeddedOptions given;
 
-  /** Creates a module that opens the store with the default options. */
+  /** Creates a module that opens the store with the bound options, or else the defaults. */
   public EmbeddedKvModule() {
-    this(EmbeddedOptions.defaults());
+    this.given = null;
   }
 
   /** Creates a module that opens the store with the given options. */
   public EmbeddedKvModule(EmbeddedOptions options) {
-    this.options = options;
+    this.given = options;
   }
 
   @Override
@@ -72,6 +74,7 @@ public final class EmbeddedKvModule extends AbstractModule {
                 ? null
                 : injector.getInstance(Key.get(type));
     checkNothingIsIgnored(injector);
+    EmbeddedOptions options = options((EmbeddedOptions) bound.apply(EmbeddedOptions.class));
     Platform platform =
         bound.apply(Platform.class) instanceof Platform it
             ? Wiring.platform(options.platform(), it)
@@ -84,6 +87,16 @@ public final class EmbeddedKvModule extends AbstractModule {
             ? it
             : Wiring.openEmbedded(bound, directory(injector));
     return EmbeddedKv.open(engine, options.platform(platform));
+  }
+
+  private EmbeddedOptions options(@Nullable EmbeddedOptions bound) {
+    if (given == null) {
+      return bound == null ? EmbeddedOptions.defaults() : bound;
+    }
+    if (bound != null && !bound.equals(given)) {
+      IgnoredBindings.warn("EmbeddedOptions", "new EmbeddedKvModule(), without other options");
+    }
+    return given;
   }
 
   private static Path directory(Injector injector) {
@@ -120,6 +133,15 @@ public final class EmbeddedKvModule extends AbstractModule {
               .formatted(engines.get(0).get(0), engines.get(1).get(0)));
     }
     checkFactoryIsUsed(injector);
+    IgnoredBindings.warn(
+        injector.getBindings().keySet().stream()
+            .filter(key -> key.getAnnotationType() == null)
+            .map(key -> key.getTypeLiteral().getRawType()),
+        injector.getAllBindings().values().stream()
+            .filter(HasDependencies.class::isInstance)
+            .flatMap(binding -> ((HasDependencies) binding).getDependencies().stream())
+            .map(dependency -> dependency.getKey().getTypeLiteral().getRawType()),
+        Map.of());
     boolean hasNode =
         injector.getAllBindings().keySet().stream()
             .anyMatch(

@@ -18,10 +18,13 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.spi.consensus.Consensus;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.wiring.IgnoredBindings;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -114,6 +117,18 @@ final class BoundParts {
       }
     }
     bindings(Tracer.class).forEach(it -> node.tracer(it.getProvider().get()));
+    bindings(NodeConfig.class).forEach(it -> node.boundConfig = it.getProvider()::get);
+    bindings(NodeSettings.class)
+        .forEach(it -> node.boundConfig = () -> it.getProvider().get().config());
+    IgnoredBindings.warn(
+        injector.getBindings().keySet().stream()
+            .filter(key -> key.getAnnotationType() == null)
+            .map(key -> key.getTypeLiteral().getRawType()),
+        injector.getAllBindings().values().stream()
+            .filter(HasDependencies.class::isInstance)
+            .flatMap(binding -> ((HasDependencies) binding).getDependencies().stream())
+            .map(dependency -> dependency.getKey().getTypeLiteral().getRawType()),
+        Map.of());
   }
 
   /** Returns the same components as a record. */

@@ -1,8 +1,10 @@
 package dev.quoin.kv.server;
 
 import com.google.inject.Module;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
+import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +59,9 @@ public final class NodeBuilder {
 
   /** The module or method that has added a listener which only a cluster node notifies. */
   @Nullable String clusterListenerSource;
+
+  /** The configuration that a Guice module binds, which a node does not use. */
+  @Nullable Supplier<NodeConfig> boundConfig;
 
   HeapShare heap = HeapShare.WHOLE;
 
@@ -194,15 +200,33 @@ public final class NodeBuilder {
    *     taken; WRONG_ENGINE, FORMAT_TOO_NEW, DAMAGED or IO_ERROR if the store cannot be opened
    */
   public Node start() {
+    if (settings != null) {
+      warn(settings.misplaced());
+      warn(settings.unused());
+    }
     return NodeAssembly.start(this, NodeAssembly.Tuning.DEFAULTS);
   }
 
   /**
-   * Returns the problems that would prevent a start, and logs the warnings that the node would log.
-   * Opens neither the store nor a port and writes nothing, so the node may be running. Blocks.
+   * Returns the problems that would prevent a start and the settings outside the {@code quoin}
+   * block, and logs the warnings that the node would log. Opens no port and writes nothing, so the
+   * node may be running. Blocks.
    */
   public List<KvException> problems() {
-    return NodeCheck.problems(this);
+    List<KvException> problems = new ArrayList<>(NodeCheck.problems(this));
+    if (settings != null) {
+      warn(settings.unused());
+      settings
+          .misplaced()
+          .forEach(
+              message -> problems.add(KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message)));
+    }
+    return List.copyOf(problems);
+  }
+
+  private static void warn(List<String> messages) {
+    System.Logger log = System.getLogger(NodeConfig.class.getName());
+    messages.forEach(message -> log.log(System.Logger.Level.WARNING, message));
   }
 
   /**
@@ -223,6 +247,14 @@ public final class NodeBuilder {
 
   /** Combines the settings with the choices. Throws INVALID_ARGUMENT if they contradict. */
   Components resolve() {
+    if (settings == null && boundConfig != null) {
+      String message =
+          "a node ignores bound NodeSettings and NodeConfig, and would run with the defaults; pass them to NodeBuilder.settings";
+      if (boundConfig.get().security().enabled()) {
+        throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message);
+      }
+      warn(List.of(message));
+    }
     NodeSettings values =
         settings == null ? NodeSettings.parse("", "the defaults", Map.of()) : settings;
     return new Choices(values, this).resolve();

@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Merges the defaults, the user's file and the environment, in increasing order of precedence. */
 final class Layers {
@@ -141,11 +143,7 @@ final class Layers {
     checkTopLevelKeys();
     try {
       Config merged =
-          userConfig
-              .withFallback(reference.withoutPath(LISTENERS))
-              .withFallback(ConfigValueFactory.fromMap(environment, "the environment"))
-              // Substitutions outside the quoin block may be meant for another program.
-              .resolve(ConfigResolveOptions.noSystem().setAllowUnresolved(true))
+          resolved(reference, environment)
               .withOnlyPath(ROOT)
               .resolve(ConfigResolveOptions.noSystem());
       merged = withListeners(merged, reference);
@@ -153,6 +151,45 @@ final class Layers {
           ROOT, new Variables(environment).applyTo(merged, blocks, text).getConfig(ROOT));
     } catch (ConfigException e) {
       throw invalid("the configuration is malformed: " + e.getMessage(), e);
+    }
+  }
+
+  private Config resolved(Config reference, Map<String, String> environment) {
+    return userConfig
+        .withFallback(reference.withoutPath(LISTENERS))
+        .withFallback(ConfigValueFactory.fromMap(environment, "the environment"))
+        // Substitutions outside the quoin block may be meant for another program.
+        .resolve(ConfigResolveOptions.noSystem().setAllowUnresolved(true));
+  }
+
+  /** Returns the user's values outside the quoin block that no substitution uses, by path. */
+  Map<String, ConfigValue> outside(Map<String, String> environment) {
+    String text = userConfig.root().render(ConfigRenderOptions.concise());
+    Map<String, ConfigValue> found = new TreeMap<>();
+    resolved(reference(), environment)
+        .root()
+        .forEach(
+            (name, value) -> {
+              if (!name.equals(ROOT) && userConfig.root().containsKey(name)) {
+                collect(name, value, text, found);
+              }
+            });
+    return found;
+  }
+
+  private static void collect(
+      String path, ConfigValue value, String text, Map<String, ConfigValue> found) {
+    if (text.contains("${" + path + "}") || text.contains("${?" + path + "}")) {
+      return;
+    }
+    if (!(value instanceof ConfigObject block)) {
+      found.put(path, value);
+      return;
+    }
+    try {
+      block.forEach((name, inner) -> collect(path + "." + name, inner, text, found));
+    } catch (ConfigException.NotResolved e) {
+      // The block extends one that only another program defines.
     }
   }
 

@@ -163,6 +163,12 @@ public record NodeConfig(
           "none in a NodeConfig; read the settings with NodeSettings, and pass them to Node.builder()");
     }
     LoggingConfig.read(settings.block("logging")).warnIfSet();
+    // The record cannot carry these warnings to the node's start.
+    System.Logger log = System.getLogger(NodeConfig.class.getName());
+    Stream.concat(
+            MisplacedSettings.find(layers.outside(environment), settings, config).stream(),
+            UnusedSettings.find(settings, config).stream())
+        .forEach(message -> log.log(System.Logger.Level.WARNING, message));
     return config;
   }
 

@@ -40,6 +40,8 @@ public final class NodeSettings {
   private final String consensus;
   private final ExtraSettings extra;
   private final Set<String> set = new HashSet<>();
+  private final List<String> misplaced = new ArrayList<>();
+  private final List<String> unused = new ArrayList<>();
 
   private NodeSettings(
       Function<HeapShare, NodeConfig> sized,
@@ -108,11 +110,16 @@ public final class NodeSettings {
   private static NodeSettings of(
       Layers layers, @Nullable Path file, Map<String, String> environment) {
     Settings settings = layers.withEnvironment(environment);
-    return new NodeSettings(
-        heap -> NodeConfig.read(settings.unread(), environment, heap),
-        settings.unread().block("cluster").text(CONSENSUS),
-        ExtraSettings.read(settings.unread(), file, environment),
-        it -> settings.isSet(ConfigUtil.joinPath(it.path)));
+    NodeSettings read =
+        new NodeSettings(
+            heap -> NodeConfig.read(settings.unread(), environment, heap),
+            settings.unread().block("cluster").text(CONSENSUS),
+            ExtraSettings.read(settings.unread(), file, environment),
+            it -> settings.isSet(ConfigUtil.joinPath(it.path)));
+    read.misplaced.addAll(
+        MisplacedSettings.find(layers.outside(environment), settings, read.config));
+    read.unused.addAll(UnusedSettings.find(settings, read.config));
+    return read;
   }
 
   /** Returns the values, with defaults for those that are not set. */
@@ -133,7 +140,10 @@ public final class NodeSettings {
   }
 
   NodeSettings with(ExtraSettings other) {
-    return new NodeSettings(sized, consensus, other, it -> set.contains(it.name()));
+    NodeSettings copy = new NodeSettings(sized, consensus, other, it -> set.contains(it.name()));
+    copy.misplaced.addAll(misplaced);
+    copy.unused.addAll(unused);
+    return copy;
   }
 
   /** Returns {@code quoin.cluster.consensus}. */
@@ -149,5 +159,15 @@ public final class NodeSettings {
    */
   public boolean isSet(String path) {
     return set.contains(path);
+  }
+
+  /** Returns a message for each setting that is written outside the {@code quoin} block. */
+  public List<String> misplaced() {
+    return List.copyOf(misplaced);
+  }
+
+  /** Returns messages about the settings that have no effect because of other settings. */
+  public List<String> unused() {
+    return List.copyOf(unused);
   }
 }

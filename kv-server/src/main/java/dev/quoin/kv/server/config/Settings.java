@@ -57,6 +57,13 @@ final class Settings {
     return new TreeSet<>(config.root().keySet());
   }
 
+  /** Returns a modifiable copy of all values, by their paths below this block. */
+  Map<String, ConfigValue> values() {
+    Map<String, ConfigValue> values = new TreeMap<>();
+    config.entrySet().forEach(each -> values.put(each.getKey(), each.getValue()));
+    return values;
+  }
+
   List<EffectiveSetting> effective() {
     return config.entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
