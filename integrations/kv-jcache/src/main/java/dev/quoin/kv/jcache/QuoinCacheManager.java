@@ -110,6 +110,10 @@ public final class QuoinCacheManager implements CacheManager {
     return settings.given();
   }
 
+  Settings settings() {
+    return settings;
+  }
+
   @Override
   public synchronized <K, V, C extends Configuration<K, V>> Cache<K, V> createCache(
       String name, C configuration) {

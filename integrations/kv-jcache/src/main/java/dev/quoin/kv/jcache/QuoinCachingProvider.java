@@ -56,6 +56,8 @@ public final class QuoinCachingProvider implements CachingProvider {
           Settings.of(id.uri(), id.loader(), properties == null ? new Properties() : properties);
       manager = new QuoinCacheManager(this, settings);
       managers.put(id, manager);
+    } else if (properties != null) {
+      manager.settings().warnOfDifferences(properties);
     }
     return manager;
   }

@@ -111,6 +111,67 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
     }
   }
 
+  /** Logs the settings that this manager does not use. Skips the system properties too. */
+  void warnOfUnused() {
+    warn(
+        given.entrySet().stream()
+            .filter(each -> !(each.getValue() instanceof String))
+            .map(each -> each.getKey().toString())
+            .filter(name -> !name.equals(QuoinCachingProvider.KV)),
+        "only strings are read; use Properties.setProperty");
+    if (given.containsKey(QuoinCachingProvider.KV)) {
+      warn(
+          names()
+              .filter(
+                  name ->
+                      StoreOpener.SETTINGS.contains(name)
+                          || name.startsWith(ENGINE_PREFIX)
+                          || Set.of("quoin.data", "quoin.endpoints").contains(name)),
+          "quoin.kv is a store that is already open");
+    } else if (get("quoin.endpoints") == null) {
+      warn(names().filter(StoreOpener.CLIENT_SETTINGS::contains), "quoin.endpoints is not set");
+    } else {
+      warn(names().filter(name -> name.startsWith(ENGINE_PREFIX)), "the store is not embedded");
+      if (get("quoin.token") != null) {
+        warn(
+            names().filter(Set.of("quoin.username", "quoin.password")::contains),
+            "quoin.token is set");
+      }
+    }
+    if (get(NearCaches.MAX_STALENESS) == null) {
+      warn(
+          names().filter(NearCaches.MAX_ENTRIES::equals), NearCaches.MAX_STALENESS + " is not set");
+    }
+  }
+
+  /** Logs the settings in which a later request for the same manager differs. */
+  void warnOfDifferences(Properties later) {
+    warn(
+        later.entrySet().stream()
+            .filter(
+                each ->
+                    !each.getValue().equals(given.get(each.getKey()))
+                        && !each.getValue().equals(get(each.getKey().toString())))
+            .map(each -> each.getKey().toString()),
+        "the manager " + uri + " is already open; use another URI, or quoin.private-manager=true");
+  }
+
+  private Stream<String> names() {
+    return Stream.of(given, file)
+        .flatMap(source -> source.stringPropertyNames().stream())
+        .filter(name -> get(name) != null);
+  }
+
+  private static void warn(Stream<String> names, String cause) {
+    List<String> ours =
+        names.filter(name -> name.startsWith("quoin.")).distinct().sorted().toList();
+    if (!ours.isEmpty()) {
+      Resources.LOG.log(
+          System.Logger.Level.WARNING,
+          "Ignoring " + String.join(", ", ours) + ", because " + cause);
+    }
+  }
+
   /** Returns false if the manager must open without waiting for its nodes. */
   boolean connectsAtStartup() {
     return !"false".equalsIgnoreCase(get(CONNECT_AT_STARTUP));

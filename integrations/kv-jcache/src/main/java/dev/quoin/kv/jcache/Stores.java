@@ -20,6 +20,7 @@ final class Stores {
 
   static Store open(Settings settings) {
     settings.warnOfUnknownNames();
+    settings.warnOfUnused();
     Object given = settings.given().get(QuoinCachingProvider.KV);
     String endpoints = settings.get("quoin.endpoints");
     String data = settings.get("quoin.data");

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
@@ -55,6 +56,14 @@ public final class StoreOpener {
           "quoin.token",
           "quoin.token-file",
           "quoin.username");
+
+  /** Those of the settings that only a client uses. */
+  public static final List<String> CLIENT_SETTINGS =
+      SETTINGS.stream()
+          .filter(
+              name -> !Set.of("quoin.durability", "quoin.engine", "quoin.timeout").contains(name))
+          .sorted()
+          .toList();
 
   /** An embedded store, and the engine that it owns. */
   public record Embedded(EmbeddedKv kv, StorageEngine engine) {}
