@@ -61,6 +61,13 @@ public final class ClusterAdmin {
     this.timeoutNanos = timeoutNanos;
   }
 
+  /** Returns a view whose calls have this timeout instead of the client's. */
+  public ClusterAdmin withTimeout(Duration timeout) {
+    Arguments.checkTimeout(timeout);
+    return new ClusterAdmin(
+        calls, firstUse, bulkhead, nodes, transportName, Arguments.nanos(timeout));
+  }
+
   /** Fetches the current shard map from one of the nodes. */
   public ShardMap map() {
     return Calls.await(

@@ -1,11 +1,13 @@
 package dev.quoin.kv.boot;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.ShardMap;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of a health check, which is independent of the version of Spring Boot. */
 record StoreHealth(boolean isUp, Map<String, Object> details) {
+  private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(1);
+
   /** A member that cannot serve is down at once, because asking its cluster would time out. */
   static StoreHealth of(Kv kv, @Nullable Membership member) {
     if (member == null) {
@@ -41,7 +45,7 @@ record StoreHealth(boolean isUp, Map<String, Object> details) {
   private static StoreHealth of(KvClient client) {
     ShardMap map;
     try {
-      map = client.admin().map();
+      map = map(client);
     } catch (KvException e) {
       if (e.isUnsupportedOperation()) {
         return new StoreHealth(true, Map.of("store", "standalone"));
@@ -65,6 +69,23 @@ record StoreHealth(boolean isUp, Map<String, Object> details) {
             status.silent(),
             "unavailableGroups",
             unavailable));
+  }
+
+  /**
+   * Does not wait for stopped nodes to restart. A node that is only slow gets the client's whole
+   * timeout, so that one paused node does not take the application out of service.
+   */
+  private static ShardMap map(KvClient client) {
+    if (client.keyspace(Kv.DEFAULT_KEYSPACE).timeout().compareTo(RECONNECT_TIMEOUT) > 0) {
+      try {
+        return client.admin().withTimeout(RECONNECT_TIMEOUT).map();
+      } catch (KvException e) {
+        if (e.code() == ErrorCode.UNAVAILABLE || !e.code().isRetryable()) {
+          throw e;
+        }
+      }
+    }
+    return client.admin().map();
   }
 
   private static boolean isAvailable(ClusterStatus.Group group) {
