@@ -50,6 +50,11 @@ public final class QuoinAutoConfiguration {
     return new ShutdownOrder(context);
   }
 
+  @Bean
+  static UnusedProperties quoinUnusedProperties(ConfigurableApplicationContext context) {
+    return new UnusedProperties(context);
+  }
+
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnMissingBean(Kv.class)
   static class Store {

@@ -77,7 +77,7 @@ public record QuoinProperties(
    *
    * @param enabled Whether to provide a CacheManager if caching is enabled.
    * @param keyspace Keyspace of all caches.
-   * @param ttl Time to live of cache entries. It must be positive.
+   * @param ttl Time to live of cache entries. With 0, they do not expire.
    * @param ttls Time to live by cache name, for the caches that differ.
    * @param cacheNulls Whether to cache null results.
    */
@@ -87,9 +87,9 @@ public record QuoinProperties(
       @DefaultValue("1h") @DurationUnit(ChronoUnit.SECONDS) Duration ttl,
       @DefaultValue Map<String, String> ttls,
       @DefaultValue("true") boolean cacheNulls) {
-    /** Rejects a time to live that is not positive. */
+    /** Rejects a negative time to live. */
     public Caches {
-      checkPositive("quoin.cache.ttl", ttl);
+      checkTtl("quoin.cache.ttl", ttl);
       ttls.forEach((name, time) -> parse(name, time));
     }
 
@@ -99,8 +99,15 @@ public record QuoinProperties(
       if (time == null) {
         time = DurationStyle.detectAndParse(text.strip(), ChronoUnit.SECONDS);
       }
-      checkPositive("quoin.cache.ttls." + cache, time);
+      checkTtl("quoin.cache.ttls." + cache, time);
       return time;
+    }
+
+    private static void checkTtl(String name, Duration time) {
+      if (time.isNegative()) {
+        throw new IllegalArgumentException(
+            name + ": " + time + " (expected: > 0, or 0 for no expiry)");
+      }
     }
 
     Duration ttlOf(String cache) {

@@ -284,7 +284,7 @@ final class AutoConfigurationTest {
       assertExplained("its own quoin.data", data);
     }
     for (String wrong :
-        List.of("quoin.endpoint=a:1", "quoin.cache.ttls.a=0", "quoin.lock.lease=1ms")) {
+        List.of("quoin.endpoint=a:1", "quoin.cache.ttls.a=-1", "quoin.lock.lease=1ms")) {
       embedded()
           .withPropertyValues(wrong)
           .run(

@@ -32,6 +32,8 @@ import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration;
@@ -637,5 +639,75 @@ final class CacheConfigurationTest {
                   .hasMessage("after the update");
               assertThat(books(context).get("a")).isNull();
             });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "quoin.cache.ttl=0, false",
+    "quoin.cache.ttls.books=0, false",
+    "quoin.cache.ttls.other=0, true"
+  })
+  void aTimeToLiveOfZeroMeansNoExpiry(String property, boolean expires) {
+    with(property)
+        .run(
+            context -> {
+              books(context).put("a", "Emma");
+              Keyspace keyspace = context.getBean(Kv.class).keyspace("cache");
+              assertThat(keyspace.scan(Scan.all()).entries())
+                  .singleElement()
+                  .matches(entry -> keyspace.expiry(entry.key()).isPresent() == expires);
+            });
+  }
+
+  private static List<String> unused(ApplicationContextRunner runner) {
+    return warnings(
+        UnusedProperties.class, () -> runner.run(context -> assertThat(context).hasNotFailed()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "quoin.password, ''",
+    "quoin.ssl.bundle, ''",
+    "quoin.cache.near-max-entries, ''",
+    "quoin.session.keyspace, ''",
+    "quoin.lock.lease, ''",
+    "quoin.cache.ttls.books, spring.cache.type=jcache",
+    "quoin.cache.ttl, quoin.cache.enabled=false",
+    "quoin.max-entries, spring.cache.type=simple"
+  })
+  void anUnusedPropertyIsNamedWithoutItsValue(String name, String mode) {
+    assertThat(
+            unused(
+                with(name + "=77", mode)
+                    .withConfiguration(AutoConfigurations.of(CacheAutoConfiguration.class))))
+        .singleElement()
+        .asString()
+        .contains("ignores " + name + ", because")
+        .doesNotContain("77");
+  }
+
+  @Test
+  void propertiesOfTheStoreAreReportedIfTheApplicationHasItsOwn() {
+    assertThat(
+            unused(
+                with("quoin.durability=sync", "quoin.endpoints[0]=a:1")
+                    .withBean(Kv.class, () -> EmbeddedKv.open(directory))))
+        .singleElement()
+        .asString()
+        .contains("quoin.data, quoin.durability, quoin.endpoints", "own Kv");
+  }
+
+  @Test
+  void propertiesThatAreUsedOrEmptyAreNotReported() {
+    assertThat(
+            unused(
+                with(
+                        "quoin.cache.ttl=5",
+                        "quoin.password=",
+                        "quoin.lock.lease=5",
+                        "quoin.lock.shedlock-keyspace=s")
+                    .withConfiguration(AutoConfigurations.of(QuoinLockAutoConfiguration.class))))
+        .isEmpty();
+    assertThat(unused(withJCache("quoin.keyspace=shop"))).isEmpty();
   }
 }

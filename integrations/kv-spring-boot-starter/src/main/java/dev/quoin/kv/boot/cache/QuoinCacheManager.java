@@ -29,7 +29,7 @@ public final class QuoinCacheManager implements CacheManager, DisposableBean {
    * Creates a manager with the default options.
    *
    * @param codec converts the cached values
-   * @param ttls returns the time to live of a cache's entries, given its name
+   * @param ttls returns the time to live of a cache's entries, given its name; zero for no expiry
    * @param cacheNulls whether null is a value that can be cached
    * @param onCreated receives each new cache
    */
@@ -58,12 +58,13 @@ public final class QuoinCacheManager implements CacheManager, DisposableBean {
     CacheEntries.Store store = new CacheEntries.Store(keyspace, limited, reads, options.fallback);
     this.factory =
         name -> {
+          Duration ttl = ttls.apply(name);
           QuoinCache cache =
               new QuoinCache(
                   name,
                   store,
                   codec,
-                  Expiry.after(ttls.apply(name)),
+                  ttl.isZero() ? Expiry.NEVER : Expiry.after(ttl),
                   cacheNulls,
                   options.transactionAware);
           onCreated.accept(cache);
