@@ -35,7 +35,10 @@ record EngineClass(Constructor<?> constructor) implements StorageEngineFactory {
       throw new NoSuchMethodException();
     } catch (ClassNotFoundException e) {
       throw new IllegalArgumentException(
-          "--engine: class " + name + " was not found; add its jar to KV_CLASSPATH", e);
+          name.matches("[a-z][a-z0-9,-]*")
+              ? "--engine takes the name of a class; to select engines, use --contenders " + name
+              : "--engine: class " + name + " was not found; add its jar to KV_CLASSPATH",
+          e);
     } catch (ClassCastException | NoSuchMethodException e) {
       throw new IllegalArgumentException(
           "--engine: %s (expected: a StorageEngineFactory, or a StorageEngine whose public constructor takes a Path or nothing)"
