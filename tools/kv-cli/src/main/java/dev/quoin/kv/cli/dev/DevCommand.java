@@ -22,6 +22,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -223,6 +225,10 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
         new Thread(
             () -> {
               try (KvClient client = security.client().endpoints(hosts).build()) {
+                // The client would warn of each node that does not listen yet.
+                while (!Stream.of(hosts).map(Endpoint::parse).allMatch(DevCommand::listens)) {
+                  TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                }
                 while (!isReady(client.admin())) {
                   TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
                 }
@@ -251,6 +257,14 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
     watcher.start();
   }
 
+  private static boolean listens(Endpoint endpoint) {
+    try (Socket socket = new Socket(endpoint.host(), endpoint.port())) {
+      return socket.isConnected();
+    } catch (IOException notYet) {
+      return false;
+    }
+  }
+
   private static boolean isReady(ClusterAdmin admin) {
     try {
       return ClusterStatus.of(admin.map(), admin.replicas()).isReady();
@@ -268,6 +282,14 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
 
   private void ready(String endpoints, String scheme, int http) {
     terminal().out().println("console: " + scheme + "://localhost:" + http + "/console");
+    if (!secure) {
+      // A secure cluster has printed its own examples.
+      terminal()
+          .out()
+          .printf(
+              "try in another terminal: %s put user:1 Alice --endpoints %s%n",
+              Terminal.commandName(), endpoints.split(",", -1)[0]);
+    }
     terminal().out().println("ready: --endpoints " + endpoints);
     terminal().out().flush();
   }

@@ -55,6 +55,7 @@ class DevCommandTest {
     try (BufferedReader out = dev.inputReader(UTF_8)) {
       String endpoints = endpointsOnceReady(out, nodes);
       assertThat(nodes).hasSize(3);
+      assertThat(Files.readString(err)).doesNotContain("cannot reach node");
       assertThat(kv.run("put", "k", "v", "--endpoints", endpoints).code()).isZero();
 
       ProcessHandle killed = nodes.remove("n2");
