@@ -101,6 +101,9 @@ final class RunningTransaction implements Transaction {
   private final Map<String, OwnWrites> byKeyspace = new HashMap<>();
   private boolean hasEnded;
 
+  /** The entries that a nested transaction has written after this one had read them. */
+  private final List<EntryId> overwritten = new ArrayList<>();
+
   RunningTransaction(TransactionalStore store, Clock clock) {
     this.nowMillis = clock.wallMillis();
     this.store = store;
@@ -109,6 +112,29 @@ final class RunningTransaction implements Transaction {
   /** Discards the buffered writes, so that the commit only validates the reads. */
   void discardWrites() {
     writes.clear();
+  }
+
+  /** Records the steps that a transaction within this one's function has committed. */
+  void nestedCommitted(List<Request> steps) {
+    for (Request step : steps) {
+      EntryId id = new EntryId(String.valueOf(step.keyspace()), Objects.requireNonNull(step.key()));
+      if (step.isWrite()
+          && (reads.containsKey(id) || ranges.stream().anyMatch(range -> covers(range, id)))) {
+        overwritten.add(id);
+      }
+    }
+  }
+
+  /** Returns whether a nested transaction explains the failure of a check. */
+  boolean isCausedByNested(Check conflict) {
+    return overwritten.stream().anyMatch(id -> covers(conflict, id));
+  }
+
+  private static boolean covers(Check check, EntryId id) {
+    return check.keyspace().equals(id.keyspace())
+        && (check instanceof Check.Unchanged one
+            ? one.key().equals(id.key())
+            : ((Check.RangeUnchanged) check).range().contains(id.key()));
   }
 
   /** Ends the attempt and returns its commit request, or null if no commit is needed. */

@@ -28,6 +28,15 @@ public final class TransactionRunner {
   private static final Duration FIRST_PAUSE = Duration.ofNanos(700_000);
   private static final Duration MAX_PAUSE = Duration.ofMillis(5);
 
+  /** More than one, because a nested transaction that creates a missing entry runs only once. */
+  private static final int MAX_NESTED_CONFLICTS = 3;
+
+  /** An attempt whose function is running, and the one whose function has started it, if any. */
+  private record Frame(
+      TransactionRunner runner, RunningTransaction transaction, @Nullable Frame outer) {}
+
+  private static final ThreadLocal<@Nullable Frame> INNERMOST = new ThreadLocal<>();
+
   private final TransactionalStore store;
   private final Platform platform;
   private final Duration timeout;
@@ -55,6 +64,7 @@ public final class TransactionRunner {
     long end = platform.clock().nanos() + left.toNanos();
     ConflictQueues.@Nullable Turn turn = null;
     Check conflict = null;
+    int nestedConflicts = 0;
     try {
       for (int attempt = 0; ; attempt++) {
         RunningTransaction transaction = new RunningTransaction(store, platform.clock());
@@ -62,6 +72,9 @@ public final class TransactionRunner {
         conflict = end(transaction, end - platform.clock().nanos(), conflict);
         if (conflict == null) {
           return completion.get();
+        }
+        if (transaction.isCausedByNested(conflict) && ++nestedConflicts == MAX_NESTED_CONFLICTS) {
+          throw nestedConflict(conflict);
         }
         if (turn == null || !turn.isAt(conflict)) {
           if (turn != null) {
@@ -80,8 +93,10 @@ public final class TransactionRunner {
   }
 
   /** Runs the function. The returned supplier yields its result or rethrows its exception. */
-  private static <T extends @Nullable Object> Supplier<T> attempt(
+  private <T extends @Nullable Object> Supplier<T> attempt(
       RunningTransaction transaction, Function<Transaction, T> work) {
+    Frame outer = INNERMOST.get();
+    INNERMOST.set(new Frame(this, transaction, outer));
     try {
       T result = EscapedWrites.detectIn(() -> work.apply(transaction));
       return () -> result;
@@ -92,6 +107,8 @@ public final class TransactionRunner {
       return () -> {
         throw TransactionRunner.<RuntimeException>rethrow(e);
       };
+    } finally {
+      INNERMOST.set(outer);
     }
   }
 
@@ -111,13 +128,25 @@ public final class TransactionRunner {
       return null;
     }
     try {
-      int failed = store.commit(commit, nanos).failedCheck();
+      int failed = commit(commit, nanos).failedCheck();
       return failed == Response.Transacted.SUCCEEDED ? null : commit.checks().get(failed);
     } catch (KvException e) {
       boolean isTimeout =
           e.code() == ErrorCode.DEADLINE_EXCEEDED && e.outcome() == Outcome.NOT_APPLIED;
       throw isTimeout && earlier != null ? conflictTimeout(earlier, e) : e;
     }
+  }
+
+  /** Commits a request, and reports its writes to the transactions that enclose it. */
+  private Response.Transacted commit(Request.Transact request, long nanos) {
+    Response.Transacted done = store.commit(request, nanos);
+    boolean succeeded = done.failedCheck() == Response.Transacted.SUCCEEDED;
+    for (Frame frame = INNERMOST.get(); frame != null; frame = frame.outer()) {
+      if (frame.runner() == this) {
+        frame.transaction().nestedCommitted(succeeded ? request.then() : request.otherwise());
+      }
+    }
+    return done;
   }
 
   /** Sleeps for a random backoff to yield to other processes, except before the first retry. */
@@ -143,6 +172,14 @@ public final class TransactionRunner {
         cause);
   }
 
+  private static KvException nestedConflict(Check conflict) {
+    return KvException.notApplied(
+        ErrorCode.CONFLICT,
+        ("%s: in %s attempts, a nested transact() changed what this transaction had read, and those"
+                + " changes remain; pass the Transaction to the inner code instead")
+            .formatted(name(conflict), MAX_NESTED_CONFLICTS));
+  }
+
   private static String name(Check check) {
     return check instanceof Check.Unchanged one
         ? "keyspace %s, key %s".formatted(one.keyspace(), one.key())
@@ -157,6 +194,6 @@ public final class TransactionRunner {
       return new TransactionResult(true, List.of());
     }
     return TransactionMessages.result(
-        store.commit(TransactionMessages.message(request), timeout.toNanos()));
+        commit(TransactionMessages.message(request), timeout.toNanos()));
   }
 }
