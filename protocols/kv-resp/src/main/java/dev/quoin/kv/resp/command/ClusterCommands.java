@@ -63,7 +63,7 @@ final class ClusterCommands {
       return RespErrors.wrongArity("cluster|" + subcommand);
     }
     return switch (subcommand) {
-      case "slots" -> replyWithFacts((map, facts, out) -> slots(new SlotMap(map), facts, out));
+      case "slots" -> map((map, out) -> (Step.Reply) rest -> slots(new SlotMap(map), rest));
       case "shards" ->
           replyWithFacts((map, facts, out) -> shards(new SlotMap(map), facts, session, out));
       case "nodes" -> replyWithFacts((map, facts, out) -> nodes(map, facts, session, out));
@@ -126,11 +126,15 @@ final class ClusterCommands {
         });
   }
 
-  private static void slots(SlotMap members, StatusFacts facts, ByteBuf out) {
+  /**
+   * Unlike Redis, also lists failed replicas. Jedis forgets a node that is missing here, and
+   * without a MOVED it would not learn of the node's return, while Spring would send commands to it
+   * again.
+   */
+  private static void slots(SlotMap members, ByteBuf out) {
     RespWriter.array(out, members.leaders().size());
     for (Member leader : members.leaders()) {
-      List<Member> followers =
-          members.followers(leader).stream().filter(it -> !facts.isUnreachable(it.name())).toList();
+      List<Member> followers = members.followers(leader);
       RespWriter.array(out, 3 + followers.size());
       ends(leader.slots(), out);
       address(leader, out);

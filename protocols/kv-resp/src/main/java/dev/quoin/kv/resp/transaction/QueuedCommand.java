@@ -137,8 +137,9 @@ public record QueuedCommand(
         }
         yield new QueuedCommand(puts, (responses, out) -> RespWriter.ok(out));
       }
-        // With both XX and LT, these take two steps.
       case "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT" ->
+          // With both XX and LT, these take two steps.
+
           RequestType.of(standalone.request()) == RequestType.UPDATE ? single(standalone) : null;
       default -> single(standalone);
     };

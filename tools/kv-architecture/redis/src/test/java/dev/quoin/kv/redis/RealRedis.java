@@ -58,6 +58,7 @@ final class RealRedis {
         port %2$s
         dbfilename %2$s.rdb
         repl-diskless-sync-delay 0
+            repl-ping-replica-period 1
         cluster-config-file %2$s.nodes
         cluster-port %3$s
         cluster-enabled %4$s
@@ -94,13 +95,14 @@ final class RealRedis {
       until(i, node -> node.info().contains("master_link_status:up"));
     }
     for (int i = 0; i < ports.size(); i++) {
-      until(
-          i,
-          node ->
-              node.clusterInfo().contains("cluster_state:ok")
-                  && node.clusterNodes().lines().filter(line -> line.contains("slave")).count()
-                      == PRIMARIES);
+      until(i, node -> node.clusterInfo().contains("cluster_state:ok") && listsReplicas(node));
     }
+  }
+
+  /** Jedis knows only the nodes in this reply, which omits a replica until it has received data. */
+  private static boolean listsReplicas(Jedis node) {
+    List<?> ranges = (List<?>) node.sendCommand(Protocol.Command.CLUSTER, "SLOTS");
+    return ranges.stream().allMatch(range -> ((List<?>) range).size() == 4);
   }
 
   private void until(int index, Predicate<Jedis> condition) throws Exception {
