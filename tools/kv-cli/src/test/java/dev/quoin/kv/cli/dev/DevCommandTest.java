@@ -154,8 +154,11 @@ class DevCommandTest {
       throws IOException {
     String ready = "ready: --endpoints ";
     String console = "";
+    String previous = "";
     String line = out.readLine();
     while (line != null && !line.startsWith(ready)) {
+      previous = line;
+      assertThat(line).doesNotMatch("n\\d \\| .* listens at .*");
       String[] words = line.split(" ", -1);
       console = line.startsWith("console: ") ? line : console;
       if (line.contains(" is process ")) {
@@ -164,6 +167,7 @@ class DevCommandTest {
       line = out.readLine();
     }
     assertThat(console).matches("console: http://localhost:[0-9]+/console");
+    assertThat(previous).contains("kv put user:1 Alice --endpoints localhost:");
     assertThat(line).isNotNull();
     return line.substring(ready.length());
   }
