@@ -73,6 +73,9 @@ module dev.quoin.kv.spi {
       dev.quoin.kv.transport.netty;
   exports dev.quoin.kv.spi.internal.serialization to
       dev.quoin.kv.boot;
+  exports dev.quoin.kv.spi.internal.watch to
+      dev.quoin.kv.client,
+      dev.quoin.kv.testkit;
   exports dev.quoin.kv.spi.internal.wiring to
       dev.quoin.kv.client,
       dev.quoin.kv.consensus,
@@ -94,6 +97,7 @@ module dev.quoin.kv.spi {
   opens dev.quoin.kv.spi.internal.range;
   opens dev.quoin.kv.spi.internal.retry;
   opens dev.quoin.kv.spi.internal.serialization;
+  opens dev.quoin.kv.spi.internal.watch;
   opens dev.quoin.kv.spi.internal.wiring;
 
   uses dev.quoin.kv.spi.consensus.ConsensusFactory;

@@ -11,11 +11,11 @@ import dev.quoin.kv.spi.internal.BlockingKeyspace;
 import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.internal.cache.CallObserver;
 import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
+import dev.quoin.kv.spi.internal.watch.PollingWatch;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.watch.StoreWatch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -69,7 +69,7 @@ public final class ClientKeyspace extends BlockingKeyspace implements StoreMembe
 
   @Override
   public Watch watch(KeyRange range, WatchOptions options) {
-    return StoreWatch.begin(
+    return PollingWatch.begin(
         awaited.watches(platform.scheduler()), platform, name(), range, options);
   }
 

@@ -82,7 +82,7 @@ class LockTest {
       assertThat(entries())
           .singleElement()
           .asString()
-          .matches("lock:\\{billing}/\\+0{15}1-(\\w{16}) holds \\1 ");
+          .matches("lock:\\{billing}/\\+\\d{16}\\.(\\w{16}) holds \\1 ");
     }
     assertThat(fixture.kv.keyspace(Leases.KEYSPACE).count(KeyRange.all()))
         .as("entries left in the lock keyspace")

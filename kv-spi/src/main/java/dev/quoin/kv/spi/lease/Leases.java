@@ -41,7 +41,8 @@ public final class Leases {
    * Creates a server-side lease, whose renewal cost does not depend on the number of entries. If
    * the store responds with {@code UNSUPPORTED}, the lease renews each entry individually.
    *
-   * @param store the transactional view of {@code kv}
+   * @param store the transactional view of {@code kv}. Among keys that can share a batch, a later
+   *     write must get a greater version
    */
   public static Lease begin(Kv kv, TransactionalStore store, Platform platform, Duration time) {
     return begin(kv, store, platform, store::pause, time);

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.testkit.TestKv;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -72,6 +75,36 @@ final class QuoinLockRegistryTest {
                 || waiter.getState() == Thread.State.WAITING);
     waiter.interrupt();
     assertThat(failure.join()).isInstanceOf(InterruptedException.class);
+  }
+
+  @Test
+  void threadsOfSeveralRegistriesAreServedInTheOrderOfArrival() throws Exception {
+    Lock first = here.obtain("queue");
+    assertThat(first.tryLock()).isTrue();
+    List<Integer> order = new CopyOnWriteArrayList<>();
+    List<CompletableFuture<Void>> waiters = new ArrayList<>();
+    KeyRange tickets = KeyRange.prefix(Bytes.utf8("lock:{queue}/"));
+    for (int i = 0; i < 6; i++) {
+      int number = i;
+      Lock lock = (i % 2 == 0 ? here : there).obtain("queue");
+      Runnable turn =
+          () -> {
+            lock.lock();
+            try {
+              order.add(number);
+            } finally {
+              lock.unlock();
+            }
+          };
+      waiters.add(CompletableFuture.runAsync(turn, task -> new Thread(task).start()));
+      Awaits.until(() -> kv.keyspace("locks").count(tickets) == number + 2);
+    }
+
+    first.unlock();
+    assertThat(first.tryLock(1, TimeUnit.HOURS)).isTrue();
+
+    assertThat(order).containsExactly(0, 1, 2, 3, 4, 5);
+    waiters.forEach(CompletableFuture::join);
   }
 
   @Test

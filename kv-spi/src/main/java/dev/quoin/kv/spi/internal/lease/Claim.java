@@ -19,6 +19,13 @@ interface Claim {
   boolean isTracked();
 
   /**
+   * Reads this ticket's entry, followed by those ahead of it, nearest first. Those beyond the
+   * number of permits may be omitted. Returns an empty list if the caller must join the queue
+   * again.
+   */
+  List<Entry> readAhead(WaitDeadline deadline);
+
+  /**
    * Marks the ticket as a holder, provided that it is still at the front of the queue.
    *
    * @param ahead this ticket's entry and all entries before it, as just read

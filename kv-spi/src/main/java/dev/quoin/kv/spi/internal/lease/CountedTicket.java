@@ -142,6 +142,11 @@ final class CountedTicket implements Claim {
   }
 
   @Override
+  public List<Entry> readAhead(WaitDeadline deadline) {
+    return queue.readUpTo(key(), deadline);
+  }
+
+  @Override
   public void confirm(List<Entry> ahead, WaitDeadline deadline) {
     Long sent =
         lease

@@ -1,6 +1,9 @@
 package dev.quoin.kv.spi.internal.lease;
 
+import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
@@ -36,7 +39,11 @@ final class ShardLease extends Renewable {
 
   private final Set<Bytes> values = ConcurrentHashMap.newKeySet();
   private final Set<OwnedTicket> tickets = ConcurrentHashMap.newKeySet();
+  private final RemovalWatch removals;
   private volatile String lossReason;
+
+  /** The length from which a queue's prefix is known to determine the route of its keys. */
+  private volatile int routedPrefixBytes = Integer.MAX_VALUE;
 
   ShardLease(
       RunningLease lease,
@@ -51,6 +58,7 @@ final class ShardLease extends Renewable {
     this.store = store;
     this.recordId = recordId;
     this.route = route;
+    this.removals = new RemovalWatch(lease);
     this.lossReason = "it expired in keyspace " + recordId.keyspace();
   }
 
@@ -64,8 +72,53 @@ final class ShardLease extends Renewable {
     }
   }
 
+  RemovalWatch removals() {
+    return removals;
+  }
+
   Set<OwnedTicket> tickets() {
     return tickets;
+  }
+
+  /**
+   * Returns whether all tickets with a prefix have the same route, and so stay in one shard. Every
+   * kind of store reveals that by accepting a batch. The result is kept here, because a keyspace
+   * that is created again with another rule has another record.
+   */
+  boolean hasOneRoute(Bytes prefix, WaitDeadline deadline) {
+    if (prefix.length() < routedPrefixBytes) {
+      Batch absentKeys =
+          Batch.builder().delete(prefix).delete(prefix.concat(Bytes.utf8("?"))).build();
+      try {
+        keyspace(deadline).batch(absentKeys);
+      } catch (KvException e) {
+        if (e.code() == ErrorCode.CROSS_SHARD) {
+          return false;
+        }
+        throw e;
+      }
+      routedPrefixBytes = prefix.length();
+    }
+    return true;
+  }
+
+  private Keyspace keyspace(WaitDeadline deadline) {
+    return deadline.limit(lease.kv().keyspace(recordId.keyspace()));
+  }
+
+  /** Makes up for failed renewals, so that a new holder does not lose its lease at once. */
+  void renewIfOverdue(WaitDeadline deadline) {
+    long sent = lease.nanos();
+    if (leftNanos(sent) < lease.time().toNanos() / 2) {
+      Edit.Lease renewal = new Edit.Lease(Action.RENEW, recordId.id(), store.millis());
+      long number = store.edit(recordId.keyspace(), route, renewal, keyspace(deadline).timeout());
+      if (number == recordId.number()) {
+        lease.renewed(this, sent);
+      } else {
+        // The next round finds the same, and reports the loss of the holders.
+        tickets.stream().filter(ticket -> !ticket.isHeld()).forEach(OwnedTicket::untrack);
+      }
+    }
   }
 
   @Override

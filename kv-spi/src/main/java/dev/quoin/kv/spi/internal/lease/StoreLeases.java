@@ -52,31 +52,42 @@ final class StoreLeases {
     return lease.time().plusNanos(999_999).toMillis();
   }
 
-  /** The result of {@link #attach}. The responses start with those of the preceding requests. */
-  record Attached(ShardLease shard, List<Response> responses) {}
-
   /**
-   * Writes an entry owned by lease {@code id}, in one transaction with {@code checks} and the
-   * requests in {@code before}.
+   * A transaction that writes an entry owned by lease {@code id}.
    *
-   * @return the result, or null if a check failed or the ID had expired and is now retired
+   * @param before the requests that precede the write
+   * @param otherwise the value to write if a check fails, or null to do nothing then
    */
-  @Nullable Attached attach(
+  record Attachment(
       long id,
-      Keyspace keyspace,
       Bytes key,
-      Bytes value,
       List<Check> checks,
       List<Request> before,
-      Duration timeout) {
-    List<Request> parts = new ArrayList<>(before);
-    parts.add(new Request.Put(keyspace.name(), key, value, PutOptions.ALWAYS));
-    parts.add(
-        new Request.Update(keyspace.name(), key, new Edit.Lease(Action.ATTACH, id, millis())));
+      Bytes value,
+      @Nullable Bytes otherwise) {}
+
+  /** The result of {@link #attach}. */
+  record Attached(ShardLease shard, Response.Transacted done) {
+    /** Returns the result of the first preceding request, which must be an update. */
+    long firstNumber() {
+      return ((Response.Updated) done.responses().get(0)).number();
+    }
+  }
+
+  /** Returns null if a check prevented the write, or the ID had expired and is now retired. */
+  @Nullable Attached attach(Keyspace keyspace, Attachment write, WaitDeadline deadline) {
+    long id = write.id();
+    Bytes key = write.key();
+    Bytes otherwise = write.otherwise();
+    Request.Transact request =
+        new Request.Transact(
+            write.checks(),
+            steps(keyspace.name(), write, write.value()),
+            otherwise == null ? List.of() : steps(keyspace.name(), write, otherwise));
     long sent = lease.nanos();
     Response.Transacted done =
-        store.commit(new Request.Transact(checks, parts, List.of()), Arguments.nanos(timeout));
-    if (done.failedCheck() != Response.Transacted.SUCCEEDED) {
+        store.commit(request, Arguments.nanos(deadline.limit(keyspace).timeout()));
+    if (done.failedCheck() != Response.Transacted.SUCCEEDED && otherwise == null) {
       return null;
     }
     long number = lastNumber(done);
@@ -89,7 +100,16 @@ final class StoreLeases {
         lease.shard(
             recordId, () -> new ShardLease(lease, this, recordId, key, keyspace.timeout(), sent));
     lease.renewed(shard, sent);
-    return new Attached(shard, done.responses());
+    return new Attached(shard, done);
+  }
+
+  private List<Request> steps(String keyspace, Attachment write, Bytes value) {
+    List<Request> steps = new ArrayList<>(write.before());
+    steps.add(new Request.Put(keyspace, write.key(), value, PutOptions.ALWAYS));
+    steps.add(
+        new Request.Update(
+            keyspace, write.key(), new Edit.Lease(Action.ATTACH, write.id(), millis())));
+    return steps;
   }
 
   void put(Keyspace keyspace, Bytes key, Bytes value) {
@@ -98,8 +118,7 @@ final class StoreLeases {
     while (attached == null) {
       lease.checkValid();
       attached =
-          attach(
-              id(), keyspace, key, value, List.of(), List.of(), deadline.limit(keyspace).timeout());
+          attach(keyspace, new Attachment(id(), key, List.of(), List.of(), value, null), deadline);
     }
     attached.shard().addValue(key);
     lease.removeIfEnded(attached.shard());

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 record Ticket(boolean isHolder, String id, String text) {
   private static final String HOLDS = "holds";
   private static final String WAITS = "waits";
+  private static final Bytes HOLDER_PREFIX = Bytes.utf8(HOLDS + " ");
 
   /** Parses a stored value, or returns null if it is not a ticket. */
   static @Nullable Ticket parse(Bytes value) {
@@ -24,6 +25,16 @@ record Ticket(boolean isHolder, String id, String text) {
 
   Bytes value() {
     return Bytes.utf8((isHolder ? HOLDS : WAITS) + " " + id + " " + text);
+  }
+
+  /** Returns the value of a {@link SequencedTicket}, which stays when it becomes a holder. */
+  Bytes queuedValue() {
+    return Bytes.utf8("queued " + id + " " + text);
+  }
+
+  /** Returns whether a stored value is marked as a holder. */
+  static boolean isHolder(Bytes value) {
+    return value.startsWith(HOLDER_PREFIX);
   }
 
   /** Returns a copy of this ticket that is marked as a holder. */

@@ -11,7 +11,9 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
-import dev.quoin.kv.Watch;
+import dev.quoin.kv.spi.message.Check;
+import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.message.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,17 +27,22 @@ import org.jspecify.annotations.Nullable;
  * a ticket, and the first {@code permits} tickets are the holders.
  *
  * <pre>
- * lock:{billing}/+0000000000000001-3f2a9c0011223344    holds 3f2a9c0011223344
- * lock:{billing}/+0000000000000002-77ab01d4c5e6f708    waits 77ab01d4c5e6f708
+ * lock:{billing}/+1798837200120000.3f2a9c0011223344    holds 3f2a9c0011223344
+ * lock:{billing}/+1798837200125000.77ab01d4c5e6f708    queued 77ab01d4c5e6f708
  * </pre>
  *
- * <p>A waiter becomes a holder by rewriting its ticket in a transaction that also checks the
- * tickets before it. Holders are therefore ordered by the store's writes, independently of any
- * clock. The braces keep a queue in one shard if the keyspace uses the {@code tag} route rule.
+ * <p>A caller that waits uses a {@link SequencedTicket} where it can. Every kind of ticket counts
+ * all that were written before it, so holders are ordered by the store's writes, independently of
+ * any clock. The braces keep a queue in one shard if the keyspace uses the {@code tag} route rule.
  */
 final class TicketQueue {
   private static final int MAX_PERMITS = 1_000;
   private static final int MAX_NAME_BYTES = 200;
+
+  /** Starts a key with a position. It sorts before the numbered keys, whose owners wait for it. */
+  private static final char POSITIONED = '+';
+
+  private static final int DIGITS = 16;
 
   private final RunningLease lease;
   private final boolean isCounted;
@@ -46,6 +53,12 @@ final class TicketQueue {
   private final Bytes counter;
 
   private final Bytes prefix;
+  private final boolean isEntrance;
+
+  /** Whether a {@link SequencedTicket} has found that it cannot wait in this queue. */
+  private volatile boolean needsAppending;
+
+  private volatile long minPosition;
 
   TicketQueue(RunningLease lease, String kind, String name, int permits) {
     int length = utf8(name).length();
@@ -67,6 +80,62 @@ final class TicketQueue {
     this.permits = permits;
     this.counter = utf8(kind + ":{" + name + "}");
     this.prefix = counter.concat(utf8("/"));
+    this.isEntrance = false;
+  }
+
+  private TicketQueue(TicketQueue entered) {
+    this.lease = entered.lease;
+    this.isCounted = false;
+    this.keyspace = entered.keyspace;
+    this.description = entered.description;
+    this.permits = 1;
+    this.counter = entered.counter.concat(utf8(":entrance"));
+    this.prefix = counter.concat(utf8("/"));
+    this.isEntrance = true;
+  }
+
+  /**
+   * Returns the lock under which callers take turns to append a ticket. It only serves fairness.
+   */
+  TicketQueue entrance() {
+    return new TicketQueue(this);
+  }
+
+  boolean isEntrance() {
+    return isEntrance;
+  }
+
+  void requireAppending() {
+    needsAppending = true;
+  }
+
+  /** Returns the lowest position for a new {@link SequencedTicket}. */
+  long minPosition() {
+    return minPosition;
+  }
+
+  void setMinPosition(long position) {
+    minPosition = position;
+  }
+
+  String description() {
+    return description;
+  }
+
+  /** Returns the range of all tickets, including those at the {@link #entrance}. */
+  KeyRange extent() {
+    return new KeyRange(prefix, counter.afterPrefix());
+  }
+
+  /** Returns a check that the {@link #extent} has no tickets. */
+  Check isEmpty() {
+    return new Check.RangeUnchanged(RunningLease.KEYSPACE, extent(), 0, 0);
+  }
+
+  /** Returns a request for the next fencing token. */
+  Request newToken(long leaseId) {
+    return new Request.Update(
+        RunningLease.KEYSPACE, counter, new Edit.Lease(Edit.Lease.Action.TOKEN, leaseId, 0));
   }
 
   /** Returns a scan that reads the first ticket in the queue. */
@@ -105,6 +174,22 @@ final class TicketQueue {
     return prefix.concat(utf8(String.format(Locale.ROOT, "%016d", number)));
   }
 
+  /** Returns the key of a ticket that has a position instead of a number. */
+  Bytes key(long position, char separator, Ticket ticket) {
+    return prefix.concat(
+        utf8(
+            String.format(
+                Locale.ROOT, "%c%016d%c%s", POSITIONED, position, separator, ticket.id())));
+  }
+
+  boolean hasPosition(Bytes key) {
+    return key.byteAt(prefix.length()) == POSITIONED;
+  }
+
+  long position(Bytes key) {
+    return Long.parseLong(suffix(key).substring(1, 1 + DIGITS));
+  }
+
   /** Returns the number in the key of a numbered ticket. */
   long number(Bytes key) {
     return Long.parseLong(suffix(key));
@@ -115,9 +200,20 @@ final class TicketQueue {
   }
 
   /** Returns the keys and versions of the last {@code limit} tickets in a range, newest first. */
-  List<Entry> read(KeyRange range, int limit, WaitDeadline deadline) {
+  List<Entry> readLast(KeyRange range, int limit, WaitDeadline deadline) {
+    return read(Scan.range(range).reversed().limit(limit).keysOnly(), deadline);
+  }
+
+  /** Implements {@link Claim#readAhead} for a ticket whose place is its key. */
+  List<Entry> readUpTo(Bytes key, WaitDeadline deadline) {
+    KeyRange range = KeyRange.of(prefix, KeyRange.after(key));
+    List<Entry> found = readLast(range, permits + WaitDeadline.MAX_WAITERS_AHEAD + 1, deadline);
+    return found.isEmpty() || found.get(0).key().equals(key) ? found : List.of();
+  }
+
+  List<Entry> read(Scan scan, WaitDeadline deadline) {
     List<Entry> entries = new ArrayList<>();
-    for (Scan next = Scan.range(range).reversed().limit(limit).keysOnly(); next != null; ) {
+    for (Scan next = scan; next != null; ) {
       Page page = deadline.limit(keyspace).scan(next);
       entries.addAll(page.entries());
       next = page.next();
@@ -130,7 +226,9 @@ final class TicketQueue {
     WaitDeadline deadline = lease.newDeadline(Duration.ZERO, timeout);
     lease.checkValid();
     Claim claim = enqueue("", false, deadline);
-    return claim == null ? Optional.empty() : Optional.ofNullable(hold(claim, deadline));
+    return claim != null && awaitPermit(claim, deadline)
+        ? Optional.of(open(claim))
+        : Optional.empty();
   }
 
   /** Acquires a permit, waiting up to {@code timeout}. */
@@ -139,17 +237,35 @@ final class TicketQueue {
         timeout.compareTo(Duration.ZERO) > 0
             ? lease.newDeadline(timeout, WaitDeadline.GRACE)
             : lease.newDeadline(Duration.ZERO, keyspace.timeout());
+    return open(awaitTurn(text, deadline));
+  }
+
+  /** Joins the queue, and returns the ticket once it is a holder. */
+  Claim awaitTurn(String text, WaitDeadline deadline) {
     while (true) {
       lease.checkValid();
-      Hold hold =
-          hold(
-              deadline.retry(
-                  description, () -> Objects.requireNonNull(enqueue(text, true, deadline))),
-              deadline);
-      if (hold != null) {
-        return hold;
+      Claim claim =
+          deadline.retry(description, () -> Objects.requireNonNull(enqueue(text, true, deadline)));
+      if (awaitPermit(claim, deadline)) {
+        return claim;
       }
     }
+  }
+
+  private Hold open(Claim claim) {
+    try {
+      if (permits == 1) { // a lease may hold several permits of a semaphore
+        lease.holdOpened(claim, description);
+      }
+      return new TicketHold(lease, claim, keyspace.timeout());
+    } catch (RuntimeException | Error e) {
+      leave(claim);
+      throw e;
+    }
+  }
+
+  private static void leave(Claim claim) {
+    RunningLease.undo(() -> claim.release(Cleanups.BRIEF_WAIT));
   }
 
   private @Nullable Claim enqueue(String text, boolean waits, WaitDeadline deadline) {
@@ -158,7 +274,9 @@ final class TicketQueue {
     StoreLeases store = lease.store();
     if (store != null) {
       try {
-        return OwnedTicket.enqueue(this, store, ticket, waits, deadline);
+        return waits && !isCounted && !needsAppending
+            ? SequencedTicket.enqueue(this, store, ticket, deadline)
+            : AppendedTicket.enqueue(this, store, ticket, waits, deadline);
       } catch (KvException e) {
         if (!e.isUnsupportedOperation()) {
           throw e;
@@ -168,37 +286,33 @@ final class TicketQueue {
     return CountedTicket.enqueue(this, ticket, waits, deadline);
   }
 
-  /** Waits until the ticket is a holder. Returns null if the ticket disappears from the queue. */
-  private @Nullable Hold hold(Claim claim, WaitDeadline deadline) {
+  /** Waits until the ticket is a holder. Returns false if it has left the queue instead. */
+  private boolean awaitPermit(Claim claim, WaitDeadline deadline) {
     try {
-      KeyRange upToOwn = KeyRange.of(prefix, KeyRange.after(claim.key()));
       for (int polls = 0; !claim.isHeld(); polls++) {
         lease.checkValid();
-        List<Entry> ahead =
-            deadline.retry(
-                description,
-                () -> read(upToOwn, permits + WaitDeadline.MAX_WAITERS_AHEAD + 1, deadline));
-        if (ahead.isEmpty() || !ahead.get(0).key().equals(claim.key()) || !claim.isTracked()) {
-          RunningLease.undo(() -> claim.release(Cleanups.BRIEF_WAIT));
-          return null;
+        RemovalWatch.Wait wait =
+            claim instanceof OwnedTicket owned ? owned.shard.removals().prepare(owned) : null;
+        List<Entry> ahead = deadline.retry(description, () -> claim.readAhead(deadline));
+        if (ahead.isEmpty() || !claim.isTracked()) {
+          leave(claim);
+          return false;
         }
         int ticketsAhead = ahead.size() - 1;
         if (ticketsAhead < permits) {
           deadline.retry(description, () -> confirm(claim, ahead, deadline));
-        } else if (claim instanceof OwnedTicket) {
-          deadline.retry(
-              description, () -> awaitRemoval(claim, ahead.get(permits).key(), deadline));
+        } else if (wait != null) {
+          // No permit is free while these remain, so each release wakes only a few waiters.
+          List<Entry> nearest = ahead.subList(1, permits + 1);
+          deadline.retry(description, () -> wait.forAnyOf(nearest, deadline));
         } else {
           deadline.pause(description, polls, ticketsAhead - permits);
         }
       }
       lease.checkValid();
-      if (permits == 1) { // a lease may hold several permits of a semaphore
-        lease.holdOpened(claim, description);
-      }
-      return new TicketHold(lease, claim, keyspace.timeout());
+      return true;
     } catch (RuntimeException | Error e) {
-      RunningLease.undo(() -> claim.release(Cleanups.BRIEF_WAIT));
+      leave(claim);
       throw e;
     }
   }
@@ -206,37 +320,6 @@ final class TicketQueue {
   private static boolean confirm(Claim claim, List<Entry> ahead, WaitDeadline deadline) {
     claim.confirm(ahead, deadline);
     return claim.isHeld();
-  }
-
-  /**
-   * Waits until one of the {@code permits} tickets just before the claim is deleted, because the
-   * claim cannot become a holder any earlier. This way, each release wakes only a few waiters.
-   *
-   * @param farthest the key of the first of those tickets
-   * @return true if a ticket was deleted, or false if the wait ended for another reason
-   */
-  private boolean awaitRemoval(Claim claim, Bytes farthest, WaitDeadline deadline) {
-    deadline.left(description);
-    KeyRange range = permits == 1 ? KeyRange.single(farthest) : KeyRange.of(farthest, claim.key());
-    try (Watch watch = deadline.limit(keyspace).watch(range)) {
-      lease.waitsOn(claim, watch);
-      if (read(range, permits, deadline).size() < permits) {
-        return true;
-      }
-      while (claim.isTracked() && !lease.hasEnded()) {
-        Duration left = deadline.left(description);
-        if (watch.next(left).filter(change -> change.value().isEmpty()).isPresent()) {
-          return true;
-        }
-      }
-    } catch (KvException e) {
-      if (e.code() != ErrorCode.HISTORY_GONE && e.code() != ErrorCode.NOT_FOUND) {
-        throw e;
-      }
-    } finally {
-      lease.wake(claim);
-    }
-    return false;
   }
 
   private record TicketHold(RunningLease lease, Claim claim, Duration timeout) implements Hold {

@@ -67,6 +67,12 @@ final class WaitDeadline {
     return left.compareTo(keyspace.timeout()) < 0 ? keyspace.withTimeout(left) : keyspace;
   }
 
+  /** Shortens a wait so that it ends within the grace period. */
+  Duration withinGrace(Duration wait) {
+    Duration left = grace.plusNanos(leftNanos());
+    return left.isNegative() ? Duration.ZERO : left.compareTo(wait) < 0 ? left : wait;
+  }
+
   /** Returns the remaining time, or throws {@code DEADLINE_EXCEEDED} if there is none. */
   Duration left(String description) {
     long left = leftNanos();

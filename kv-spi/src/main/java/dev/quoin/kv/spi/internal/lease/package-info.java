@@ -3,7 +3,8 @@
  * embedded stores and clients share one implementation. Not part of the SPI.
  *
  * <p>Start with {@link dev.quoin.kv.spi.internal.lease.RunningLease}, then read {@code
- * TicketQueue}. May depend on {@code spi.transaction}, but not on {@code spi.lease}.
+ * TicketQueue}. May depend on {@code spi.transaction} and {@code spi.internal.watch}, but not on
+ * {@code spi.lease}.
  */
 @NullMarked
 package dev.quoin.kv.spi.internal.lease;

@@ -22,6 +22,7 @@ import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,14 +62,14 @@ public final class PollingWatch implements Watch {
       Platform platform,
       String keyspace,
       KeyRange range,
-      WatchOptions options) {
+      boolean previous,
+      WatchToken from) {
     this.store = store;
     this.platform = platform;
     this.keyspace = keyspace;
     this.range = range;
-    this.previous = options.isWithPrevious();
-    this.fetchedUpTo =
-        options.token().isEmpty() ? WatchToken.NOW : WatchToken.parse(options.token());
+    this.previous = previous;
+    this.fetchedUpTo = from;
     this.deliveredUpTo = fetchedUpTo;
   }
 
@@ -79,9 +80,21 @@ public final class PollingWatch implements Watch {
       String keyspace,
       KeyRange range,
       WatchOptions options) {
-    PollingWatch watch = new PollingWatch(store, platform, keyspace, range, options);
+    WatchToken from =
+        options.token().isEmpty() ? WatchToken.NOW : WatchToken.parse(options.token());
+    PollingWatch watch =
+        new PollingWatch(store, platform, keyspace, range, options.isWithPrevious(), from);
     watch.accept(store.await(store.ask(watch.request(Duration.ZERO))));
     return watch;
+  }
+
+  /**
+   * Returns a function that opens a watch of any range at this watch's current position, without a
+   * request. Any thread may use it, even after this watch is closed.
+   */
+  public Function<KeyRange, Watch> continuation() {
+    WatchToken from = fetchedUpTo;
+    return other -> new PollingWatch(store, platform, keyspace, other, previous, from);
   }
 
   private Request.Watch request(Duration wait) {

@@ -8,11 +8,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Competes for a lock, an election or a semaphore. Some holders stop renewing their lease and use
  * it to its end, while the client asks for the same lock again. Others share a lease that outlasts
- * the run, so only a cleanup can remove their tickets.
+ * the run, so only a cleanup can remove their tickets. Those must be served in the order of
+ * arrival.
  */
 final class LockClient extends ClientLoop {
   /** How long {@link dev.quoin.kv.Lock#lock} may outlast its timeout. */
@@ -24,14 +26,18 @@ final class LockClient extends ClientLoop {
   private static final String NAME = "job";
 
   enum Kind {
-    LOCK(1),
-    ELECTION(1),
-    SEMAPHORE(2);
+    LOCK(1, 1),
+    ELECTION(1, 3),
+    SEMAPHORE(2, 1);
 
     final int permits;
 
-    Kind(int permits) {
+    /** The number of writes after which a waiter has its place. */
+    final int writesToJoin;
+
+    Kind(int permits, int writesToJoin) {
       this.permits = permits;
+      this.writesToJoin = writesToJoin;
     }
 
     Hold acquire(Lease lease, Duration timeout) {
@@ -46,15 +52,29 @@ final class LockClient extends ClientLoop {
   private final Kind kind;
   private final Holders holders;
   private final CallDeadlines deadlines = cluster.world().deadlines();
-  private final Lease lasting = kv.lease(Duration.ofHours(1));
+  private final ArrivalOrder order;
+  private final ArrivalOrder.Waiter waiter;
+  private final Lease lasting;
 
-  private LockClient(String name, Kind kind, Holders holders, VirtualCluster cluster, Mix mix) {
+  private LockClient(
+      String name,
+      Kind kind,
+      Holders holders,
+      ArrivalOrder order,
+      VirtualCluster cluster,
+      Mix mix) {
     super(name, cluster, mix);
     this.kind = kind;
     this.holders = holders;
+    this.order = order;
+    this.waiter = order.waiter(kv);
+    this.lasting = kv.lease(Duration.ofHours(1), waiter);
   }
 
-  /** Returns two rivals of each kind. Their queues are sometimes spread over the shards. */
+  /**
+   * Returns enough rivals of each kind for two to wait. Their queues are sometimes spread over the
+   * shards.
+   */
   static List<LockClient> rivals(VirtualCluster cluster, Mix mix) {
     if (cluster.world().random().nextBoolean()) {
       cluster.createKeyspace(Leases.KEYSPACE, "", RouteRule.tag());
@@ -62,8 +82,9 @@ final class LockClient extends ClientLoop {
     List<LockClient> all = new ArrayList<>();
     for (Kind kind : Kind.values()) {
       Holders holders = new Holders(cluster.world(), kind.name(), kind.permits);
-      for (int i = 0; i < 2; i++) {
-        all.add(new LockClient("lock" + all.size(), kind, holders, cluster, mix));
+      ArrivalOrder order = new ArrivalOrder(cluster.world(), kind);
+      for (int i = 0; i < kind.permits + 2; i++) {
+        all.add(new LockClient("lock" + all.size(), kind, holders, order, cluster, mix));
       }
     }
     return all;
@@ -108,12 +129,13 @@ final class LockClient extends ClientLoop {
           mix.isOrdinary()
               ? mix.timeout()
               : Duration.ofMillis(random.nextInt(1, random.nextBoolean() ? 200 : 3_000));
+      Supplier<Hold> call = () -> kind.acquire(lease, timeout);
       hold =
           Optional.of(
               deadlines.call(
                   "the wait for " + kind,
                   timeout.plus(LOCK_OVERRUN),
-                  () -> kind.acquire(lease, timeout)));
+                  () -> lease.equals(lasting) ? waiter.check(call) : order.arrive(call)));
     }
     hold.ifPresent(holders::add);
     return hold;

@@ -21,6 +21,7 @@ import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.internal.SnapshotView;
 import dev.quoin.kv.spi.internal.cache.CallObserver;
 import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
+import dev.quoin.kv.spi.internal.watch.PollingWatch;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -29,7 +30,6 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transaction.TransactionalStore;
 import dev.quoin.kv.spi.transaction.Transactions;
-import dev.quoin.kv.spi.watch.StoreWatch;
 import dev.quoin.kv.spi.watch.WatchableStore;
 import java.time.Duration;
 import java.util.Set;
@@ -106,6 +106,11 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
   @Override
   public Lease lease(Duration time) {
     return Leases.begin(this, this, platform, time);
+  }
+
+  /** Returns a lease whose writes go through {@code store}. */
+  Lease lease(Duration time, TransactionalStore store) {
+    return Leases.begin(this, store, platform, time);
   }
 
   Lease lease(Duration time, Renewals renewals) {
@@ -242,7 +247,7 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
 
     @Override
     public Watch watch(KeyRange range, WatchOptions options) {
-      return StoreWatch.begin(new Polls(remote, timeout()), platform, name(), range, options);
+      return PollingWatch.begin(new Polls(remote, timeout()), platform, name(), range, options);
     }
   }
 

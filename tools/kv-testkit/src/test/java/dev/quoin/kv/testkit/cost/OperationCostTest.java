@@ -3,9 +3,11 @@ package dev.quoin.kv.testkit.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.Lock;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.client.KvClient;
@@ -33,9 +35,11 @@ import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -45,6 +49,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares the cost of single operations with their {@link Budgets}.
@@ -123,6 +129,35 @@ final class OperationCostTest {
           "replicated idle 0",
           onNewThread(work -> meter.onThisThread(work, steady::peerMessages).per(60), minute));
       Budgets.read().check(costs);
+    }
+  }
+
+  /** A hand-over includes a release, the next grant, and the former holder's joining again. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 100})
+  void lockHandOverMatchesItsRecordedResourceUsage(int waiters, @TempDir Path directory)
+      throws IOException {
+    PhysicalLogFactory logs = meter.wrap(PhysicalLogFactory.class, new MmapLogFactory());
+    try (SteadyCluster steady = new SteadyCluster(engines, logs, directory);
+        Kv kv = steady.client()) {
+      Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
+      keyspace.put(Bytes.utf8("key"), Bytes.EMPTY);
+      Lock lock = kv.lease(Duration.ofHours(1)).lock("job");
+      Queue<Hold> holders = new ArrayDeque<>();
+      Runnable join = () -> steady.thread(() -> holders.add(lock.lock(Duration.ofHours(1))));
+      for (int i = 0; i <= waiters; i++) {
+        join.run();
+        steady.run(PAUSE);
+      }
+      steady.run(Duration.ofSeconds(1));
+      Cost cost =
+          onNewThread(
+              work -> mean(work, keyspace, steady).minus(mean(() -> {}, keyspace, steady)),
+              () -> {
+                holders.remove().close();
+                join.run();
+              });
+      Budgets.read().check(Map.of("replicated hand-over " + waiters, cost));
     }
   }
 

@@ -77,6 +77,11 @@ public final class SteadyCluster implements AutoCloseable {
     return cluster.client();
   }
 
+  /** Starts an application thread, which ends with the cluster. */
+  public void thread(Runnable body) {
+    cluster.thread("application", body);
+  }
+
   /** Lets simulated time pass. */
   public void run(Duration time) {
     cluster.run(time);

@@ -1,0 +1,141 @@
+package dev.quoin.kv.spi.internal.lease;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.spi.message.Check;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * A ticket whose place is decided by the store's order of writes. One write joins the queue and
+ * draws the fencing token, whatever other clients do. The entry is never rewritten, so its version
+ * is its place, and a linearizable read shows when the tickets with lower versions are gone.
+ *
+ * <p>Other kinds of ticket are ordered by key. Each is written after the greatest key, and so waits
+ * for all earlier tickets too. It would also wait for a later ticket with a lower key, so such a
+ * ticket leaves and joins again above it.
+ *
+ * <p>The key starts with the client's time. That makes joining again rare, and keeps neighbors in a
+ * small range for reads and watches. A wrong clock only costs requests.
+ */
+final class SequencedTicket extends OwnedTicket {
+  /** Leaves room for the tickets that are appended within a millisecond. */
+  private static final long POSITIONS_PER_MILLI = 1_000;
+
+  /** Keeps a position within its digits. */
+  private static final long MAX_MILLIS = 9_000_000_000_000L;
+
+  private static final char SEPARATOR = '.';
+
+  /** The index of the check that the queue has no counter. */
+  private static final int COUNTER_CHECK = 0;
+
+  private final boolean hasCounter;
+
+  /** Contains this ticket and all that are ahead of it. Only the waiting thread uses it. */
+  private KeyRange span;
+
+  private SequencedTicket(TicketQueue queue, Bytes key, StoreLeases.Attached attached) {
+    super(queue, attached.shard(), key, attached.firstNumber());
+    this.hasCounter = attached.done().failedCheck() == COUNTER_CHECK;
+    this.span = queue.extent();
+  }
+
+  /** Joins a queue, directly as a holder if it is empty. */
+  static OwnedTicket enqueue(
+      TicketQueue queue, StoreLeases store, Ticket ticket, WaitDeadline deadline) {
+    long millis = Math.floorMod(queue.lease().platform().clock().wallMillis(), MAX_MILLIS);
+    long position = Math.max(millis * POSITIONS_PER_MILLI, queue.minPosition());
+    Bytes key = queue.key(position, SEPARATOR, ticket);
+    List<Check> isUnused =
+        List.of(new Check.Unchanged(RunningLease.KEYSPACE, queue.counter(), null), queue.isEmpty());
+    OwnedTicket enqueued = null;
+    while (enqueued == null) {
+      queue.lease().checkValid();
+      long id = store.id();
+      StoreLeases.Attachment write =
+          new StoreLeases.Attachment(
+              id,
+              key,
+              isUnused,
+              List.of(queue.newToken(id)),
+              ticket.holding().value(),
+              ticket.queuedValue());
+      enqueued =
+          write(queue, store, write, true, deadline, done -> new SequencedTicket(queue, key, done));
+    }
+    return enqueued;
+  }
+
+  @Override
+  public List<Entry> readAhead(WaitDeadline deadline) {
+    if (hasCounter) {
+      return leaveToAppend();
+    }
+    List<Entry> found = queue.read(Scan.range(span), deadline);
+    Entry own = found.stream().filter(each -> each.key().equals(key())).findAny().orElse(null);
+    if (own == null) {
+      return List.of();
+    }
+    List<Entry> ahead = new ArrayList<>(found);
+    ahead.remove(own);
+    // The order matters only if there are more tickets than permits.
+    if (ahead.size() >= queue.permits()) {
+      if (!shard.hasOneRoute(queue.prefix(), deadline)) {
+        // Versions of different shards are not comparable. An entrance need not be exclusive, so
+        // the clients' clocks can order it.
+        return queue.isEntrance() ? queue.readUpTo(key(), deadline) : leaveToAppend();
+      }
+      ahead.removeIf(each -> !precedes(each, own));
+    }
+    if (ahead.size() >= queue.permits()) {
+      Bytes last = ahead.get(ahead.size() - 1).key();
+      span = KeyRange.of(queue.prefix(), KeyRange.after(isAbove(last) ? last : key()));
+      if (ahead.stream().anyMatch(each -> isAbove(each.key()) && !isSequenced(each))) {
+        return leaveToJoinAbove(found.get(found.size() - 1).key());
+      }
+    }
+    ahead.sort(
+        Comparator.comparing((Entry each) -> Ticket.isHolder(each.value()))
+            .thenComparing(Entry::version, Comparator.reverseOrder()));
+    ahead.add(0, own);
+    return ahead;
+  }
+
+  /** Other kinds of ticket are rewritten when they become holders, which hides their age. */
+  private boolean precedes(Entry other, Entry own) {
+    return other.version().compareTo(own.version()) < 0 || Ticket.isHolder(other.value());
+  }
+
+  private boolean isAbove(Bytes other) {
+    return other.compareTo(key()) > 0;
+  }
+
+  private boolean isSequenced(Entry other) {
+    return queue.suffix(other.key()).indexOf(SEPARATOR) >= 0;
+  }
+
+  private List<Entry> leaveToJoinAbove(Bytes last) {
+    if (!queue.hasPosition(last)) {
+      return leaveToAppend();
+    }
+    queue.setMinPosition(queue.position(last) + POSITIONS_PER_MILLI);
+    return List.of();
+  }
+
+  private List<Entry> leaveToAppend() {
+    queue.requireAppending();
+    return List.of();
+  }
+
+  @Override
+  public void confirm(List<Entry> ahead, WaitDeadline deadline) {
+    shard.renewIfOverdue(deadline);
+    if (isTracked()) {
+      holdIfAlive();
+    }
+  }
+}

@@ -1,0 +1,203 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Hold;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Lease;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.client.ClientListener;
+import dev.quoin.kv.client.Verb;
+import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.testkit.simulation.LockClient.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The order and the cost of contended locks, semaphores and elections on a healthy cluster. */
+class LockQueueTest {
+  private static final Duration LEASE = Duration.ofHours(1);
+  private static final Duration WAIT = Duration.ofMinutes(1);
+  private static final int TURNS = 4;
+
+  private final VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), 1);
+  private int requests;
+  private final ClientListener counter =
+      new ClientListener() {
+        @Override
+        public void called(Verb verb, @Nullable ErrorCode failure, long nanos) {
+          requests++;
+        }
+      };
+  private final SimulatedKv kv =
+      new SimulatedKv(
+          cluster.builder(cluster.world().network().client()).listener(counter).build(), cluster);
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  /** Starts the workers in a burst. Returns the most turns that went before one waiter's own. */
+  private int compete(Kind kind, int workers, IntFunction<Supplier<Hold>> calls) {
+    Holders holders = new Holders(cluster.world(), kind.name(), kind.permits);
+    List<Integer> waits = new ArrayList<>();
+    for (int i = 0; i < workers; i++) {
+      Supplier<Hold> call = calls.apply(i);
+      cluster.thread(
+          "worker " + i,
+          () -> {
+            for (int turn = 0; turn < TURNS; turn++) {
+              int arrived = holders.grants();
+              Hold hold = call.get();
+              waits.add(holders.grants() - arrived);
+              holders.add(hold);
+              cluster.run(Duration.ofMillis(10));
+              hold.close();
+              holders.remove(hold);
+            }
+          });
+      if (kind.permits > 1) {
+        // Tickets of one millisecond have keys in random order, which widens a semaphore's watches.
+        cluster.run(Duration.ofMillis(1));
+      }
+    }
+    cluster.join();
+    assertThat(waits).hasSize(workers * TURNS);
+    assertThat(cluster.contents(Leases.KEYSPACE).keySet())
+        .noneMatch(key -> key.toUtf8().contains("/"));
+    return waits.stream().max(Integer::compare).orElseThrow();
+  }
+
+  private static Supplier<Hold> acquiring(Kind kind, Lease lease) {
+    return () -> kind.acquire(lease, WAIT);
+  }
+
+  private Lease leaseWithClockAhead(long millis) {
+    Platform platform = cluster.world().time().platform();
+    Clock clock =
+        new Clock() {
+          @Override
+          public long nanos() {
+            return platform.clock().nanos();
+          }
+
+          @Override
+          public long wallMillis() {
+            return SimulatedProcess.EPOCH_MILLIS + platform.clock().wallMillis() + millis;
+          }
+        };
+    return Leases.begin(kv, kv, platform.withClock(clock), LEASE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "LOCK, 3, 7",
+    "LOCK, 100, 7",
+    "SEMAPHORE, 4, 7",
+    "SEMAPHORE, 100, 7",
+    "ELECTION, 3, 23",
+    "ELECTION, 30, 23"
+  })
+  void waitersAreServedInOrderWithAFixedNumberOfRequests(
+      Kind kind, int workers, int requestsPerTurn) {
+    ArrivalOrder order = new ArrivalOrder(cluster.world(), kind);
+    int longestWait =
+        compete(
+            kind,
+            workers,
+            i -> {
+              ArrivalOrder.Waiter waiter = order.waiter(kv);
+              Supplier<Hold> call = acquiring(kind, kv.lease(LEASE, waiter));
+              return () -> waiter.check(call);
+            });
+
+    assertThat(longestWait).isLessThan(workers + kind.permits);
+    assertThat(requests).isBetween(2 * workers * TURNS, requestsPerTurn * workers * TURNS);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void clocksOfTheClientsDoNotAffectTheOrder(Kind kind) {
+    assertThat(compete(kind, 8, i -> acquiring(kind, leaseWithClockAhead(i * 3_600_000L))))
+        .isLessThan(8 + kind.permits);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void queueThatSpansShardsIsExclusiveAndFair(Kind kind) {
+    cluster.createKeyspace(Leases.KEYSPACE, "", RouteRule.whole());
+
+    assertThat(compete(kind, 8, i -> acquiring(kind, kv.lease(LEASE)))).isLessThan(2 * 8);
+  }
+
+  @Test
+  void lockWithTheCounterOfAnEarlierClientIsExclusiveAndFair() {
+    try (Lease earlier = Leases.begin(kv, cluster.world().time().platform(), cluster::run, LEASE)) {
+      Kind.LOCK.acquire(earlier, WAIT).close();
+    }
+
+    assertThat(compete(Kind.LOCK, 8, i -> acquiring(Kind.LOCK, kv.lease(LEASE)))).isLessThan(2 * 8);
+  }
+
+  /** A ticket that is ordered by key, as in earlier releases, would wait for any below it. */
+  @Test
+  void waiterWithASlowClockMovesAboveAnAppendedTicket() {
+    Hold first = Kind.SEMAPHORE.acquire(leaseWithClockAhead(60_000), WAIT);
+    Hold appended = kv.lease(LEASE).semaphore("job", 2).tryAcquire().orElseThrow();
+    List<Hold> granted = new ArrayList<>();
+    cluster.thread("waiter", () -> granted.add(Kind.SEMAPHORE.acquire(kv.lease(LEASE), WAIT)));
+    cluster.run(Duration.ofSeconds(1));
+
+    assertThat(granted).isEmpty();
+    assertThat(kv.keyspace(Leases.KEYSPACE).scan(Scan.all()).entries())
+        .map(entry -> entry.value().toUtf8().split(" ", -1)[0])
+        .containsExactly("holds", "holds", "queued");
+    first.close();
+    cluster.join();
+    assertThat(granted.get(0).token()).isGreaterThan(appended.token());
+  }
+
+  @Test
+  void deletingAllTicketsGrantsTheLockToOnlyOneWaiter() {
+    Kind.LOCK.acquire(kv.lease(LEASE), WAIT);
+    List<Hold> granted = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      cluster.thread("waiter " + i, () -> granted.add(Kind.LOCK.acquire(kv.lease(LEASE), WAIT)));
+    }
+    cluster.run(Duration.ofSeconds(1));
+    kv.keyspace(Leases.KEYSPACE).deleteRange(KeyRange.all());
+    cluster.run(Duration.ofSeconds(1));
+
+    assertThat(granted).hasSize(1);
+  }
+
+  @Test
+  void waiterThatMissedRenewalsBeginsItsHoldWithARenewedLease() {
+    Hold first = Kind.LOCK.acquire(kv.lease(LEASE), WAIT);
+    Renewals renewals = new Renewals(cluster);
+    Lease lease = kv.lease(Duration.ofSeconds(10), renewals);
+    renewals.stop();
+    cluster.thread(
+        "holder",
+        () -> {
+          cluster.run(Duration.ofSeconds(9));
+          first.close();
+        });
+
+    assertThat(Kind.LOCK.acquire(lease, WAIT).isValid()).isTrue();
+    assertThat(lease.remaining()).isGreaterThan(Duration.ofSeconds(9));
+  }
+}
