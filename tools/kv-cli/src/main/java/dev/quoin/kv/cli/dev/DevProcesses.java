@@ -72,8 +72,6 @@ final class DevProcesses implements AutoCloseable {
             () ->
                 lines
                     .lines()
-                    // The ready line gives the addresses, and the other ports follow from them.
-                    .filter(line -> !line.startsWith(node.name() + " listens at "))
                     .forEach(
                         line -> {
                           to.println(node.name() + " | " + line);

@@ -158,7 +158,6 @@ class DevCommandTest {
     String line = out.readLine();
     while (line != null && !line.startsWith(ready)) {
       previous = line;
-      assertThat(line).doesNotMatch("n\\d \\| .* listens at .*");
       String[] words = line.split(" ", -1);
       console = line.startsWith("console: ") ? line : console;
       if (line.contains(" is process ")) {
