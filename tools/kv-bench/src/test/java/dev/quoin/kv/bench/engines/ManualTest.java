@@ -130,7 +130,7 @@ class ManualTest {
             "mmap engine does %s puts, %s overwrites and %s gets per second"
                 .formatted(mmap.get("put, random order"), mmap.get("overwrite"), mmap.get("get")))
         .contains(
-            "do %s writes per second for 500 concurrent clients".formatted(rate("writes", "quoin")),
+            "do %s writes per second for 500 concurrent callers".formatted(rate("writes", "quoin")),
             rate("threads", "quoin") + " for 16 blocking threads",
             "etcd does %s, %s".formatted(rate("writes", "etcd"), rate("threads", "etcd")));
   }
