@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.AbstractTransaction;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.exceptions.JedisDataException;
-import redis.clients.jedis.params.SetParams;
 
 /** Transactions through Redis client libraries. */
 @Tag("integration")
@@ -64,7 +63,7 @@ final class RedisTransactionsTest {
       }
       try (AbstractTransaction transaction = client.multi()) {
         transaction.incr("from");
-        transaction.set("from", "0", SetParams.setParams().nx());
+        transaction.rename("from", "to");
         assertThatThrownBy(transaction::exec).isInstanceOf(JedisDataException.class);
       }
       assertThat(client.mget("from", "to")).containsExactly("70", "0");
