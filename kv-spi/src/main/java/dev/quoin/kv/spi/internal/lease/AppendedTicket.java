@@ -51,12 +51,17 @@ final class AppendedTicket extends OwnedTicket {
     @Nullable OwnedTicket joinIfFree() {
       // Optimistically assume an empty queue: an uncontended lock then takes one request.
       OwnedTicket joined = tryAppend(List.of(), null, List.of());
-      while (joined == null) {
+      for (boolean hasLost = false; joined == null; hasLost = true) {
         List<Entry> tail = readTail();
         if (tail.size() == queue.permits()) {
           return null;
         }
-        joined = tryAppend(tail, readCounter(), List.of());
+        Entry counter = readCounter();
+        // A busy semaphore with free permits changes during every attempt.
+        joined =
+            hasLost && counter == null && queue.permits() > 1
+                ? SequencedTicket.enqueue(queue, store, ticket, deadline)
+                : tryAppend(tail, counter, List.of());
       }
       return joined;
     }

@@ -58,7 +58,8 @@ final class TicketQueue {
   /** Whether a {@link SequencedTicket} has found that it cannot wait in this queue. */
   private volatile boolean needsAppending;
 
-  private volatile long minPosition;
+  /** Starts above the first appended ticket, even for a clock that starts at zero. */
+  private volatile long minPosition = 2;
 
   TicketQueue(RunningLease lease, String kind, String name, int permits) {
     int length = utf8(name).length();
@@ -226,7 +227,7 @@ final class TicketQueue {
     WaitDeadline deadline = lease.newDeadline(Duration.ZERO, timeout);
     lease.checkValid();
     Claim claim = enqueue("", false, deadline);
-    return claim != null && awaitPermit(claim, deadline)
+    return claim != null && awaitPermit(claim, false, deadline)
         ? Optional.of(open(claim))
         : Optional.empty();
   }
@@ -246,7 +247,7 @@ final class TicketQueue {
       lease.checkValid();
       Claim claim =
           deadline.retry(description, () -> Objects.requireNonNull(enqueue(text, true, deadline)));
-      if (awaitPermit(claim, deadline)) {
+      if (awaitPermit(claim, true, deadline)) {
         return claim;
       }
     }
@@ -287,14 +288,14 @@ final class TicketQueue {
   }
 
   /** Waits until the ticket is a holder. Returns false if it has left the queue instead. */
-  private boolean awaitPermit(Claim claim, WaitDeadline deadline) {
+  private boolean awaitPermit(Claim claim, boolean waits, WaitDeadline deadline) {
     try {
       for (int polls = 0; !claim.isHeld(); polls++) {
         lease.checkValid();
         RemovalWatch.Wait wait =
             claim instanceof OwnedTicket owned ? owned.shard.removals().prepare(owned) : null;
         List<Entry> ahead = deadline.retry(description, () -> claim.readAhead(deadline));
-        if (ahead.isEmpty() || !claim.isTracked()) {
+        if (ahead.isEmpty() || !claim.isTracked() || (!waits && ahead.size() > permits)) {
           leave(claim);
           return false;
         }

@@ -7,6 +7,7 @@ import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.Semaphore;
 import dev.quoin.kv.client.ClientListener;
 import dev.quoin.kv.client.Verb;
 import dev.quoin.kv.spi.lease.Leases;
@@ -168,6 +169,43 @@ class LockQueueTest {
     first.close();
     cluster.join();
     assertThat(granted.get(0).token()).isGreaterThan(appended.token());
+  }
+
+  @Test
+  void tryAcquireGetsAFreePermitWhileOthersComeAndGo() {
+    Semaphore semaphore = kv.lease(LEASE).semaphore("pool", 20);
+    List<Long> tokens = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      cluster.thread(
+          "worker " + i,
+          () -> {
+            for (int turn = 0; turn < 30; turn++) {
+              try (Hold hold = semaphore.acquire(WAIT)) {
+                tokens.add(hold.token());
+              }
+            }
+          });
+    }
+    while (tokens.size() < 20) {
+      cluster.run(Duration.ofMillis(1));
+    }
+
+    assertThat(semaphore.tryAcquire()).isPresent();
+    assertThat(tokens).as("turns of the others until then").hasSizeLessThan(100);
+    cluster.join();
+  }
+
+  @Test
+  void concurrentTriesTakeExactlyTheFreePermits() {
+    Semaphore semaphore = kv.lease(LEASE).semaphore("pool", 5);
+    List<Hold> granted = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      cluster.thread("worker " + i, () -> semaphore.tryAcquire().ifPresent(granted::add));
+    }
+    cluster.join();
+
+    assertThat(granted).hasSize(5);
+    assertThat(cluster.contents(Leases.KEYSPACE)).hasSize(5);
   }
 
   @Test
