@@ -110,5 +110,15 @@ final class BoundOptionsTest {
 
     assertThat(node.problems()).singleElement().asString().contains("NodeBuilder.settings");
     assertThat(node.settings(secure).problems()).isEmpty();
+    // A member always has settings of its own.
+    assertThat(
+            node.settings(NodeSettings.parse("quoin.node.name = a", "test", Map.of())).problems())
+        .singleElement()
+        .asString()
+        .contains("would be open");
+    assertThat(
+            node.settings(NodeSettings.parse("quoin.security.enabled = false", "test", Map.of()))
+                .problems())
+        .isEmpty();
   }
 }

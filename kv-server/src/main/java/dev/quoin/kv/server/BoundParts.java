@@ -118,8 +118,10 @@ final class BoundParts {
     }
     bindings(Tracer.class).forEach(it -> node.tracer(it.getProvider().get()));
     bindings(NodeConfig.class).forEach(it -> node.boundConfig = it.getProvider()::get);
-    bindings(NodeSettings.class)
-        .forEach(it -> node.boundConfig = () -> it.getProvider().get().config());
+    for (Binding<NodeSettings> binding : bindings(NodeSettings.class)) {
+      node.boundConfig = () -> binding.getProvider().get().config();
+      node.bindsSettings = true;
+    }
     IgnoredBindings.warn(
         injector.getBindings().keySet().stream()
             .filter(key -> key.getAnnotationType() == null)

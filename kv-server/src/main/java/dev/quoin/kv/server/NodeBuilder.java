@@ -63,6 +63,9 @@ public final class NodeBuilder {
   /** The configuration that a Guice module binds, which a node does not use. */
   @Nullable Supplier<NodeConfig> boundConfig;
 
+  /** Whether that comes from bound settings. A bound NodeConfig may come from this very node. */
+  boolean bindsSettings;
+
   HeapShare heap = HeapShare.WHOLE;
 
   private final List<StorageListener> storageListeners = new ArrayList<>();
@@ -254,6 +257,15 @@ public final class NodeBuilder {
         throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message);
       }
       warn(List.of(message));
+    } else if (settings != null
+        && bindsSettings
+        && boundConfig != null
+        && !settings.isSet("quoin.security.enabled")
+        && !settings.config().security().enabled()
+        && boundConfig.get().security().enabled()) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "the bound NodeSettings enable security, but this node ignores them and would be open; set quoin.security.enabled to true or false in the builder of the node or member");
     }
     NodeSettings values =
         settings == null ? NodeSettings.parse("", "the defaults", Map.of()) : settings;

@@ -42,10 +42,10 @@ public record LoggingConfig(boolean isJson, @Nullable Level level, Map<Component
   /** Returns the level of a component. {@code usual} applies if {@link #level} is not set. */
   public Level levelOf(Component component, Level usual) {
     Level general = level == null ? usual : level;
+    // MicroRaft warns of every late vote.
     return levels.getOrDefault(
         component,
         switch (component) {
-            // MicroRaft warns of every late vote.
           case RAFT -> Level.ERROR;
           case LIBRARIES -> general == Level.ERROR ? general : Level.WARNING;
           default -> general;
