@@ -1,7 +1,6 @@
 package dev.quoin.kv.backup;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.export.Export;
@@ -11,7 +10,6 @@ import dev.quoin.kv.core.export.Witness;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -31,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * serialized.
  */
 final class Ownership {
-  private static final long MAX_SKEW_MILLIS = 60_000;
+  static final long MAX_SKEW_MILLIS = 60_000;
 
   /** A claim of this age needs no watching, for which a short-lived process would have no time. */
   private static final long EXPIRED_MILLIS = 5 * MAX_SKEW_MILLIS;
@@ -204,11 +202,18 @@ final class Ownership {
     if (refusedBy != null) {
       throw refusal(refusedBy, layout);
     }
-    if (wasRefused() || (current != null && isOutlivedBy(current))) {
+    Optional<RestoredCopy> copy = copy(layout);
+    if (copy.filter(RestoredCopy::isRefused).isPresent()) {
       throw refusal(current == null ? "another store" : current.owner(), layout);
     }
     Rival found = findRival(layout, file, current);
     if (found == null) {
+      ManifestName later =
+          copy.flatMap(own -> own.rivalBackup(source, layout, current)).orElse(null);
+      if (later != null) {
+        throw refusal(
+            "store %s (last backup %s)".formatted(later.timeline(), later.moment()), layout);
+      }
       return true;
     }
     if (rival == null || !rival.folder().equals(found.folder())) {
@@ -217,36 +222,23 @@ final class Ownership {
       rivalSeenNanos = clock.nanos();
     } else if (!rival.state().equals(found.state())) {
       refusedBy = found.name();
-      boolean isOriginalStore = !layout.isCluster() && copyId().equals(layout.store());
-      if (current != null && !isOriginalStore && !List.of("", current.copy()).contains(copyId())) {
-        repository.write(Claim.FOLDER, refusalFile(), Bytes.EMPTY);
-      }
+      // A copy of the owner's disks has the owner's id.
+      copy.filter(own -> current != null && !own.id().equals(current.copy()))
+          .ifPresent(RestoredCopy::refuse);
       throw refusal(found.name(), layout);
     }
     return clock.nanos() - rivalSeenNanos >= found.timeout().toNanos();
-  }
-
-  private boolean isOutlivedBy(Claim current) {
-    return current.isManual()
-        && !current.copy().isEmpty()
-        && !isOwnManual(current)
-        && RestoredCopies.isOutlived(repository, copyId(), current.copy());
   }
 
   private String copyId() {
     return repository.retries.callNodes(source::copyId);
   }
 
-  /**
-   * Names the file that keeps a restored copy refused after a restart. A copy of disks has no id of
-   * its own.
-   */
-  private String refusalFile() {
-    return copyId() + ".refused";
-  }
-
-  private boolean wasRefused() {
-    return repository.list(Claim.FOLDER).containsKey(refusalFile());
+  /** Returns empty for the original of a single store, whose id earlier claims do not have. */
+  private Optional<RestoredCopy> copy(Layout layout) {
+    return Optional.of(copyId())
+        .filter(id -> !id.isEmpty() && (layout.isCluster() || !id.equals(layout.store())))
+        .map(id -> new RestoredCopy(repository, id));
   }
 
   private @Nullable Rival findRival(Layout layout, String file, @Nullable Claim current) {
@@ -324,10 +316,8 @@ final class Ownership {
   private void succeed(String file, Layout layout, Claim claim) {
     repository.newestOf(layout.store());
     String next = Claim.fileAfter(file, repository.platform.random());
+    copy(layout).ifPresent(RestoredCopy::admit);
     write(next, claim);
-    if (wasRefused()) {
-      repository.delete(Claim.FOLDER, refusalFile());
-    }
     rival = null;
     try {
       Claim.files(repository).stream()

@@ -37,7 +37,7 @@ final class RestoreCounter {
               .max()
               .orElse(0);
       repository.writeIfWritable(FOLDER, backup + "_" + (count + 1) + ".count", Bytes.EMPTY);
-      RestoredCopies.record(repository, copyId, timelines.newest().orElseThrow());
+      new RestoredCopy(repository, copyId).recordOrigin(timelines.newest().orElseThrow());
       files.forEach(file -> repository.target.delete(FOLDER, file.group()));
     } catch (KvException e) {
       repository.warnings.accept(

@@ -295,7 +295,7 @@ final class OwnershipTest extends BackupFixture {
       backUpFrom(remote(copy));
     }
     assertThat(backups.list()).hasSize(4);
-    assertThat(files(Claim.FOLDER)).hasSize(1);
+    assertThat(Claim.files(backups.repository())).hasSize(1);
   }
 
   @Test
@@ -317,13 +317,14 @@ final class OwnershipTest extends BackupFixture {
   }
 
   @Test
-  void olderStoreTakesItsLocationBackFromARehearsalThatCameFirst() {
+  void formerOwnerTakesItsLocationBackFromARehearsalThatCameFirst() {
     try (EmbeddedKv production = copy()) {
       backUpFrom(remote(production));
       try (EmbeddedKv rehearsal = restored(backups.latest())) {
         backUpFrom(remote(rehearsal));
         backUpFrom(remote(production));
-        assertFails(ErrorCode.IN_USE, name(production), () -> backUpFrom(remote(rehearsal)));
+        assertThat(Claim.current(backups.repository()).orElseThrow().timeline())
+            .isEqualTo(name(production));
       }
     }
   }
@@ -410,5 +411,36 @@ final class OwnershipTest extends BackupFixture {
     restored(backups.latest()).close();
 
     assertThat(directory.resolve("backups").resolve(Repository.DATA)).doesNotExist();
+  }
+
+  @Test
+  void oldRehearsalCopyCannotDisplaceALaterSuccessor() {
+    try (EmbeddedKv rehearsal = copy()) {
+      backUpFrom(remote(kv));
+      try (EmbeddedKv successor = restored(backups.latest())) {
+        backUpFrom(remote(successor));
+        assertFails(ErrorCode.IN_USE, name(successor), () -> backUpFrom(remote(rehearsal)));
+      }
+    }
+  }
+
+  @Test
+  void lastBackupOfARetiredStoreDoesNotUndoATakeOver() {
+    try (EmbeddedKv successor = copy()) {
+      Backup.of(successor).takingOver().to(backups);
+      backUpFrom(remote(kv));
+      fill(successor.keyspace("users"), 3);
+      backUpFrom(remote(successor));
+      assertThat(content(backups.latest())).isEqualTo(content(successor));
+    }
+  }
+
+  @Test
+  void rehearsalCopyIsRefusedWhereAnEarlierReleaseLeftNoClaim() throws IOException {
+    try (EmbeddedKv rehearsal = copy()) {
+      backUpFrom(remote(kv));
+      Files.delete(files(Claim.FOLDER).get(0));
+      assertFails(ErrorCode.IN_USE, name(kv), () -> backUpFrom(remote(rehearsal)));
+    }
   }
 }

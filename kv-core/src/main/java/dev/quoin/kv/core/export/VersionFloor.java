@@ -22,6 +22,13 @@ public record VersionFloor(long index, long earlierRestores) {
 
   private static final long SMALL_GAP = 1L << 24;
 
+  /**
+   * Returns whether an index is too close below a store's current one for a restore to lie between.
+   */
+  public static boolean isOfSameStore(long earlier, long current) {
+    return earlier <= current && current - earlier < GAP / 16;
+  }
+
   /** Returns how many versions to skip. A random part sets apart restores that were not counted. */
   long gap(RandomSource random) {
     long full = Math.min(earlierRestores, RESTORES_WITH_FULL_GAP);
