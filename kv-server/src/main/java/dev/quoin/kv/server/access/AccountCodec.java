@@ -71,10 +71,12 @@ final class AccountCodec {
   }
 
   private static KvException damaged(Bytes key, RuntimeException why) {
+    // The parser's message quotes the value, which the log must not hold.
+    String problem = why instanceof ConfigException.Parse ? "it is not JSON" : why.getMessage();
     return KvException.notApplied(
         ErrorCode.DAMAGED,
         "entry %s in keyspace %s is not a valid user or role: %s"
-            .formatted(key.toUtf8(), Accounts.KEYSPACE, why.getMessage()),
+            .formatted(key.toUtf8(), Accounts.KEYSPACE, problem),
         why);
   }
 }

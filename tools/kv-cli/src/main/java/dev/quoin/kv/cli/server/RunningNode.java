@@ -101,6 +101,7 @@ public final class RunningNode {
       try {
         node.close();
       } finally {
+        ServerLog.flush();
         stopped.countDown();
       }
     }

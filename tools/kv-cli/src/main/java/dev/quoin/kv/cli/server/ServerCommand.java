@@ -96,7 +96,8 @@ public final class ServerCommand extends TerminalCommand implements Callable<Int
       int code =
           Failures.report(e, new Terminal(terminal().in(), terminal().out(), err, false, false));
       System.getLogger(ServerCommand.class.getName())
-          .log(Level.ERROR, text.toString(StandardCharsets.UTF_8).strip());
+          .log(
+              Level.ERROR, text.toString(StandardCharsets.UTF_8).strip().replaceFirst("^kv: ", ""));
       return code;
     }
   }
