@@ -13,6 +13,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,5 +121,45 @@ class NestedTransactionsTest {
 
     assertThat(attempts).isEqualTo(6);
     assertThat(kv.keyspace("b").get(RESULT)).isPresent();
+  }
+
+  private void fillUpTo(int size) {
+    outer(
+        tx -> {
+          int found = tx.scan("a", Scan.all().limit(size)).entries().size();
+          if (found < size) {
+            kv.transact(
+                inner -> {
+                  inner.put("a", utf8("key-" + found), COUNT);
+                  return true;
+                });
+          }
+        });
+  }
+
+  @Test
+  void childMayFillARangeKeyByKeyButNotWithoutEnd() {
+    fillUpTo(10);
+
+    assertThat(attempts).isEqualTo(11);
+    assertThatThrownBy(() -> fillUpTo(500)).hasMessageContaining("in 100 attempts");
+  }
+
+  @Test
+  void childThatDeletesNothingIsNotBlamedForOtherWriters() {
+    outer(
+        tx -> {
+          tx.scan("a", Scan.all());
+          kv.transact(
+              inner -> {
+                inner.delete("a", RESULT);
+                return true;
+              });
+          if (attempts < 6) {
+            CompletableFuture.runAsync(() -> increment(kv)).join();
+          }
+        });
+
+    assertThat(attempts).isEqualTo(6);
   }
 }

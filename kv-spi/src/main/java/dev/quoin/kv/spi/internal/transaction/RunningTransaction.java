@@ -18,6 +18,7 @@ import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transaction.TransactionalStore;
 import java.util.ArrayList;
@@ -115,19 +116,25 @@ final class RunningTransaction implements Transaction {
   }
 
   /** Records the steps that a transaction within this one's function has committed. */
-  void nestedCommitted(List<Request> steps) {
-    for (Request step : steps) {
+  void nestedCommitted(List<Request> steps, List<Response> responses) {
+    for (int i = 0; i < steps.size(); i++) {
+      Request step = steps.get(i);
+      boolean deletedNothing =
+          i < responses.size()
+              && responses.get(i) instanceof Response.Counted deleted
+              && deleted.count() == 0;
       EntryId id = new EntryId(String.valueOf(step.keyspace()), Objects.requireNonNull(step.key()));
       if (step.isWrite()
+          && !deletedNothing
           && (reads.containsKey(id) || ranges.stream().anyMatch(range -> covers(range, id)))) {
         overwritten.add(id);
       }
     }
   }
 
-  /** Returns whether a nested transaction explains the failure of a check. */
-  boolean isCausedByNested(Check conflict) {
-    return overwritten.stream().anyMatch(id -> covers(conflict, id));
+  /** Returns a key whose change by a nested transaction explains the failure of a check. */
+  Optional<Bytes> nestedCause(Check conflict) {
+    return overwritten.stream().filter(id -> covers(conflict, id)).map(EntryId::key).findFirst();
   }
 
   private static boolean covers(Check check, EntryId id) {

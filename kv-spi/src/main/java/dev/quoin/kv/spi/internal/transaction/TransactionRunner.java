@@ -1,5 +1,6 @@
 package dev.quoin.kv.spi.internal.transaction;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -14,6 +15,8 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transaction.TransactionalStore;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -29,7 +32,10 @@ public final class TransactionRunner {
   private static final Duration MAX_PAUSE = Duration.ofMillis(5);
 
   /** More than one, because a nested transaction that creates a missing entry runs only once. */
-  private static final int MAX_NESTED_CONFLICTS = 3;
+  private static final int MAX_NESTED_CONFLICTS_PER_KEY = 3;
+
+  /** A nested transaction that fills or empties a range key by key may well come to an end. */
+  private static final int MAX_NESTED_CONFLICTS = 100;
 
   /** An attempt whose function is running, and the one whose function has started it, if any. */
   private record Frame(
@@ -64,7 +70,7 @@ public final class TransactionRunner {
     long end = platform.clock().nanos() + left.toNanos();
     ConflictQueues.@Nullable Turn turn = null;
     Check conflict = null;
-    int nestedConflicts = 0;
+    List<Bytes> nestedCauses = new ArrayList<>();
     try {
       for (int attempt = 0; ; attempt++) {
         RunningTransaction transaction = new RunningTransaction(store, platform.clock());
@@ -73,8 +79,13 @@ public final class TransactionRunner {
         if (conflict == null) {
           return completion.get();
         }
-        if (transaction.isCausedByNested(conflict) && ++nestedConflicts == MAX_NESTED_CONFLICTS) {
-          throw nestedConflict(conflict);
+        Bytes cause = transaction.nestedCause(conflict).orElse(null);
+        if (cause != null) {
+          nestedCauses.add(cause);
+          if (nestedCauses.size() == MAX_NESTED_CONFLICTS
+              || Collections.frequency(nestedCauses, cause) == MAX_NESTED_CONFLICTS_PER_KEY) {
+            throw nestedConflict(conflict.keyspace(), cause, nestedCauses.size());
+          }
         }
         if (turn == null || !turn.isAt(conflict)) {
           if (turn != null) {
@@ -143,7 +154,9 @@ public final class TransactionRunner {
     boolean succeeded = done.failedCheck() == Response.Transacted.SUCCEEDED;
     for (Frame frame = INNERMOST.get(); frame != null; frame = frame.outer()) {
       if (frame.runner() == this) {
-        frame.transaction().nestedCommitted(succeeded ? request.then() : request.otherwise());
+        frame
+            .transaction()
+            .nestedCommitted(succeeded ? request.then() : request.otherwise(), done.responses());
       }
     }
     return done;
@@ -172,12 +185,12 @@ public final class TransactionRunner {
         cause);
   }
 
-  private static KvException nestedConflict(Check conflict) {
+  private static KvException nestedConflict(String keyspace, Bytes key, int attempts) {
     return KvException.notApplied(
         ErrorCode.CONFLICT,
-        ("%s: in %s attempts, a nested transact() changed what this transaction had read, and those"
+        ("keyspace %s, key %s: in %s attempts, a nested transact() changed what this transaction had read, and those"
                 + " changes remain; pass the Transaction to the inner code instead")
-            .formatted(name(conflict), MAX_NESTED_CONFLICTS));
+            .formatted(keyspace, key, attempts));
   }
 
   private static String name(Check check) {
