@@ -35,7 +35,7 @@ abstract class Renewable {
   }
 
   /** Records a successful renewal that was sent at {@code sentNanos}. */
-  final synchronized void markRenewed(long sentNanos) {
+  synchronized void markRenewed(long sentNanos) {
     endNanos = Math.max(endNanos - sentNanos, timeNanos) + sentNanos;
   }
 

@@ -8,6 +8,7 @@ import dev.quoin.kv.spi.message.Check;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A ticket whose place is decided by the store's order of writes. One write joins the queue and
@@ -17,6 +18,9 @@ import java.util.List;
  * <p>Other kinds of ticket are ordered by key. Each is written after the greatest key, and so waits
  * for all earlier tickets too. It would also wait for a later ticket with a lower key, so such a
  * ticket leaves and joins again above it.
+ *
+ * <p>A ticket whose lease was renewed too late also joins again. Nodes of earlier releases judge
+ * expiry outside the log, so a later waiter may have found it expired and become a holder.
  *
  * <p>The key starts with the client's time. That makes joining again rare, and keeps neighbors in a
  * small range for reads and watches. A wrong clock only costs requests.
@@ -34,6 +38,7 @@ final class SequencedTicket extends OwnedTicket {
   private static final int COUNTER_CHECK = 0;
 
   private final boolean hasCounter;
+  private final long sentNanos;
 
   /** Contains this ticket and all that are ahead of it. Only the waiting thread uses it. */
   private KeyRange span;
@@ -42,6 +47,7 @@ final class SequencedTicket extends OwnedTicket {
     super(queue, attached.shard(), key, attached.firstNumber());
     this.hasCounter = attached.done().failedCheck() == COUNTER_CHECK;
     this.span = queue.extent();
+    this.sentNanos = attached.sentNanos();
   }
 
   /** Joins a queue, directly as a holder if it is empty. */
@@ -74,6 +80,8 @@ final class SequencedTicket extends OwnedTicket {
   public List<Entry> readAhead(WaitDeadline deadline) {
     if (hasCounter) {
       return leaveToAppend();
+    } else if (shard.wasRevivedAfter(sentNanos)) {
+      return List.of();
     }
     List<Entry> found = queue.read(Scan.range(span), deadline);
     Entry own = found.stream().filter(each -> each.key().equals(key())).findAny().orElse(null);
@@ -85,6 +93,7 @@ final class SequencedTicket extends OwnedTicket {
     // The order matters only if there are more tickets than permits.
     if (ahead.size() >= queue.permits()) {
       if (!shard.hasOneRoute(queue.prefix(), deadline)) {
+        Objects.requireNonNull(queue.lease().store()).setQueuesSpanShards(true);
         // Versions of different shards are not comparable. An entrance need not be exclusive, so
         // the clients' clocks can order it.
         return queue.isEntrance() ? queue.readUpTo(key(), deadline) : leaveToAppend();
@@ -134,7 +143,9 @@ final class SequencedTicket extends OwnedTicket {
   @Override
   public void confirm(List<Entry> ahead, WaitDeadline deadline) {
     shard.renewIfOverdue(deadline);
-    if (isTracked()) {
+    if (isTracked()
+        && shard.leftNanos(queue.lease().nanos()) > 0
+        && !shard.wasRevivedAfter(sentNanos)) {
       holdIfAlive();
     }
   }

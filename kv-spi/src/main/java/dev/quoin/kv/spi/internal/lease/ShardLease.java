@@ -42,6 +42,9 @@ final class ShardLease extends Renewable {
   private final RemovalWatch removals;
   private volatile String lossReason;
 
+  /** When a renewal last succeeded only after the lease time had run out. */
+  private volatile long revivedNanos;
+
   /** The length from which a queue's prefix is known to determine the route of its keys. */
   private volatile int routedPrefixBytes = Integer.MAX_VALUE;
 
@@ -58,6 +61,7 @@ final class ShardLease extends Renewable {
     this.store = store;
     this.recordId = recordId;
     this.route = route;
+    this.revivedNanos = sentNanos;
     this.removals = new RemovalWatch(lease);
     this.lossReason = "it expired in keyspace " + recordId.keyspace();
   }
@@ -119,6 +123,23 @@ final class ShardLease extends Renewable {
         tickets.stream().filter(ticket -> !ticket.isHeld()).forEach(OwnedTicket::untrack);
       }
     }
+  }
+
+  @Override
+  synchronized void markRenewed(long sentNanos) {
+    long now = lease.nanos();
+    if (leftNanos(now) <= 0) {
+      revivedNanos = now;
+    }
+    super.markRenewed(sentNanos);
+  }
+
+  /**
+   * Returns whether the record was renewed too late after a time, so that readers may have missed
+   * its entries.
+   */
+  boolean wasRevivedAfter(long nanos) {
+    return revivedNanos - nanos > 0;
   }
 
   @Override

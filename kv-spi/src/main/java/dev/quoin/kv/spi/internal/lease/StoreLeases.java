@@ -26,6 +26,7 @@ final class StoreLeases {
   private final RunningLease lease;
   private final TransactionalStore store;
   private final AtomicLong id;
+  private volatile boolean queuesSpanShards;
 
   StoreLeases(RunningLease lease, TransactionalStore store) {
     this.lease = lease;
@@ -45,6 +46,17 @@ final class StoreLeases {
   /** Switches to a new ID after this one expired in a shard. It is still renewed in the others. */
   void retire(long expired) {
     id.compareAndSet(expired, newId());
+  }
+
+  /**
+   * Returns whether the lease's last wait was in a queue that spans shards. It only saves requests.
+   */
+  boolean queuesSpanShards() {
+    return queuesSpanShards;
+  }
+
+  void setQueuesSpanShards(boolean spans) {
+    queuesSpanShards = spans;
   }
 
   /** Returns the lease time in milliseconds, rounded up. */
@@ -67,7 +79,7 @@ final class StoreLeases {
       @Nullable Bytes otherwise) {}
 
   /** The result of {@link #attach}. */
-  record Attached(ShardLease shard, Response.Transacted done) {
+  record Attached(ShardLease shard, Response.Transacted done, long sentNanos) {
     /** Returns the result of the first preceding request, which must be an update. */
     long firstNumber() {
       return ((Response.Updated) done.responses().get(0)).number();
@@ -100,7 +112,7 @@ final class StoreLeases {
         lease.shard(
             recordId, () -> new ShardLease(lease, this, recordId, key, keyspace.timeout(), sent));
     lease.renewed(shard, sent);
-    return new Attached(shard, done);
+    return new Attached(shard, done, sent);
   }
 
   private List<Request> steps(String keyspace, Attachment write, Bytes value) {

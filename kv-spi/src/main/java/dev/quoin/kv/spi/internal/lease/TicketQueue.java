@@ -275,9 +275,15 @@ final class TicketQueue {
     StoreLeases store = lease.store();
     if (store != null) {
       try {
-        return waits && !isCounted && !needsAppending
-            ? SequencedTicket.enqueue(this, store, ticket, deadline)
-            : AppendedTicket.enqueue(this, store, ticket, waits, deadline);
+        if (waits && !isCounted && !needsAppending && (isEntrance || !store.queuesSpanShards())) {
+          return SequencedTicket.enqueue(this, store, ticket, deadline);
+        }
+        Claim appended = AppendedTicket.enqueue(this, store, ticket, waits, deadline);
+        if (appended != null && appended.isHeld() && !needsAppending) {
+          // Without contention, the other kind of ticket is cheaper.
+          store.setQueuesSpanShards(false);
+        }
+        return appended;
       } catch (KvException e) {
         if (!e.isUnsupportedOperation()) {
           throw e;

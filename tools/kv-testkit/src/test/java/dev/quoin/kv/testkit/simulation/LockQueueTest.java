@@ -14,6 +14,7 @@ import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.testkit.simulation.LockClient.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -237,5 +238,32 @@ class LockQueueTest {
 
     assertThat(Kind.LOCK.acquire(lease, WAIT).isValid()).isTrue();
     assertThat(lease.remaining()).isGreaterThan(Duration.ofSeconds(9));
+  }
+
+  /** On a node of an earlier release, a later waiter could have found the ticket expired. */
+  @Test
+  void waiterWhoseLeaseWasRenewedTooLateJoinsAgain() {
+    Platform platform = cluster.world().time().platform();
+    FakeClock clock = new FakeClock(platform.clock());
+    Lease late = Leases.begin(kv, kv, platform.withClock(clock), Duration.ofSeconds(30));
+    List<Lease> served = new ArrayList<>();
+    Lease punctual = kv.lease(LEASE);
+    Hold first = Kind.LOCK.acquire(kv.lease(LEASE), WAIT);
+    for (Lease lease : List.of(late, punctual)) {
+      cluster.thread(
+          "waiter",
+          () -> {
+            try (Hold hold = Kind.LOCK.acquire(lease, WAIT)) {
+              served.add(lease);
+            }
+          });
+      cluster.run(Duration.ofSeconds(1));
+    }
+
+    clock.advance(Duration.ofSeconds(31));
+    first.close();
+    cluster.join();
+
+    assertThat(served).containsExactly(punctual, late);
   }
 }
