@@ -40,7 +40,7 @@ final class UnusedProperties implements SmartInitializingSingleton {
     if (!provides("quoinStore")) {
       if (!ownStoreReadsProperties()) {
         warn(
-            "the application defines its own Kv bean",
+            "the application defines its own Kv bean; they apply only if that bean reads them",
             Stream.of(STORE, StoreOpener.SETTINGS, CONNECTION).flatMap(Collection::stream));
       }
     } else if (isSet("quoin.data")

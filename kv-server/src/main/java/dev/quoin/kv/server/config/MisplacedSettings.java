@@ -38,12 +38,20 @@ final class MisplacedSettings {
     for (Map.Entry<String, ConfigValue> each : outside.entrySet()) {
       // A whole path in double quotes is one key, and so is outside the block too.
       String name = each.getKey().replaceFirst("^quoin\\.", "");
-      String template = name.replaceFirst("^listeners\\.[^.]+", "listeners.main");
-      if (known.contains(template) || OPEN_BLOCKS.stream().anyMatch(template::startsWith)) {
+
+      // An application's own block has other keys too, and the user has decided for the node.
+      String block = name.substring(0, name.indexOf('.') + 1);
+      boolean isForeign =
+          settings.values().containsKey(name)
+              && settings.isSet(name)
+              && outside.keySet().stream()
+                  .anyMatch(key -> key.startsWith(block) && !isSetting(key, known));
+      if (isSetting(name, known) && !isForeign) {
         messages.add(
             "%1$s: %2$s has no effect outside the block quoin { … }; move it there, or write quoin.%2$s without quotes"
                 .formatted(Settings.place(each.getValue().origin()), name));
-        isUnsafe |= protects(template, config) && !isOff(each.getValue()) && isOff(settings, name);
+        isUnsafe |=
+            protects(template(name), config) && !isOff(each.getValue()) && isOff(settings, name);
       }
     }
     if (isUnsafe) {
@@ -54,6 +62,15 @@ final class MisplacedSettings {
     return List.copyOf(messages);
   }
 
+  private static String template(String name) {
+    return name.replaceFirst("^listeners\\.[^.]+", "listeners.main");
+  }
+
+  private static boolean isSetting(String name, Set<String> known) {
+    return known.contains(template(name))
+        || OPEN_BLOCKS.stream().anyMatch(template(name)::startsWith);
+  }
+
   private static boolean protects(String name, NodeConfig config) {
     return name.equals("security.enabled")
         || name.startsWith("listeners.main.tls.")
@@ -62,7 +79,7 @@ final class MisplacedSettings {
 
   private static boolean isOff(Settings settings, String name) {
     ConfigValue effective = settings.values().get(name);
-    return effective != null && isOff(effective);
+    return effective == null || isOff(effective);
   }
 
   /** Renders the value, because it may be an unresolved substitution. */

@@ -44,6 +44,7 @@ final class UnusedSettings {
         model.equals("thread-per-request"), "dispatch.model is " + model, "dispatch.threads");
 
     SecurityConfig security = config.security();
+
     unused.when(!security.enabled(), "security.enabled is false", "security");
     unused.when(
         security.audit().file() == null, "security.audit.file is not set", "security.audit");
@@ -56,11 +57,8 @@ final class UnusedSettings {
         "security.tokens has neither keys nor jwks.url",
         "security.tokens");
 
-    Settings backup = settings.unread().block("backup");
     unused.when(config.backup() == null, "backup.to is not set", "backup");
-    unused.when(
-        !backup.block("log").flag("enabled"), "backup.log.enabled is false", "backup.log.interval");
-    // Not backup.trial-directory: the Helm chart sets it with or without trial restores.
+    // The Helm chart sets backup.log.interval and backup.trial-directory even if they are unused.
     return List.copyOf(unused.messages);
   }
 

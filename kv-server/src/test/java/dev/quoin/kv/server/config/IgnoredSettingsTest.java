@@ -23,6 +23,7 @@ final class IgnoredSettingsTest {
         "security.enabled = ${UNSET}",
         "\"quoin.security.enabled\" = true",
         "listeners.main.tls { certificate = c, key = k }",
+        "listeners.other.tls { certificate = c, key = k }",
         "listeners.b.tls.client-ca = ca, quoin.listeners.b.tls { certificate = c, key = k }",
         "cluster.peer.tls.ca = ca, quoin.cluster.founders.a = \"localhost:1\""
       })
@@ -63,6 +64,7 @@ final class IgnoredSettingsTest {
       strings = {
         "store.data = d, quoin.store.data = ${store.data}/a",
         "security { enabled = true }, quoin.security = ${?security}",
+        "security { enabled = true, realm = shop }, quoin.security.enabled = false",
         "security.realm = shop, store = 5, other.security.enabled = true",
         "store = ${foreign}, store { size = 1 }",
         "quoin.cluster.shards = \"3\", quoin.security.enabled = off"
@@ -82,8 +84,7 @@ final class IgnoredSettingsTest {
         "security.audit.file = f | '' | security.enabled = true",
         "security.audit.reads = true | security.enabled = true | security.audit.file = f",
         "security.tokens.issuer = i | security.enabled = true | security.tokens.keys = k",
-        "backup.keep.last = 1 | '' | backup.to = b",
-        "backup.log.interval = 1s | backup { to = b, log.enabled = no } | backup.log.enabled = yes"
+        "backup.keep.last = 1 | '' | backup.to = b"
       })
   void unusedSettingIsNamedUntilAnotherGivesItAnEffect(String setting, String mode, String cure) {
     String text = "quoin { %s }, quoin { %s }".formatted(setting, mode);

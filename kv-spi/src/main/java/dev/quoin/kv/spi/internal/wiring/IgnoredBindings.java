@@ -54,7 +54,8 @@ public final class IgnoredBindings {
     System.getLogger(IgnoredBindings.class.getName())
         .log(
             System.Logger.Level.WARNING,
-            "ignoring the Guice binding of " + type + "; use " + instead);
+            "Quoin does not read the Guice binding of %s; it takes effect only through %s"
+                .formatted(type, instead));
   }
 
   private static Set<String> names(Stream<Class<?>> types) {
