@@ -1,6 +1,7 @@
 package dev.quoin.kv.backup;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Witness;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -107,9 +108,18 @@ record Claim(
     return renewal.isZero();
   }
 
-  /** Returns the form that a manual backup writes, for which no store needs to wait. */
-  Claim manual() {
-    return new Claim(timeline, copy, owner, group, seal, millis, Duration.ZERO, true, report);
+  /** Returns the claim of a manual backup. No store waits for it, so it needs no seal. */
+  static Claim manual(Layout layout, String copy, String owner, Report report) {
+    return new Claim(
+        layout.timeline(),
+        copy,
+        owner,
+        layout.orderedGroups().get(0),
+        Witness.NONE,
+        layout.millis(),
+        Duration.ZERO,
+        true,
+        report);
   }
 
   Claim released(Report last) {

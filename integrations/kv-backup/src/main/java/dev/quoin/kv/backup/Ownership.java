@@ -143,10 +143,8 @@ final class Ownership {
         return;
       } else if ((current != null && descendsFrom(current, layout))
           || isVacant(layout, accepted, current)) {
-        succeed(
-            accepted,
-            layout,
-            claim(layout, current == null ? Claim.Report.NONE : current.report()).manual());
+        Claim.Report report = current == null ? Claim.Report.NONE : current.report();
+        succeed(accepted, layout, Claim.manual(layout, copyId(), name(layout), report));
         return;
       } else if (!hasWaited) {
         repository.warnings.accept(
@@ -191,7 +189,8 @@ final class Ownership {
 
   private boolean descendsFrom(Claim claim, Layout layout) {
     return claim.timeline().equals(layout.timeline())
-        && repository.retries.callNodes(() -> source.contains(claim.group(), claim.seal()));
+        && (claim.isManual()
+            || repository.retries.callNodes(() -> source.contains(claim.group(), claim.seal())));
   }
 
   /**

@@ -8,16 +8,19 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.StoreExport;
 import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.RemoteExport;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.internal.FakeClock;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -442,5 +445,38 @@ final class OwnershipTest extends BackupFixture {
       Files.delete(files(Claim.FOLDER).get(0));
       assertFails(ErrorCode.IN_USE, name(kv), () -> backUpFrom(remote(rehearsal)));
     }
+  }
+
+  @Test
+  void manualClaimNeedsNoGroupThatASplitCouldReplace() {
+    Layout own = StoreExport.live(kv).layout();
+    Layout cluster =
+        new Layout(
+            own.store(),
+            own.timeline(),
+            own.engine(),
+            List.of("n1"),
+            own.pools(),
+            own.keyspaces(),
+            own.lastKeyspace(),
+            own.millis());
+    Export splitting =
+        (Export)
+            Proxy.newProxyInstance(
+                Export.class.getClassLoader(),
+                new Class<?>[] {Export.class},
+                (proxy, method, arguments) ->
+                    switch (method.getName()) {
+                      case "layout" -> cluster;
+                      case "copyId" -> cluster.timeline();
+                      default ->
+                          throw KvException.notApplied(
+                              ErrorCode.NOT_FOUND, "the group was replaced");
+                    });
+
+    new Ownership(splitting, backups.repository(), Claim.MAX_RENEWAL).awaitAdmission();
+
+    assertThat(Claim.current(backups.repository()).orElseThrow().copy())
+        .isEqualTo(cluster.timeline());
   }
 }
