@@ -15,9 +15,11 @@ import dev.quoin.kv.cli.NodeProcess;
 import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.cli.command.Failures;
 import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.logging.ServerLog;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.config.LoggingConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -71,7 +73,10 @@ class FailedDeviceTest {
 
   private void assertOneErrorLine(String output) {
     List<String> lines =
-        output.lines().filter(line -> line.startsWith("kv: the storage device")).toList();
+        output
+            .lines()
+            .filter(line -> line.contains("ERROR node: stopping: the storage device"))
+            .toList();
     assertThat(lines).as("%s", output).hasSize(1);
     assertThat(lines.get(0))
         .contains(data().toString())
@@ -104,7 +109,9 @@ class FailedDeviceTest {
     CompletableFuture<Integer> code =
         CompletableFuture.supplyAsync(
             () -> {
-              try {
+              try (ServerLog log =
+                  ServerLog.open(
+                      LoggingConfig.DEFAULTS, System.Logger.Level.INFO, terminal.err())) {
                 return new RunningNode(terminal)
                     .run(Node.builder().settings(NodeSettings.of(config)).parts(parts));
               } catch (InterruptedException e) {
