@@ -44,7 +44,7 @@ if defined KV_CLASSPATH set "kv_jars=%kv_jars%;%KV_CLASSPATH%"
 rem The script kv explains most of these flags. LMDB needs UTF-8 to open every path.
 set kv_flags=-XX:+ExitOnOutOfMemoryError -Dfile.encoding=UTF-8 -Djdk.console=java.base
 set kv_flags=%kv_flags% --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow
-set kv_flags=%kv_flags% -Djava.util.logging.manager=dev.quoin.kv.cli.logging.LastingLogManager
+set kv_flags=%kv_flags% -Djava.util.logging.manager=dev.quoin.kv.cli.logging.LastingLogs
 set kv_flags=%kv_flags% -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled -Dio.netty.leakDetection.level=disabled
 
 "%kv_java%" %kv_flags% "-Djava.util.logging.SimpleFormatter.format=%%1$tT %%5$s%%6$s%%n" "-Dquoin.kv.home=%kv_home%" %KV_JAVA_OPTS% -cp "%kv_jars%" dev.quoin.kv.cli.Main --from-kv-cmd

@@ -4,7 +4,7 @@ import dev.quoin.kv.cli.command.ClassPath;
 import dev.quoin.kv.cli.command.Failures;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
-import dev.quoin.kv.cli.logging.LastingLogManager;
+import dev.quoin.kv.cli.logging.LastingLogs;
 import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.io.PrintWriter;
@@ -22,8 +22,7 @@ public final class Main {
   public static void main(String[] arguments) {
     // Make the JDK and libraries format numbers with ASCII digits in every locale.
     Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
-    System.getProperties()
-        .putIfAbsent("java.util.logging.manager", LastingLogManager.class.getName());
+    System.getProperties().putIfAbsent("java.util.logging.manager", LastingLogs.class.getName());
     // No application shares this heap.
     ProcessMemory.setLimitBytes(Share.SERVER_BUDGET.ofHeap());
     boolean isBatch = BatchArguments.isFromScript(arguments);

@@ -36,7 +36,7 @@ public final class ServerLog implements AutoCloseable {
 
   /** Opens the log. {@code usual} is the level unless the configuration sets one. */
   public static ServerLog open(LoggingConfig config, System.Logger.Level usual, PrintStream out) {
-    LastingLogManager.keepHandlers();
+    LastingLogs.keepHandlers();
     ServerLog log = new ServerLog();
     GRPC_LOGGERS.forEach(name -> log.setLevel(name, Level.SEVERE));
     boolean isDefault = config.equals(LoggingConfig.DEFAULTS);

@@ -6,11 +6,11 @@ import java.util.logging.LogManager;
  * Keeps the log open while a node stops. The JDK's manager removes all handlers as soon as the
  * process receives a signal. The JDK creates this class by name.
  */
-public final class LastingLogManager extends LogManager {
+public final class LastingLogs extends LogManager {
   private volatile boolean isKept;
 
   static void keepHandlers() {
-    if (getLogManager() instanceof LastingLogManager manager) {
+    if (getLogManager() instanceof LastingLogs manager) {
       manager.isKept = true;
     }
   }
