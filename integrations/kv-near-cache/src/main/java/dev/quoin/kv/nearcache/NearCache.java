@@ -1,6 +1,8 @@
 package dev.quoin.kv.nearcache;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.TypedEntry;
 import dev.quoin.kv.TypedKeyspace;
 import dev.quoin.kv.spi.internal.Futures;

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * keys has a healthy majority without it. Thread-safe.
  *
  * <p>A verified copy that replaces an engine is its own successor, and needs no permission.
- * Whatever the reason for its removal, {@link ReplicaDirectory} keeps an engine that is disputed.
+ * Whatever the reason for its removal, {@code ReplicaDirectory} keeps an engine that is disputed.
  */
 public record Disposal(NodeId self, Supplier<CatalogState> catalog, PeerHealth peers) {
   /** Returns whether a member may give up its data and wait for a copy. */

@@ -5,6 +5,7 @@ import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.Lineage;
 import dev.quoin.kv.consensus.cluster.ClusterData;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.replica.ReadResult;

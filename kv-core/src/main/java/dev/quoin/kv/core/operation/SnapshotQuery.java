@@ -4,6 +4,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.internal.SnapshotToken;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import java.util.List;

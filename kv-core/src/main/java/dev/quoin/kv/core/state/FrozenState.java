@@ -1,6 +1,7 @@
 package dev.quoin.kv.core.state;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.TableReader;

@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.group.Disposal;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.group.GroupSpec;
