@@ -96,13 +96,14 @@ abstract class AsyncSuite extends KvSuite {
     for (int i = 0; i < 2_000; i++) {
       writes.add(async.put(key(i), utf8("v" + i)));
     }
-    assertThat(writes.stream().map(CompletableFuture::join).distinct()).hasSize(2_000);
+    // Writes of different keys may share a version, as when a client batches them.
+    List<Version> versions = writes.stream().map(CompletableFuture::join).toList();
     List<CompletableFuture<Optional<Entry>>> reads = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
       reads.add(async.get(key(i)));
     }
     for (int i = 0; i < reads.size(); i++) {
-      assertThat(reads.get(i).join().orElseThrow().value()).isEqualTo(utf8("v" + i));
+      assertThat(reads.get(i).join()).contains(new Entry(key(i), utf8("v" + i), versions.get(i)));
     }
   }
 
