@@ -66,6 +66,8 @@ class CutOffNodeTest {
             VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("a simulated cluster"));
         Kv client = cluster.client()) {
       Keyspace keyspace = client.keyspace(Kv.DEFAULT_KEYSPACE);
+      // The client's first shard map must have the addresses of all nodes.
+      cluster.run(BOUND);
       keyspace.put(KEY, Bytes.utf8("before"));
       cluster.run(BOUND);
       cluster.cut(node);

@@ -3,8 +3,10 @@ package dev.quoin.kv.testkit.simulation;
 import static dev.quoin.kv.Bytes.utf8;
 
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.consensus.catalog.CatalogState;
@@ -23,6 +25,7 @@ import java.util.function.UnaryOperator;
 /** Operations on a simulated cluster that the tests of splits and repairs share. */
 final class ClusterOperations {
   static final String POOL = "default";
+  private static final int MAX_ATTEMPTS = 5;
 
   private ClusterOperations() {}
 
@@ -57,9 +60,22 @@ final class ClusterOperations {
     return cluster.await(cluster.call(request, UnaryOperator.identity()));
   }
 
+  /** Retries as a client does, because the catalog rejects requests while its members change. */
   static void administer(
       VirtualCluster cluster, Request.Action action, String target, long number) {
-    call(cluster, new Request.Administer(action, target, number));
+    for (int attempt = 1; ; attempt++) {
+      try {
+        call(cluster, new Request.Administer(action, target, number));
+        return;
+      } catch (KvException e) {
+        if (attempt == MAX_ATTEMPTS
+            || e.code() != ErrorCode.UNAVAILABLE
+            || e.outcome() != Outcome.NOT_APPLIED) {
+          throw e;
+        }
+        cluster.run(Duration.ofMillis(100));
+      }
+    }
   }
 
   static List<Long> groups(VirtualCluster cluster, String pool) {

@@ -46,6 +46,9 @@ class EventualRepairCostTest {
       Keyspace keyspace = through(cluster, "n1");
       keyspace.batch(
           Batch.builder().put(utf8("{a}kept"), LARGE).put(utf8("{a}gone"), LARGE).build());
+      // After an election without it, n3 would need a copy of the Raft shard, and has no room for
+      // one.
+      new Operator(cluster).makeLeader("n1");
       cluster.run(Duration.ofSeconds(2));
       cluster.node("n3").resizeDisk(55L << 20);
       cluster.kill("n3");
@@ -57,12 +60,20 @@ class EventualRepairCostTest {
       cluster.restart("n3");
       poll(cluster, "the full node to be ready", cluster.node("n3")::isReady);
       cluster.run(Duration.ofSeconds(5));
+      assertThat(repairBytes(cluster))
+          .as("less than the missed writes")
+          .isLessThan(100L * LARGE.length() / 2);
+      // A purge changes a replica, so its peers compare it once more.
+      poll(
+          cluster,
+          "each replica to purge the tombstone",
+          () -> EventualDrill.total(cluster, EventualPoolStatus::purgedTombstones) == 3);
+      cluster.run(Duration.ofSeconds(5));
       long settled = repairBytes(cluster);
       cluster.run(Duration.ofSeconds(10));
 
       assertThat(node(cluster, "n3").replicaHealth())
           .containsEntry(group(cluster), ReplicaHealth.FULL);
-      assertThat(settled).as("less than the missed writes").isLessThan(100L * LARGE.length() / 2);
       assertThat(repairBytes(cluster)).as("nothing while nothing changes").isEqualTo(settled);
       assertThat(countAlone(cluster)).isEqualTo(1);
 

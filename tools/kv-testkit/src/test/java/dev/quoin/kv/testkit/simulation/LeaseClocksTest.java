@@ -145,9 +145,13 @@ class LeaseClocksTest {
   }
 
   private static String leaderOfLocks(VirtualCluster cluster) {
+    cluster.until("the locks to have a leader", () -> shardOfLocks(cluster).leader() != null);
+    return Objects.requireNonNull(shardOfLocks(cluster).leader());
+  }
+
+  private static ShardMap.Shard shardOfLocks(VirtualCluster cluster) {
     ShardMap shards = cluster.shardMap();
-    return Objects.requireNonNull(
-        shards.shard(shards.keyspace(Leases.KEYSPACE), utf8("")).leader());
+    return shards.shard(shards.keyspace(Leases.KEYSPACE), utf8(""));
   }
 
   private static Lease unrenewedLease(VirtualCluster cluster, SimulatedKv kv, long millis) {

@@ -128,6 +128,8 @@ class RebuildTest {
     operator.makeLeader("n1");
     cluster.kill("n3");
     putLargeValues();
+    cluster.until(
+        "the leader to release the entries that n3 lacks", () -> node("n1").logBytes() < 6 << 20);
     // Over this link, the copy takes as long as some hundred writes.
     cluster.world().links().set("n1", "n3", 0, Duration.ofMillis(300).toNanos());
     writes = true;
@@ -144,7 +146,11 @@ class RebuildTest {
     operator.awaitEqualReplicas();
     assertThat(cluster.node("n3").hasFile(spool)).isFalse();
     putLargeValues();
+    // An idle group could stay at an index at which it may take no snapshot.
+    writes = true;
+    write();
     cluster.until("the leader to release its log", () -> node("n1").logBytes() < 6 << 20);
+    writes = false;
   }
 
   /** Writes 8 MiB. */

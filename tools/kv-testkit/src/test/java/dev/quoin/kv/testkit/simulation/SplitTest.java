@@ -447,7 +447,8 @@ class SplitTest {
     AtomicLong done = new AtomicLong();
     AtomicBoolean ending = new AtomicBoolean();
     SplittableRandom random = new SplittableRandom(Seeds.next("random calls"));
-    for (int i = 0; i < 200; i++) {
+    // With fewer callers per shard, their latency would limit the throughput before the disks do.
+    for (int i = 0; i < 150 * groups(cluster, POOL).size(); i++) {
       repeat(
           ending,
           () ->
@@ -457,8 +458,8 @@ class SplitTest {
     }
     cluster.run(Duration.ofSeconds(1));
     long before = done.get();
-    cluster.run(Duration.ofSeconds(4));
+    cluster.run(Duration.ofSeconds(8));
     ending.set(true);
-    return (done.get() - before) / 4;
+    return (done.get() - before) / 8;
   }
 }
