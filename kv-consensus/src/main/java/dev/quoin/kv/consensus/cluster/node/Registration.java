@@ -15,6 +15,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -35,7 +36,11 @@ final class Registration {
   private final Platform platform;
   private final String zone;
   private final Consumer<Throwable> failed;
-  private volatile Map<String, Endpoint> endpoints;
+  private final Endpoint reached;
+
+  /** Null until the node's listeners have started. */
+  private volatile @Nullable Map<String, Endpoint> clients;
+
   private volatile boolean inFlight;
   private volatile long pauseUntilNanos;
 
@@ -55,17 +60,24 @@ final class Registration {
     this.peerNodes = peerNodes;
     this.platform = platform;
     this.failed = failed;
-    this.endpoints = Map.of(NodeAddresses.PEER, reached);
+    this.reached = reached;
     this.pauseUntilNanos = platform.clock().nanos();
   }
 
   /** Sets the client endpoints to register alongside the peer endpoint. */
-  void serves(Map<String, Endpoint> clients) {
-    Map<String, Endpoint> all = new TreeMap<>(clients);
-    all.put(
-        NodeAddresses.PEER,
-        endpoints.getOrDefault(NodeAddresses.PEER, new Endpoint("localhost", 0)));
-    endpoints = all;
+  void serves(Map<String, Endpoint> endpoints) {
+    clients = Map.copyOf(endpoints);
+  }
+
+  /**
+   * A starting node keeps its last client endpoints, or it would be missing from the topology that
+   * clients fetch meanwhile.
+   */
+  private Map<String, Endpoint> endpoints(CatalogState.@Nullable Node known) {
+    Map<String, Endpoint> last = known == null ? Map.of() : known.endpoints();
+    Map<String, Endpoint> all = new TreeMap<>(Objects.requireNonNullElse(clients, last));
+    all.put(NodeAddresses.PEER, reached);
+    return all;
   }
 
   /** Registers this node if its catalog entry is out of date and no request is in flight. */
@@ -87,7 +99,7 @@ final class Registration {
                 identity.incarnation(),
                 identity.disk(),
                 Feature.LATEST_LEVEL,
-                endpoints);
+                endpoints(state.nodes().get(identity.node())));
     var unused =
         catalog
             .change(register, now + TIMEOUT.toNanos())
@@ -128,7 +140,7 @@ final class Registration {
         || (known != null
             && identity.incarnation() == known.incarnation()
             && known.featureLevel() == Feature.LATEST_LEVEL
-            && known.endpoints().equals(endpoints));
+            && known.endpoints().equals(endpoints(known)));
   }
 
   private void onResponse(long incarnation, @Nullable Throwable failure) {
