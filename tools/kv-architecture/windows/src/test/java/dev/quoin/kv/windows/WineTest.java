@@ -167,7 +167,8 @@ class WineTest {
 
       // Wine turns SIGINT into Ctrl-C.
       wine.succeed(new ProcessBuilder("sh", "-c", "kill -INT " + developmentJvm().pid()));
-      Awaits.until(() -> Wine.read(log).lines().filter(l -> l.endsWith("| stopped")).count() == 3);
+      Awaits.until(
+          () -> Wine.read(log).lines().filter(l -> l.endsWith("node: stopped")).count() == 3);
     } finally {
       System.out.println(Wine.read(log));
       dev.destroyForcibly();

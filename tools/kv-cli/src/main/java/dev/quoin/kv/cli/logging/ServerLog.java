@@ -23,6 +23,9 @@ public final class ServerLog implements AutoCloseable {
   /** The format that the launcher sets for other commands, unless the user has chosen one. */
   private static final String LAUNCHER_FORMAT = "%1$tT %5$s%6$s%n";
 
+  /** Its lines confirm Ctrl-C, so they appear even where only warnings usually do. */
+  private static final String SHUTDOWN_LOGGER = "dev.quoin.kv.cli.server.RunningNode";
+
   /** These log a stack trace for every connection that does not speak gRPC. */
   private static final List<String> GRPC_LOGGERS =
       List.of(
@@ -46,12 +49,10 @@ public final class ServerLog implements AutoCloseable {
       }
       return log;
     }
-    // The severities of the two kinds of levels are equal.
     Sources.BY_LOGGER.forEach(
-        (name, component) ->
-            log.setLevel(
-                name,
-                Level.parse(Integer.toString(config.levelOf(component, usual).getSeverity()))));
+        (name, component) -> log.setLevel(name, config.levelOf(component, usual)));
+    log.setLevel(
+        SHUTDOWN_LOGGER, config.levelOf(LoggingConfig.Component.NODE, System.Logger.Level.INFO));
     boolean hasOwnFormat =
         !config.isJson()
             && !System.getProperty(FORMAT_PROPERTY, LAUNCHER_FORMAT).equals(LAUNCHER_FORMAT);
@@ -74,6 +75,11 @@ public final class ServerLog implements AutoCloseable {
   private static boolean hasOwnConfiguration() {
     return System.getProperty("java.util.logging.config.file") != null
         || System.getProperty("java.util.logging.config.class") != null;
+  }
+
+  private void setLevel(String name, System.Logger.Level level) {
+    // The severities of the two kinds of levels are equal.
+    setLevel(name, Level.parse(Integer.toString(level.getSeverity())));
   }
 
   private void setLevel(String name, Level level) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import dev.quoin.kv.cli.server.RunningNode;
 import dev.quoin.kv.server.config.ExtraSettings;
 import dev.quoin.kv.server.config.LoggingConfig;
 import dev.quoin.kv.server.config.NodeSettings;
@@ -59,6 +60,16 @@ final class ServerLogTest {
     assertThat(lines.subList(1, lines.size()))
         .anyMatch(line -> line.endsWith("the cause"))
         .allMatch(line -> line.matches(PREFIX + "\\| \\P{Cc}*"));
+  }
+
+  @Test
+  void quietLogStillShowsThatTheNodeHasStopped() {
+    try (ServerLog log = ServerLog.open(LoggingConfig.DEFAULTS, System.Logger.Level.WARNING, out)) {
+      System.getLogger("dev.quoin.kv.server.NodeLog").log(System.Logger.Level.INFO, "is ready");
+      System.getLogger(RunningNode.class.getName()).log(System.Logger.Level.INFO, "stopped");
+    }
+
+    assertThat(lines()).singleElement().asString().endsWith("node: stopped");
   }
 
   @Test
