@@ -22,7 +22,6 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +30,9 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -224,11 +224,11 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
     Thread watcher =
         new Thread(
             () -> {
+              // The client would warn of each node that is still starting.
+              Logger clientLog = Logger.getLogger(KvClient.class.getPackageName());
+              Level usual = clientLog.getLevel();
+              clientLog.setLevel(Level.SEVERE);
               try (KvClient client = security.client().endpoints(hosts).build()) {
-                // The client would warn of each node that does not listen yet.
-                while (!Stream.of(hosts).map(Endpoint::parse).allMatch(DevCommand::listens)) {
-                  TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-                }
                 while (!isReady(client.admin())) {
                   TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
                 }
@@ -250,19 +250,13 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
                 Thread.currentThread().interrupt();
               } catch (KvException e) {
                 Failures.report(e, terminal());
+              } finally {
+                clientLog.setLevel(usual);
               }
             },
             "kv-ready");
     watcher.setDaemon(true);
     watcher.start();
-  }
-
-  private static boolean listens(Endpoint endpoint) {
-    try (Socket socket = new Socket(endpoint.host(), endpoint.port())) {
-      return socket.isConnected();
-    } catch (IOException notYet) {
-      return false;
-    }
   }
 
   private static boolean isReady(ClusterAdmin admin) {
