@@ -115,7 +115,7 @@ public final class Node implements AutoCloseable {
    * so that splitting the pool {@code store} spreads them over its shards.
    *
    * @param routes the rules by keyspace name. The rule under {@code *} is for all other keyspaces
-   *     that have the rule {@code single}, except {@code locks}
+   *     that have the rule {@code single}, except {@code locks} and {@code quoin.security}
    * @throws KvException {@code NOT_FOUND} if the store lacks a named keyspace
    */
   public static List<String> createFrom(

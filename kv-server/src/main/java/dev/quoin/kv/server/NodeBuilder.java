@@ -239,7 +239,8 @@ public final class NodeBuilder {
    *
    * @param routes other route rules by keyspace name, so that splitting the pool {@code store}
    *     spreads those keyspaces over its shards. The rule under {@code *} is for all other
-   *     keyspaces that have the rule {@code single}, except {@code locks}
+   *     keyspaces that have the rule {@code single}, except {@code locks} and {@code
+   *     quoin.security}
    * @return the names of the imported keyspaces
    * @throws KvException as for {@link #start}, or NOT_FOUND if the store lacks a named keyspace;
    *     the call may then be retried

@@ -12,6 +12,7 @@ import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import dev.quoin.kv.spi.transport.Identity;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 public record RouteChanges(Map<String, RouteRule> rules) {
   /**
    * Stands for the keyspaces that have the rule {@code single} and are not named. The keyspace of
-   * the locks is not among them, because most rules would scatter the queue of a lock.
+   * the locks is not among them, because most rules would scatter the queue of a lock. Nor is the
+   * keyspace of users and roles, which the nodes manage.
    */
   public static final String SINGLE_SHARD = "*";
 
@@ -54,7 +56,9 @@ public record RouteChanges(Map<String, RouteRule> rules) {
   }
 
   private static boolean isConfined(KeyspaceRoute keyspace) {
-    return keyspace.rule() instanceof RouteRule.Single && !keyspace.name().equals(Leases.KEYSPACE);
+    return keyspace.rule() instanceof RouteRule.Single
+        && !keyspace.name().equals(Leases.KEYSPACE)
+        && !keyspace.name().equals(Identity.ACCOUNTS);
   }
 
   /** Throws NOT_FOUND unless every named keyspace is among these. */

@@ -15,7 +15,8 @@ public final class RouteOption {
       split = ",",
       description =
           "New route rule of a keyspace: whole, tag, prefix:LENGTH or single. Without a name, of"
-              + " all keyspaces that have the rule single, except locks. May be repeated.")
+              + " all keyspaces that have the rule single, except locks and quoin.security."
+              + " May be repeated.")
   List<String> routes = List.of();
 
   /** Parses the option's values. */
