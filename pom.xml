@@ -1104,6 +1104,8 @@
             <configuration>
               <compilerArgs>
                 <arg>-Xlint:${javac.lint}</arg>
+                <!-- Otherwise only the build of a release would find an error in the Javadoc. -->
+                <arg>-Xdoclint:all/protected,-missing</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne ${errorprone.args} ${nullaway.args} ${nullaway.jspecify}</arg>

@@ -1,4 +1,4 @@
-# Shared by .ci/run and .ci/campaigns.
+# Shared by the scripts in this directory.
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 root=$PWD
 
