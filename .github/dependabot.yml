@@ -5,6 +5,9 @@ updates:
     schedule:
       interval: weekly
     groups:
+      # The Prometheus client follows the version that Micrometer is built with.
+      metrics:
+        patterns: ["io.micrometer:*", "io.prometheus:*"]
       patches:
         update-types: [patch]
     ignore:
@@ -15,6 +18,9 @@ updates:
         update-types: [version-update:semver-major]
       # It follows the version that gRPC is built with.
       - dependency-name: com.google.protobuf:*
+        update-types: [version-update:semver-major]
+      # Version 3 is the last that runs on Maven 3.8.
+      - dependency-name: io.github.ascopes:protobuf-maven-plugin
         update-types: [version-update:semver-major]
   - package-ecosystem: github-actions
     directory: /
