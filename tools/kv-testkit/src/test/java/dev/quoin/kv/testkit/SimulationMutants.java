@@ -43,6 +43,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Clusters with one defect each, which the simulation must detect within a few seeds. */
 final class SimulationMutants {
+  static final SimulationOptions FOR_TRANSACTIONS = SimulationOptions.defaults().shards(4);
+
   private static final String SESSIONS = "session";
   private static final String TRANSACTIONS = "transaction";
 
@@ -108,7 +110,7 @@ final class SimulationMutants {
 
   /** Returns the mutants that only clients with transactions can detect. */
   static Map<String, SimulationOptions> ofTransactions() {
-    SimulationOptions base = SimulationOptions.defaults().shards(4);
+    SimulationOptions base = FOR_TRANSACTIONS;
     Map<String, SimulationOptions> all = new LinkedHashMap<>();
     all.put("locks are lost by a restart", batches(base, withoutLocks()));
     all.put("a transaction is decided twice", base.door(SimulationMutants::withoutSessions));

@@ -1,12 +1,14 @@
 package dev.quoin.kv.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.quoin.kv.testkit.simulation.Simulation;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +30,8 @@ class SimulationMutantsTest {
   @ParameterizedTest
   @MethodSource("mutants")
   void clusterSimulationDetectsEachDeliberatelyInjectedBug(String mutant) {
-    check(mutant, new Simulation(SimulationMutants.all().get(mutant), LENGTH).clients(5, 0));
+    SimulationOptions broken = SimulationMutants.all().get(mutant);
+    check(mutant, broken, SimulationOptions.defaults(), run -> run.clients(5, 0));
   }
 
   static Iterable<String> mutantsOfTransactions() {
@@ -38,8 +41,8 @@ class SimulationMutantsTest {
   @ParameterizedTest
   @MethodSource("mutantsOfTransactions")
   void clusterSimulationDetectsEachDeliberatelyInjectedTransactionBug(String mutant) {
-    SimulationOptions options = SimulationMutants.ofTransactions().get(mutant);
-    check(mutant, new Simulation(options, LENGTH).clients(0, 4));
+    SimulationOptions broken = SimulationMutants.ofTransactions().get(mutant);
+    check(mutant, broken, SimulationMutants.FOR_TRANSACTIONS, run -> run.clients(0, 4));
   }
 
   static Iterable<String> mutantsOfResources() {
@@ -49,17 +52,26 @@ class SimulationMutantsTest {
   @ParameterizedTest
   @MethodSource("mutantsOfResources")
   void ordinaryServiceDetectsEachLeak(String mutant) {
-    SimulationOptions options = SimulationMutants.ofResources().get(mutant);
-    check(mutant, new Simulation(options, LENGTH).scenario("ordinary"));
+    SimulationOptions broken = SimulationMutants.ofResources().get(mutant);
+    check(mutant, broken, SimulationOptions.defaults(), run -> run.scenario("ordinary"));
   }
 
   @Test
   void clusterSimulationDetectsAWriteOutcomeWronglyGuessedFromItsErrorCode() {
-    SimulationOptions options = SimulationTest.WIDE.door(SimulationMutants::inferringOutcomes);
-    check("an outcome is inferred from a code", new Simulation(options, LENGTH).clients(0, 0));
+    SimulationOptions broken = SimulationTest.WIDE.door(SimulationMutants::inferringOutcomes);
+    check(
+        "an outcome is inferred from a code",
+        broken,
+        SimulationTest.WIDE,
+        run -> run.clients(0, 0));
   }
 
-  private static void check(String mutant, Simulation simulation) {
+  private static void check(
+      String mutant,
+      SimulationOptions broken,
+      SimulationOptions intact,
+      UnaryOperator<Simulation> workload) {
+    Simulation simulation = workload.apply(new Simulation(broken, LENGTH));
     MutantSeeds seeds = new MutantSeeds();
     long last = seeds.of(mutant);
     OptionalLong catching =
@@ -69,6 +81,9 @@ class SimulationMutantsTest {
             .findFirst();
 
     assertThat(catching).as("a seed up to %d that catches \"%s\"", SEEDS, mutant).isPresent();
+    assertThatCode(() -> workload.apply(new Simulation(intact, LENGTH)).run(catching.getAsLong()))
+        .as("seed %d without the defect", catching.getAsLong())
+        .doesNotThrowAnyException();
     seeds.record(mutant, catching.getAsLong());
   }
 
