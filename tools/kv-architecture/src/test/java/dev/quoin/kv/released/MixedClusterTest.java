@@ -92,6 +92,7 @@ class MixedClusterTest {
       startOld(node);
     }
     startCurrent(0);
+    awaitLogins();
     try (KvClient kv = connect()) {
       Keyspace keyspace = kv.keyspace("default");
       exchange(keyspace, "a");
@@ -131,6 +132,7 @@ class MixedClusterTest {
       startOld(node);
     }
     startCurrent(0);
+    awaitLogins();
     long history;
     WatchToken token;
     try (KvClient kv = connect()) {
@@ -169,8 +171,8 @@ class MixedClusterTest {
     for (int node = 0; node < NODES; node++) {
       startOld(node);
     }
+    awaitLogins();
     try (KvClient kv = connect()) {
-      poll(() -> failureOfLogin(kv), Optional::isEmpty);
       awaitHealthyOldCluster(kv);
       Path output = directory.resolve("load.log");
       Process oldLoad =
@@ -228,12 +230,19 @@ class MixedClusterTest {
     }
   }
 
-  /**
-   * A new cluster of previews 2 to 4 calls the password wrong until it has created its first user.
-   */
+  /** A new node of previews 2 to 4 calls the password wrong until it has loaded the first user. */
+  private void awaitLogins() throws InterruptedException {
+    String certs = ClusterAddress.parse(endpoints()).certs();
+    for (int node = 0; node < NODES; node++) {
+      try (KvClient kv = new ClusterAddress("localhost:" + (port + node), certs).client().build()) {
+        poll(() -> failureOfLogin(kv), Optional::isEmpty);
+      }
+    }
+  }
+
   private static Optional<KvException> failureOfLogin(KvClient kv) {
     try {
-      UpgradeStatus.of(kv.admin());
+      kv.ping();
       return Optional.empty();
     } catch (KvException e) {
       return Optional.of(e);
