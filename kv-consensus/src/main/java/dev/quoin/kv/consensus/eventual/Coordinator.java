@@ -376,9 +376,9 @@ public final class Coordinator {
   private CompletableFuture<ReadResult> repairDamaged(
       EventualReplica own, Query query, List<Bytes> keys, long deadlineNanos) {
     return find(own, own.configuration(), query.keyspace(), keys, query.meter(), deadlineNanos)
-        .thenApply(found -> newest(found, keys.size()))
         .thenCompose(
-            newest -> {
+            found -> {
+              List<@Nullable Cell> newest = newest(found, keys.size());
               List<Cell> cells = present(newest);
               CompletableFuture<?> stored =
                   cells.isEmpty()

@@ -181,18 +181,22 @@ final class MicroRaftGroup implements ConsensusGroup {
     if (isInEffect && isRunning() && RaftId.unwrap(node.getLocalEndpoint()).equals(leader())) {
       return CompletableFuture.completedFuture(null);
     }
-    return translate(
-        node.changeMembership(new RaftId(member), mode, committed.index()), done -> null);
+    return withoutResult(node.changeMembership(new RaftId(member), mode, committed.index()));
   }
 
   @Override
   public CompletableFuture<Void> transferLeadership(NodeId member) {
-    return translate(node.transferLeadership(new RaftId(member)), done -> null);
+    return withoutResult(node.transferLeadership(new RaftId(member)));
   }
 
   @Override
   public void compact(long index, Collection<NodeId> absent) {
     group.compactUpTo(index, RaftId.wrap(absent));
+  }
+
+  @SuppressWarnings("NullAway") // Null is the only value of Void.
+  private CompletableFuture<Void> withoutResult(CompletableFuture<?> raft) {
+    return translate(raft, done -> null);
   }
 
   private <T, R extends @Nullable Object> CompletableFuture<R> translate(

@@ -33,9 +33,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,7 +121,9 @@ public final class ClusterExport implements Export {
   public Mark seal(long group, long millis) {
     checkServing(group);
     return callAny(
-        group, Stream.ofNullable(leads.of(group)).toList(), node -> node.seal(group, millis));
+        group,
+        Optional.ofNullable(leads.of(group)).stream().toList(),
+        node -> node.seal(group, millis));
   }
 
   @Override
@@ -270,7 +272,7 @@ public final class ClusterExport implements Export {
   private List<String> replicas(long group) {
     CatalogState.Group known = view.state().groups().get(group);
     String first = ring.isEventual(group) ? leads.of(group) : cluster.node();
-    return Stream.ofNullable(known)
+    return Optional.ofNullable(known).stream()
         .flatMap(found -> found.replicas().stream())
         .map(id -> new NodeId(id).name())
         .filter(

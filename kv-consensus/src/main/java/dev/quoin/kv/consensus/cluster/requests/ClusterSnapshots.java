@@ -27,11 +27,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 
 /**
  * Executes the requests for snapshots. It keeps no state: the client's token has the shard map of
@@ -144,7 +144,7 @@ final class ClusterSnapshots {
                 shard ->
                     new ShardMap.Shard(
                         shard.group(),
-                        Stream.ofNullable(taken.nodes().get(shard.group())).toList(),
+                        Optional.ofNullable(taken.nodes().get(shard.group())).stream().toList(),
                         null))
             .toList());
   }

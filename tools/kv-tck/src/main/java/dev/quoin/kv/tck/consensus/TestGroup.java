@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The members of one group and the network between them. It checks the rules of safety. */
 final class TestGroup implements AutoCloseable {
@@ -114,7 +115,7 @@ final class TestGroup implements AutoCloseable {
 
   /** Waits for a leader that is not isolated. */
   TestMember leader() {
-    AtomicReference<TestMember> found = new AtomicReference<>();
+    AtomicReference<@Nullable TestMember> found = new AtomicReference<>();
     until(
         () ->
             members().stream()
