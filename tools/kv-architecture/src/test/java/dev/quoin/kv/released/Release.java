@@ -37,7 +37,8 @@ public enum Release {
   FOURTH("f9ee20d7", 11),
   FIFTH("63bbb00e", 13),
   SIXTH("74a8bc88", 16),
-  SEVENTH("1917e7f0", 18);
+  SEVENTH("1917e7f0", 18),
+  EIGHTH("70fc8dc2", 18);
 
   static final Release LATEST = values()[values().length - 1];
 

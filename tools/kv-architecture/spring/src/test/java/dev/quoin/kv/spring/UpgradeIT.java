@@ -38,7 +38,9 @@ class UpgradeIT {
     "74a8bc88,format=java",
     "74a8bc88,format=json",
     "1917e7f0,format=java",
-    "1917e7f0,format=json"
+    "1917e7f0,format=json",
+    "70fc8dc2,format=java",
+    "70fc8dc2,format=json"
   })
   void upgradedInstanceSharesEntriesSessionsAndLocksWithAnOldOne(
       String release, String cacheSetting, @TempDir Path data) throws Exception {
