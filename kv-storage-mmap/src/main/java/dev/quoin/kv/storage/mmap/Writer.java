@@ -172,7 +172,17 @@ final class Writer {
     } catch (RuntimeException | Error e) {
       throw log.interrupted(e);
     }
+    freeEmptiedPartitions(records);
     return log.appended();
+  }
+
+  /** Runs after the whole batch, whose puts rely on the room that was made for them. */
+  private static void freeEmptiedPartitions(RecordBuffer records) {
+    for (int i = 0; i < records.count(); i++) {
+      if (records.isTombstone(i)) {
+        records.table(i).index.freeIfEmpty(records.hash(i));
+      }
+    }
   }
 
   private void makeRoom(RecordBuffer records) {

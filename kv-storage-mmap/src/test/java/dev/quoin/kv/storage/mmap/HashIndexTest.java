@@ -4,7 +4,10 @@ import static dev.quoin.kv.storage.mmap.EngineFixture.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.storage.mmap.index.MmapTable;
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.fault.CrashableFiles;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -100,5 +103,24 @@ class HashIndexTest {
     done.set(true);
     reader.join();
     assertThat(missed).hasValue(null);
+  }
+
+  @Test
+  void emptiedTableKeepsNoPartitionAndAcceptsKeysAgain() {
+    try (MmapEngine engine = EngineFixture.open(new CrashableFiles())) {
+      MmapTable table = (MmapTable) engine.table("t");
+      long emptyBytes = table.index.bytes();
+      for (int i = 0; i < 3_000; i++) {
+        engine.put(table, key(i), key(i), Durability.BUFFERED);
+      }
+
+      for (int i = 0; i < 3_000; i++) {
+        engine.delete(table, key(i), Durability.BUFFERED);
+      }
+
+      assertThat(table.index.bytes()).isEqualTo(emptyBytes);
+      engine.put(table, key(1), key(2), Durability.BUFFERED);
+      assertThat(engine.get(table, key(1))).isEqualTo(key(2));
+    }
   }
 }

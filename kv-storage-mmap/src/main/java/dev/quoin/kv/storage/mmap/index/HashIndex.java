@@ -321,6 +321,17 @@ public final class HashIndex {
     }
   }
 
+  /** Frees the partition of a hash if it has no entries. Requires the write lock. */
+  public void freeIfEmpty(long hash) {
+    int p = partition(hash);
+    long[] slots = slots(p);
+    if (slots != null && live[p] == 0) {
+      PARTITION.setRelease(partitions, p, null);
+      used[p] = 0;
+      grew(-slots.length);
+    }
+  }
+
   private boolean hasRoom(int p, int inserts) {
     long[] slots = slots(p);
     return slots != null && (used[p] + inserts) * 4L <= slots.length * 3L;

@@ -147,6 +147,7 @@ public final class RecoveredIndex {
       changes.accept(segment.address(offset));
     } else if (previous != 0) {
       table.index.remove(hash, previous);
+      table.index.freeIfEmpty(hash);
       table.index.shrink(hash);
       changes.accept(segment.address(offset));
     }
