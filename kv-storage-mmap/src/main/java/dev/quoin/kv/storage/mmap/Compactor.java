@@ -253,8 +253,8 @@ final class Compactor {
         plan.byGarbage(
             idle ? options.garbageRatio() : options.busyGarbageRatio(), minGarbageBytes());
     boolean disorderly = disorder.count() > Math.max(1000, context.tables().entries() / 2);
-    if (chosen.isEmpty() && disorderly) {
-      chosen = plan.byDisorder();
+    if (chosen.isEmpty() && disorderly && !context.files().hasPinnedSpares()) {
+      chosen = chooseForOrder(plan);
       if (chosen.isEmpty()) {
         disorder.reset();
       }
@@ -267,6 +267,23 @@ final class Compactor {
       }
     }
     return chosen;
+  }
+
+  /**
+   * Sorting speeds up scans but frees nothing, and an open snapshot, such as that of the backup
+   * whose scan has asked for it, keeps the unsorted files beside their copies. So a round takes at
+   * most a quarter of the space that writes may use, and the next waits until readers release its
+   * files.
+   */
+  private List<Segment> chooseForOrder(CompactionPlan plan) {
+    try {
+      Headroom headroom = Headroom.measure(options, context.segments());
+      long spareBytes = headroom.usableBytes() - headroom.bytesToLeave(false);
+      return plan.fitting(plan.byDisorder(), spareBytes / 4);
+    } catch (IOException e) {
+      listener.backgroundFailed(e);
+      return List.of();
+    }
   }
 
   /**

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.tck.fault.CrashableFiles;
@@ -123,6 +124,27 @@ class BackgroundCompactionTest implements StorageListener {
       assertThat(engine.statistics().details().get("deltaEntries")).isLessThan(20_000);
     }
     assertThat(engine).matches(BackgroundCompactionTest::isSorted);
+  }
+
+  @Test
+  void scanOfASnapshotLeavesTheFreeSpaceToWritesAndSortingResumesAfterIt() {
+    StorageEngine engine = open(time, 20_000);
+    Table table = engine.table("t");
+    disks.get(0).limitSpace(engine.statistics().diskBytes());
+
+    try (Snapshot snapshot = engine.snapshot()) {
+      contents(snapshot, table);
+      time.advance(Duration.ofSeconds(10));
+      for (int i = 0; i < 300; i++) {
+        engine.put(table, key(20_000 + i), value(i, 1_000), Durability.BUFFERED);
+      }
+      disks.get(0).heal();
+      time.advance(Duration.ofSeconds(10));
+      assertThat(isSorted(engine)).isFalse();
+    }
+
+    time.runAll();
+    assertThat(isSorted(engine)).isTrue();
   }
 
   private void queueRounds() {

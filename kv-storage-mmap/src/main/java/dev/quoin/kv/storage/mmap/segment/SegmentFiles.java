@@ -200,6 +200,11 @@ public final class SegmentFiles {
     spares.keep(segment);
   }
 
+  /** Returns whether an open cursor or snapshot keeps a retired segment on disk. */
+  public boolean hasPinnedSpares() {
+    return spares.isAnyPinned();
+  }
+
   /** Returns whether any retired segment still occupies disk space. */
   public boolean hasSpares() {
     return !spares.isEmpty();

@@ -104,6 +104,10 @@ public final class SpareSegments {
     return unviewed;
   }
 
+  synchronized boolean isAnyPinned() {
+    return spares.stream().flatMap(spare -> spare.viewers.stream()).anyMatch(it -> !it.isOver());
+  }
+
   /** Returns whether no spare file occupies disk space. */
   synchronized boolean isEmpty() {
     return spares.isEmpty();
