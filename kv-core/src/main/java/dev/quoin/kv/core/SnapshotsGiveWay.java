@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.state.HeldSnapshots;
+import dev.quoin.kv.spi.internal.IndexFullException;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
 import dev.quoin.kv.spi.storage.NeighbourReader;
@@ -16,7 +17,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** An engine that ends the clients' snapshots, which keep old data, before it rejects a write. */
+/**
+ * An engine that ends the clients' snapshots, which keep old data, before it rejects a write for
+ * lack of disk space. The memory budget counts the same with or without snapshots, so they stay if
+ * that is what rejects a write.
+ */
 class SnapshotsGiveWay extends ForwardingStorageEngine {
   private final HeldSnapshots snapshots;
 
@@ -71,7 +76,7 @@ class SnapshotsGiveWay extends ForwardingStorageEngine {
     if (failure.code() != ErrorCode.NO_SPACE || failure.outcome() != Outcome.NOT_APPLIED) {
       throw failure;
     }
-    if (!snapshots.giveWay()) {
+    if (failure.getCause() instanceof IndexFullException || !snapshots.giveWay()) {
       throw failure;
     }
   }

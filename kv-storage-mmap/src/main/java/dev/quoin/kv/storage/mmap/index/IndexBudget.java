@@ -3,6 +3,7 @@ package dev.quoin.kv.storage.mmap.index;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.IndexFullException;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
@@ -112,7 +113,8 @@ public final class IndexBudget {
     warn(used, limit);
     long needed = used + added;
     if (needed - limit > tolerance) {
-      throw KvException.notApplied(ErrorCode.NO_SPACE, refusal(used, limit));
+      throw KvException.notApplied(
+          ErrorCode.NO_SPACE, refusal(used, limit), new IndexFullException());
     }
     allowance = Math.min(PERIOD, (limit - needed) / BYTES_PER_NEW_KEY);
   }

@@ -44,6 +44,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
@@ -84,6 +85,27 @@ class SnapshotReadsTest {
         .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.code()).isEqualTo(code))
         .hasMessageContaining(text);
     return true;
+  }
+
+  @Test
+  void putThatTheMemoryBudgetRejectsEndsNoSnapshot() {
+    MmapOptions options = MmapOptions.builder(directory).indexMemoryBytes(1 << 20).build();
+    try (Kv kv = EmbeddedKv.open(MmapEngine.open(options))) {
+      Keyspace users = kv.keyspace("users");
+      users.put(KEY, utf8("Alice"));
+      ThrowingCallable fill =
+          () -> IntStream.range(0, 100_000).forEach(i -> users.put(utf8("new:" + i), KEY));
+
+      long count =
+          kv.read(
+              USERS,
+              view -> {
+                assertFails(ErrorCode.NO_SPACE, "index-memory-bytes", fill);
+                return view.count("users", KeyRange.all());
+              });
+
+      assertThat(count).isOne();
+    }
   }
 
   @ParameterizedTest
