@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A starting node becomes ready once its groups {@linkplain Redundancy#startObstacles can count
  * on it}, so that stopping the next node leaves no group without its majority. It then stays ready
- * as long as any replica has a leader and is not stalled: one group that loses its majority must
- * not take the node's other groups out of service.
+ * as long as any Raft replica has a leader and is not stalled: one group that loses its majority
+ * must not take the node's other groups out of service.
  */
 final class ClusterReadiness {
   /**
@@ -82,11 +82,15 @@ final class ClusterReadiness {
     return hasBeenReady ? List.of() : cluster.redundancy().startObstacles(cluster.node());
   }
 
-  /** A node without replicas only forwards, and so depends on all groups alike. */
+  /**
+   * Eventual shards do not count, because even a node that is cut off coordinates its own. A node
+   * without Raft replicas only forwards, and so depends on all groups alike.
+   */
   private boolean servesAnyGroup(CatalogState catalog, CatalogState.Node self) {
     List<ShardMap.Shard> all =
         cluster.shardMap().pools().values().stream()
             .flatMap(pool -> pool.shards().stream())
+            .filter(shard -> !catalog.isEventual(shard.group()))
             .toList();
     List<ShardMap.Shard> own =
         all.stream().filter(shard -> catalog.member(shard.group(), self.id()) != null).toList();

@@ -231,4 +231,19 @@ class EventualAbsenceTest {
       assertThat(through(cluster, "n1").get(SOLE)).isPresent();
     }
   }
+
+  @Test
+  void runningNodeIsUnreadyWithoutItsMajorityAlthoughItServesItsEventualPool() {
+    try (VirtualCluster cluster = start(3)) {
+      cluster.until("n1 to be ready", cluster.node("n1")::isReady);
+
+      cluster.cut("n1");
+      cluster.run(Duration.ofSeconds(5));
+
+      assertThat(cluster.node("n1").isReady()).isFalse();
+      through(cluster, "n1").put(SOLE, SOLE);
+      cluster.heal();
+      cluster.until("n1 to be ready again", cluster.node("n1")::isReady);
+    }
+  }
 }
