@@ -70,20 +70,34 @@ public final class EventualRing implements PeerDirectory {
 
   /** Returns the name of a group's coordinator, or null if no replica is reachable. */
   public @Nullable String primary(long group) {
-    String first = null;
-    String damaged = null;
+    String best = null;
+    int bestRank = Integer.MAX_VALUE;
     for (String id : members(group)) {
-      if (isLive(id)) {
-        if (!isBehind(id, group) && !(id.equals(self()) && view.state().isInMaintenance(node()))) {
-          return Members.name(id);
-        } else if (health(id, group) == ReplicaHealth.DAMAGED) {
-          damaged = damaged == null ? Members.name(id) : damaged;
-        } else {
-          first = first == null ? Members.name(id) : first;
-        }
+      ReplicaHealth health = health(id, group);
+      if (health == null) {
+        continue;
+      }
+      if (!isBehind(id, group) && !(id.equals(self()) && view.state().isInMaintenance(node()))) {
+        return Members.name(id);
+      } else if (rank(health) < bestRank) {
+        best = Members.name(id);
+        bestRank = rank(health);
       }
     }
-    return first == null ? damaged : first;
+    return best;
+  }
+
+  /**
+   * Orders the replicas for a shard without a fit coordinator, the lowest first. A full replica
+   * lacks only the writes since it ran full, whereas one that is catching up may be empty.
+   */
+  private static int rank(ReplicaHealth health) {
+    return switch (health) {
+      case HEALTHY -> 0; // its node is stopping or in maintenance
+      case FULL -> 1;
+      case CATCHING_UP, STALLED -> 2;
+      case DAMAGED -> 3;
+    };
   }
 
   private Collection<String> members(long group) {

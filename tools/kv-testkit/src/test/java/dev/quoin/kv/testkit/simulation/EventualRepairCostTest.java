@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,6 +111,31 @@ class EventualRepairCostTest {
       cluster.kill("n2");
       cluster.run(Duration.ofSeconds(2));
       assertThat(through(cluster, "n3").get(key, ReadOptions.of(Consistency.QUORUM))).isPresent();
+    }
+  }
+
+  @Test
+  void fullReplicasServeTheReadsWhileAnEmptiedOneCopiesFromThem() {
+    try (VirtualCluster cluster =
+        EventualDrill.start(SimulationOptions.defaults(), 1, Seeds.next("a simulated cluster"))) {
+      Keyspace keyspace = cluster.client().keyspace(POOL);
+      IntStream.range(0, 200).forEach(i -> keyspace.put(utf8("key-" + i), LARGE));
+      cluster.run(Duration.ofSeconds(3));
+      String emptied = Objects.requireNonNull(node(cluster, "n1").shard(group(cluster)).leader());
+      cluster.nodes().stream()
+          .filter(name -> !name.equals(emptied))
+          .forEach(name -> cluster.node(name).resizeDisk(55L << 20));
+      cluster.kill(emptied);
+      cluster.node(emptied).replaceDisk();
+      cluster.run(Duration.ofSeconds(1));
+
+      cluster.restart(emptied);
+
+      Keyspace throughEmptied = through(cluster, emptied);
+      for (int i = 0; i < 300; i++) {
+        assertThat(throughEmptied.count(KeyRange.all())).isEqualTo(200);
+        cluster.run(Duration.ofMillis(5));
+      }
     }
   }
 
