@@ -263,8 +263,9 @@ public final class EventualCalls implements Interceptor {
     }
 
     /**
-     * Returns whether one shard may have stored a range tombstone while another failed. The node
-     * then counts no entry and allows a retry, but the tombstone deletes entries of other replicas.
+     * Returns whether one shard may have stored a range tombstone while another failed. A node of
+     * an earlier release then counts no entry and allows a retry, but the tombstone deletes entries
+     * of other replicas.
      */
     private boolean mayHaveDeleted(KvException failure) {
       return RequestType.of(request) == RequestType.DELETE_RANGE

@@ -81,7 +81,7 @@ public final class ClusterRequests implements RequestService {
         new CatalogOperations(
             cluster, new SafetyChecks(cluster, clock, scheduler), keyspaces.valueLimitBytes());
     this.sessions = new SessionRegistration(shards, scheduler);
-    this.rangeDeletions = new RangeDeletions(shards);
+    this.rangeDeletions = new RangeDeletions(shards, clock, scheduler);
     this.transactions = new TransactionCoordinator(cluster, clock);
     this.barrier = new CatalogBarrier(cluster);
     this.unknown = new UnknownKeyspaces(cluster, catalog, barrier, keyspaces.maxCount());

@@ -17,12 +17,16 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.routing.ShardMap.Shard;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A session may be open on only some of the shards. The count of a step that those had applied
  * would be lost with the session, so an empty step first checks it on all of them.
+ *
+ * <p>An eventual shard that counts no entry may still have stored a range tombstone, which deletes
+ * entries on its other replicas. Once one such shard has executed a step, the failure of another
+ * therefore leaves the step in doubt, and the client cannot repeat it.
  */
 final class RangeDeletions {
   /** The maximum number of entries that a shard deletes in one step, while other writes wait. */
@@ -42,7 +50,16 @@ final class RangeDeletions {
 
   private static final KeyRange NO_KEYS = new KeyRange(Bytes.utf8("-"), Bytes.utf8("-"));
 
+  /**
+   * How often, and after what pause, an eventual shard that has rejected its part is asked again.
+   */
+  private static final int MAX_RETRIES = 10;
+
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+
   private final Shards shards;
+  private final Clock clock;
+  private final Scheduler scheduler;
 
   private record Step(long session, long sequence, String keyspace) {}
 
@@ -52,8 +69,10 @@ final class RangeDeletions {
    */
   private final AtomicReference<@Nullable Step> expected = new AtomicReference<>();
 
-  RangeDeletions(Shards shards) {
+  RangeDeletions(Shards shards, Clock clock, Scheduler scheduler) {
     this.shards = shards;
+    this.clock = clock;
+    this.scheduler = scheduler;
   }
 
   CompletableFuture<Answer> step(RoutingContext routing, Request.DeleteRange delete) {
@@ -67,6 +86,16 @@ final class RangeDeletions {
             shards.has(Feature.BOUNDED_DELETIONS));
     if (targets.size() == 1) {
       return shards.writeOne(routing, targets.get(0), delete, command);
+    }
+    // A client that stamps its writes knows the other nodes. If this one is cut off from a shard,
+    // it begins nothing, so that the client may try them.
+    if (shards.isEventual(keyspace.pool())
+        && routing.context().stamp() != RequestContext.NO_STAMP) {
+      for (Shard target : targets) {
+        if (!shards.hasLeader(target)) {
+          return Failure.unavailable("group " + target.group() + " has no reachable replica");
+        }
+      }
     }
     return checkSession(routing, targets, delete)
         .thenCompose(open -> writeAll(routing, targets, delete, command))
@@ -104,9 +133,16 @@ final class RangeDeletions {
       RoutingContext routing, List<Shard> targets, Request.DeleteRange delete, Command command) {
     Cutovers cutovers = shards.cutovers();
     KeyspaceRoute keyspace = routing.keyspace(delete.keyspace());
+    if (shards.isEventual(keyspace.pool())) {
+      return sum(
+          targets,
+          true,
+          shard ->
+              retried(routing, MAX_RETRIES, () -> shards.write(routing, shard, delete, command)));
+    }
     return sum(
         targets,
-        shards.isEventual(keyspace.pool()),
+        false,
         shard ->
             cutovers.across(
                 routing,
@@ -118,6 +154,24 @@ final class RangeDeletions {
                             cutovers.successors(now.map(), keyspace, shard),
                             delete,
                             command)));
+  }
+
+  private CompletableFuture<Answer> retried(
+      RoutingContext routing, int retries, Supplier<CompletableFuture<Answer>> attempt) {
+    return attempt
+        .get()
+        .exceptionallyCompose(
+            failure -> {
+              KvException why = Failure.of(failure);
+              boolean mayPass = why.outcome() == Outcome.NOT_APPLIED && why.code().isRetryable();
+              boolean hasTime = routing.deadlineNanos() - clock.nanos() > 2 * RETRY_PAUSE.toNanos();
+              if (retries == 0 || !mayPass || !hasTime) {
+                return CompletableFuture.failedFuture(why);
+              }
+              CompletableFuture<Boolean> paused = new CompletableFuture<>();
+              var unused = scheduler.schedule(() -> paused.complete(true), RETRY_PAUSE);
+              return paused.thenCompose(over -> retried(routing, retries - 1, attempt));
+            });
   }
 
   private static CompletableFuture<Answer> sum(
@@ -153,6 +207,9 @@ final class RangeDeletions {
       // an earlier copy of this step, whose count would be lost.
       more = true;
     } else if (failure != null) {
+      if (isEventual && !answers.isEmpty()) {
+        outcome = Outcomes.combine(outcome, Outcome.IN_DOUBT);
+      }
       throw Outcomes.after(count > 0 ? Outcome.PARTIAL : outcome, failure);
     }
     return new Answer(new Response.Removed(count, more), AnswerCollector.seen(answers));

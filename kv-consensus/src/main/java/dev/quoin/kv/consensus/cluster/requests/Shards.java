@@ -151,6 +151,11 @@ final class Shards {
     return null;
   }
 
+  /** Returns whether this node knows the leader of a shard, or reaches a coordinator of it. */
+  boolean hasLeader(ShardMap.Shard location) {
+    return cluster.shard(location.group()).leader() != null;
+  }
+
   boolean exists(long group) {
     return cluster.catalog().groups().containsKey(group);
   }

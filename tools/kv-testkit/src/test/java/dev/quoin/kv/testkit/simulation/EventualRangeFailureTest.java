@@ -10,6 +10,8 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -35,9 +37,17 @@ class EventualRangeFailureTest {
         .count();
   }
 
+  private String nodeWithOneShard() {
+    return cluster.nodes().stream().filter(name -> shardsOn(name) == 1).findFirst().orElseThrow();
+  }
+
+  private Response deleteWithoutAClient(String node) {
+    Request delete = new Request.DeleteRange(POOL, KeyRange.all());
+    return cluster.await(cluster.node(node).call(delete, Duration.ofSeconds(5), same -> same));
+  }
+
   private Keyspace throughIsolatedNode() {
-    String node =
-        cluster.nodes().stream().filter(name -> shardsOn(name) == 1).findFirst().orElseThrow();
+    String node = nodeWithOneShard();
     Keyspace keyspace = EventualDrill.through(cluster, node);
     keyspace.delete(utf8("none"));
     cluster.cut(node);
@@ -70,5 +80,38 @@ class EventualRangeFailureTest {
     cluster.after(500, cluster::heal);
 
     assertThat(isolated.deleteRange(KeyRange.all())).isEqualTo(KEYS);
+  }
+
+  @Test
+  void nodeItselfReportsTheFailureAsInDoubt() {
+    String node = nodeWithOneShard();
+    throughIsolatedNode();
+
+    KvException failure = catchThrowableOfType(KvException.class, () -> deleteWithoutAClient(node));
+
+    assertThat(failure.code()).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(failure.outcome()).isEqualTo(Outcome.IN_DOUBT);
+  }
+
+  @Test
+  void nodeAsksAShardAgainThatRejectsItsPartForAMoment() {
+    String node = nodeWithOneShard();
+    throughIsolatedNode();
+    cluster.after(100, cluster::heal);
+
+    assertThat(deleteWithoutAClient(node)).isEqualTo(new Response.Removed(0, false));
+  }
+
+  @Test
+  void clientGoesOnToANodeThatReachesAllShards() {
+    fill();
+    throughIsolatedNode();
+
+    long deleted = 0;
+    for (int i = 0; i < 2 * cluster.nodes().size(); i++) {
+      deleted += cluster.client().keyspace(POOL).deleteRange(KeyRange.all());
+    }
+
+    assertThat(deleted).isEqualTo(KEYS);
   }
 }
