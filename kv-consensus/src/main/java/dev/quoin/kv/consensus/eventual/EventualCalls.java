@@ -317,10 +317,7 @@ public final class EventualCalls {
       throw KvException.notApplied(
           ErrorCode.DAMAGED, "the replica of group " + replica.group() + " is damaged", damage);
     } else if (sums == null) {
-      repair.startComputingDigest(replica);
-      throw KvException.notApplied(
-          ErrorCode.UNAVAILABLE,
-          "the digest of group " + replica.group() + " is still being computed");
+      throw Repair.lacksDigest(replica);
     }
     boolean needsNothing = total == ContentDigest.total(sums) || revision == peer.knownRevision();
     BinaryWriter out = new BinaryWriter().octet(FORMAT);

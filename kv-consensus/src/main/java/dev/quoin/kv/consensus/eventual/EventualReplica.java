@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +104,7 @@ public final class EventualReplica implements AutoCloseable {
       GroupSpec spec,
       GroupParts parts,
       Stamps stamps,
+      Executor scans,
       ReplicaDirectory files,
       StorageEngine engine) {
     this.spec = spec;
@@ -123,19 +125,21 @@ public final class EventualReplica implements AutoCloseable {
     this.synced = log.state().snapshot().index();
     this.lastReplayed = log.lastIndex();
     this.isRefilling = !files.predecessors().isEmpty();
-    this.upkeep = new Upkeep(this, store, parts, stamps);
+    this.upkeep = new Upkeep(this, store, parts, stamps, scans);
   }
 
   /**
    * Opens or creates the replica and replays its log. Blocks.
    *
+   * @param scans runs the background work that reads whole tables
    * @throws KvException if the engine cannot be opened, or DAMAGED if it has lost durable writes
    */
-  public static EventualReplica open(GroupSpec spec, GroupParts parts, Stamps stamps) {
+  public static EventualReplica open(
+      GroupSpec spec, GroupParts parts, Stamps stamps, Executor scans) {
     ReplicaDirectory files = parts.openDirectory(spec.number());
     StorageEngine engine = parts.opener().open(files.engine());
     try {
-      EventualReplica replica = new EventualReplica(spec, parts, stamps, files, engine);
+      EventualReplica replica = new EventualReplica(spec, parts, stamps, scans, files, engine);
       replica.start();
       return replica;
     } catch (RuntimeException | Error e) {
@@ -181,7 +185,7 @@ public final class EventualReplica implements AutoCloseable {
           .map(cell -> ValueHeader.trusted(cell.stored()))
           .filter(header -> stamps.mayBeOwnFast(header) && header.index() >= recent)
           .forEach(header -> unshared.addLost(header.index()));
-      store.merge(cells);
+      store.merge(cells.stream().filter(cell -> !dropped.test(cell.keyspace())).toList());
     }
   }
 

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -58,6 +59,7 @@ public final class Rebuild {
   /**
    * The dependencies that all rebuilds share.
    *
+   * @param scans runs the background work of replicas that reads whole tables
    * @param isClosed set when the node stops
    */
   public record Context(
@@ -65,6 +67,7 @@ public final class Rebuild {
       EventualCalls calls,
       PeerDirectory others,
       Stamps stamps,
+      Executor scans,
       Repair repair,
       Salvager salvager,
       Host host,
@@ -113,7 +116,9 @@ public final class Rebuild {
   /** Opens the replica and adds it to the host. Returns false if it is too damaged. Blocks. */
   public boolean open() {
     try {
-      context.host().add(EventualReplica.open(spec, context.parts(), context.stamps()));
+      context
+          .host()
+          .add(EventualReplica.open(spec, context.parts(), context.stamps(), context.scans()));
       return true;
     } catch (KvException e) {
       if (!TableReader.isUnreadable(e)) {

@@ -89,49 +89,24 @@ public final class Repair {
       return reader.apply(replica.store().pages());
     } catch (KvException e) {
       replica.record(e);
-      if (e.code() == ErrorCode.HISTORY_GONE) {
-        replica
-            .rebuildDigest(); // the engine has ended the snapshot that the digest was waiting for
-      }
       throw e;
     }
   }
 
+  /** Returns a replica's digest. Throws its damage or UNAVAILABLE if the digest is incomplete. */
   static long[] sums(EventualReplica replica) {
-    return read(
-        replica,
-        pages -> {
-          long[] sums = pages.sums();
-          while (sums == null) {
-            KvException damage = replica.damage();
-            if (damage != null) {
-              // Another attempt would count the readable cells twice.
-              throw damage;
-            }
-            pages.computeDigest();
-            sums = pages.sums();
-          }
-          return sums;
-        });
+    long[] sums = replica.store().pages().sums();
+    if (sums != null) {
+      return sums;
+    }
+    KvException damage = replica.damage();
+    throw damage != null ? damage : lacksDigest(replica);
   }
 
-  /** Starts computing a replica's digest in the background, unless that is in progress. */
-  void startComputingDigest(EventualReplica replica) {
-    RepairState state = state(replica.group());
-    if (!state.isComputingDigest) {
-      state.isComputingDigest = true;
-      context
-          .diskExecutor()
-          .execute(
-              () -> {
-                try {
-                  sums(replica);
-                } catch (KvException e) {
-                  // The replica is closing, has recorded its damage, or begins its digest again.
-                }
-                state.isComputingDigest = false;
-              });
-    }
+  static KvException lacksDigest(EventualReplica replica) {
+    return KvException.notApplied(
+        ErrorCode.UNAVAILABLE,
+        "the digest of group " + replica.group() + " is still being computed");
   }
 
   /** Discards the state of a removed replica. */
@@ -283,10 +258,6 @@ public final class Repair {
                   .min()
                   .orElse(stamps.now()),
               () -> others.mayAwaitHandoff(replica.group()));
-      // Without a live peer, no comparison computes it.
-      if (replica.store().takeNeedsDigest()) {
-        startComputingDigest(replica);
-      }
     }
   }
 
@@ -322,6 +293,7 @@ public final class Repair {
         && isUseful
         && !state.isBusy
         && !replica.isParked()
+        && (replica.store().pages().hasDigest() || replica.damage() != null)
         && now - peer.restsUntilNanos >= 0
         && now - peer.nextNanos >= 0
         && busy.size() < MAX_SESSIONS) {

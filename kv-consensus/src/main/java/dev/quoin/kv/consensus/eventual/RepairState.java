@@ -79,7 +79,6 @@ final class RepairState {
   volatile long behindNanos;
 
   volatile boolean isBusy;
-  volatile boolean isComputingDigest;
   final AtomicLong entries = new AtomicLong();
   final AtomicLong bytes = new AtomicLong();
 

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.eventual;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.group.GroupParts;
@@ -7,9 +8,14 @@ import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.core.state.LastWriteWinsStore;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
 
-/** The periodic work of an {@link EventualReplica}, which runs between its merges. */
+/**
+ * The periodic work of an {@link EventualReplica}. Most of it runs in short steps between the
+ * merges, on the threads that all shards share. Computing the digest and dropping a keyspace read
+ * whole tables, so they run in the background as one <em>scan</em>, while the merges continue.
+ */
 final class Upkeep {
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
   private static final Duration INTERVAL = Duration.ofMillis(200);
@@ -21,20 +27,30 @@ final class Upkeep {
   private final LastWriteWinsStore store;
   private final GroupParts parts;
   private final Stamps stamps;
+  private final Executor scans;
   private long sweptNanos;
+  private long scanCheckedNanos;
   private long syncedNanos;
   private long markedPurged;
   private long markedShared;
   private volatile boolean isSyncing;
+  private volatile boolean isScanning;
   private volatile long maintainedNanos;
 
-  Upkeep(EventualReplica replica, LastWriteWinsStore store, GroupParts parts, Stamps stamps) {
+  Upkeep(
+      EventualReplica replica,
+      LastWriteWinsStore store,
+      GroupParts parts,
+      Stamps stamps,
+      Executor scans) {
     this.replica = replica;
     this.store = store;
     this.parts = parts;
     this.stamps = stamps;
+    this.scans = scans;
     this.horizon = new PurgeHorizon(stamps);
     this.syncedNanos = parts.platform().clock().nanos();
+    this.scanCheckedNanos = syncedNanos - INTERVAL.toNanos();
     this.markedPurged = store.purgedUntil();
     this.markedShared = store.sharedUntil();
   }
@@ -50,14 +66,14 @@ final class Upkeep {
   boolean run(long index, IntPredicate dropped, boolean lacksRoom) {
     long now = parts.platform().clock().nanos();
     maintainedNanos = now;
-    if (isDigestSuspect) {
-      isDigestSuspect = false;
-      store.rebuildDigest();
+    if (!isScanning && now - scanCheckedNanos >= INTERVAL.toNanos()) {
+      scanCheckedNanos = now;
+      scanIfNeeded(dropped);
     }
     boolean hasMore = false;
     if (now - sweptNanos >= SWEEP_INTERVAL.toNanos() || store.needsSweep()) {
       sweptNanos = now;
-      hasMore = sweep(dropped, lacksRoom);
+      hasMore = sweep(lacksRoom);
       sweptNanos -= hasMore ? SWEEP_INTERVAL.toNanos() : 0;
     }
     boolean isDue = now - syncedNanos >= parts.replica().syncInterval().toNanos();
@@ -77,10 +93,42 @@ final class Upkeep {
     return hasMore;
   }
 
-  /** Returns whether more work is due. Damage ends the sweep, but need not keep writes out. */
-  private boolean sweep(IntPredicate dropped, boolean lacksRoom) {
+  private void scanIfNeeded(IntPredicate dropped) {
+    if (isDigestSuspect) {
+      isDigestSuspect = false;
+      store.rebuildDigest();
+    }
+    store.beginDrops(dropped);
+    if (store.hasUnfinishedDrops() || (!store.pages().hasDigest() && replica.damage() == null)) {
+      isScanning = true;
+      scans.execute(this::scan);
+    }
+  }
+
+  private void scan() {
     try {
-      store.drop(dropped);
+      store.finishDrops();
+      if (replica.damage() == null) {
+        store.pages().computeDigest();
+      }
+    } catch (KvException e) {
+      // An engine that is short of memory ends its old snapshots and cursors.
+      if (e.code() == ErrorCode.HISTORY_GONE
+          || (e.outcome() == Outcome.NOT_APPLIED && replica.record(e))) {
+        // A new digest omits the dropped keyspaces, so the next attempt need not read them.
+        isDigestSuspect = true;
+      } else {
+        replica.onFailure(e, false);
+      }
+    } catch (RuntimeException | Error e) {
+      replica.fail(e);
+    }
+    isScanning = false;
+  }
+
+  /** Returns whether more work is due. Damage ends the sweep, but need not keep writes out. */
+  private boolean sweep(boolean lacksRoom) {
+    try {
       boolean hasMore = store.sweep(stamps.wall());
       Fullness own = parts.admission().own();
       boolean isNearlyFull = replica.isFull() || (own != null && !own.allows(Priority.BACKGROUND));

@@ -76,6 +76,14 @@ public final class ContentDigest {
     }
   }
 
+  /** Adds another digest, or subtracts it if {@code sign} is -1. */
+  synchronized void add(ContentDigest other, int sign) {
+    long[] others = other.sums();
+    for (int i = 0; i < BUCKETS; i++) {
+      sums[i] += sign * others[i];
+    }
+  }
+
   synchronized void clear() {
     Arrays.fill(sums, 0);
   }

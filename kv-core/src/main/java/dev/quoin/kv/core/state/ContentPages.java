@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,12 @@ public final class ContentPages implements AutoCloseable {
 
   private volatile boolean ready;
 
+  /** The keyspaces that are being dropped, which no page includes. */
+  private final Set<Integer> hidden = new ConcurrentSkipListSet<>();
+
+  /** The hidden keyspaces whose cells the digest still counts. */
+  private final Set<Integer> unsubtracted = new ConcurrentSkipListSet<>();
+
   ContentPages(StorageEngine engine, ContentDigest digest) {
     this.engine = engine;
     this.digest = digest;
@@ -95,8 +102,10 @@ public final class ContentPages implements AutoCloseable {
     this.ready = unread.isEmpty();
   }
 
-  /** Returns the numbers of the keyspaces that have a table. */
+  /** Returns the numbers of the keyspaces that have a table and are not hidden. */
   Set<Integer> keyspaces() {
+    // Read first, because a drop that ends meanwhile removes the table and then its number here.
+    Set<Integer> omitted = Set.copyOf(hidden);
     Set<Integer> numbers = new TreeSet<>();
     for (String table : engine.tableNames()) {
       if (StoreLayout.isKeyspace(table)) {
@@ -104,6 +113,7 @@ public final class ContentPages implements AutoCloseable {
       }
     }
     numbers.remove(ExpiryIndex.KEYSPACE);
+    numbers.removeAll(omitted);
     return numbers;
   }
 
@@ -116,17 +126,23 @@ public final class ContentPages implements AutoCloseable {
     if (ready || content == null) {
       return;
     }
-    for (int keyspace : unread) {
+    digest.add(digestOf(content, unread), 1);
+    close();
+    ready = true;
+  }
+
+  private ContentDigest digestOf(StorageReader reader, Set<Integer> keyspaces) {
+    ContentDigest part = new ContentDigest();
+    for (int keyspace : keyspaces) {
       scan(
-          content,
+          reader,
           new Position(keyspace, Bytes.EMPTY),
           cell -> {
-            digest.add(hash(cell), LastWriteWinsStore.weight(cell));
+            part.add(hash(cell), LastWriteWinsStore.weight(cell));
             return true;
           });
     }
-    close();
-    ready = true;
+    return part;
   }
 
   private static long hash(Cell cell) {
@@ -138,6 +154,7 @@ public final class ContentPages implements AutoCloseable {
     close();
     ready = false;
     digest.clear();
+    unsubtracted.clear();
     unread.clear();
     unread.addAll(keyspaces());
     undigested = snapshot(engine);
@@ -149,23 +166,43 @@ public final class ContentPages implements AutoCloseable {
     return snapshot;
   }
 
-  /** Returns the digest's sums, or null until {@link #computeDigest} has finished. */
-  public long @Nullable [] sums() {
-    boolean wasReady = ready;
-    long[] sums = digest.sums();
-    return wasReady && ready ? sums : null;
+  /** Returns false until {@link #computeDigest} has finished, and during a drop. */
+  public boolean hasDigest() {
+    return unsubtracted.isEmpty() && ready;
   }
 
-  /** Subtracts a keyspace that is about to be dropped from the digest. */
-  void forget(int keyspace) {
-    computeDigest();
-    scan(
-        engine,
-        new Position(keyspace, Bytes.EMPTY),
-        cell -> {
-          digest.add(hash(cell), -LastWriteWinsStore.weight(cell));
-          return true;
-        });
+  /** Returns the digest's sums, or null unless {@link #hasDigest}. */
+  public long @Nullable [] sums() {
+    boolean wasComplete = hasDigest();
+    long[] sums = digest.sums();
+    return wasComplete && hasDigest() ? sums : null;
+  }
+
+  /** Leaves keyspaces out of all pages. Their cells must not change from now on. */
+  void hide(List<Integer> keyspaces) {
+    hidden.addAll(keyspaces);
+    unsubtracted.addAll(keyspaces);
+    if (!ready) {
+      restart();
+    }
+  }
+
+  /** Returns a live view of the hidden keyspaces. */
+  Set<Integer> hidden() {
+    return hidden;
+  }
+
+  /** Subtracts a hidden keyspace from the digest, unless that is done. Reads all its cells. */
+  void subtract(int keyspace) {
+    if (unsubtracted.contains(keyspace)) {
+      digest.add(digestOf(engine, Set.of(keyspace)), -1);
+      unsubtracted.remove(keyspace);
+    }
+  }
+
+  /** Forgets a hidden keyspace whose table is gone. */
+  void dropped(int keyspace) {
+    hidden.remove(keyspace);
   }
 
   /** Returns a page of the cells written at or after a hybrid time, and of all tombstones. */

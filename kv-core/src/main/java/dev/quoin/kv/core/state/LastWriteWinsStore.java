@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
@@ -39,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * have equal entries.
  *
  * <p>Calls of {@link #merge}, {@link #sweep}, {@link #sweepRanges}, {@link #purge}, {@link
- * #lateDeletions}, {@link #drop}, {@link #rebuildDigest} and {@link #mark} must be serialized.
- * Other methods are thread-safe. The caller closes the engine.
+ * #lateDeletions}, {@link #beginDrops}, {@link #rebuildDigest} and {@link #mark} must be
+ * serialized. Other methods are thread-safe. The caller closes the engine.
  */
 public final class LastWriteWinsStore {
   /** The size at which a batch is written; below the batch limit of every engine. */
@@ -56,7 +55,6 @@ public final class LastWriteWinsStore {
   private final Tables tables;
   private final ContentDigest digest = new ContentDigest();
   private final ContentPages pages;
-  private final AtomicBoolean needsDigest = new AtomicBoolean();
   private final RecentWrites recent = new RecentWrites();
 
   /** The digest changes of the current batch. */
@@ -299,7 +297,7 @@ public final class LastWriteWinsStore {
 
   /** Returns an entry, or null if it is absent or damaged. Its repair indexes it again. */
   private @Nullable StoredEntry intact(int keyspace, Bytes key) {
-    Bytes stored = tables.has(keyspace) ? storedOrEmpty(tables.of(keyspace), key) : null;
+    Bytes stored = isLive(keyspace) ? storedOrEmpty(tables.of(keyspace), key) : null;
     return stored == null || new Cell(keyspace, key, stored).intactHeader() == null
         ? null
         : StoredEntry.decode(StoreLayout.table(keyspace), key, stored);
@@ -483,7 +481,7 @@ public final class LastWriteWinsStore {
       for (Entry due : all) {
         batch.delete(records, due.key());
         ExpiryIndex.Place place = ExpiryIndex.place(due.key(), due.value());
-        if (visited.add(place) && tables.has(place.keyspace())) {
+        if (visited.add(place) && isLive(place.keyspace())) {
           expire(place, now, batch);
         }
       }
@@ -582,27 +580,39 @@ public final class LastWriteWinsStore {
     changed();
   }
 
-  /** Returns whether a {@link #drop} has had to wait for the digest since the last call. */
-  public boolean takeNeedsDigest() {
-    return needsDigest.getAndSet(false);
+  /**
+   * Hides the matching keyspaces from sweeps and repairs, so that {@link #finishDrops} can remove
+   * them while merges continue. The caller must merge no more cells of them.
+   */
+  public void beginDrops(IntPredicate isDropped) {
+    List<Integer> dropped = pages.keyspaces().stream().filter(isDropped::test).toList();
+    if (!dropped.isEmpty()) {
+      pages.hide(dropped);
+      recent.clear();
+      changed();
+    }
   }
 
-  /** Drops the matching keyspaces with all their entries. */
-  public void drop(IntPredicate isDropped) {
-    for (int keyspace : pages.keyspaces()) {
-      // A keyspace can be subtracted only from a complete digest; otherwise a later call drops it.
-      if (isDropped.test(keyspace)) {
-        if (pages.sums() == null) {
-          needsDigest.set(true);
-          return;
-        }
-        pages.forget(keyspace);
-        recent.clear();
-        engine.dropTable(tables.of(keyspace));
-        tables.forget(keyspace);
-        changed();
-      }
+  /** Returns whether {@link #finishDrops} has work. */
+  public boolean hasUnfinishedDrops() {
+    return !pages.hidden().isEmpty();
+  }
+
+  /**
+   * Deletes the hidden keyspaces with all their entries. Blocks while it reads them. It may run
+   * beside any method but itself, {@link #beginDrops} and {@link #rebuildDigest}.
+   */
+  public void finishDrops() {
+    for (int keyspace : pages.hidden()) {
+      pages.subtract(keyspace);
+      engine.dropTable(tables.of(keyspace));
+      tables.forget(keyspace);
+      pages.dropped(keyspace);
     }
+  }
+
+  private boolean isLive(int keyspace) {
+    return !pages.hidden().contains(keyspace) && tables.has(keyspace);
   }
 
   /**

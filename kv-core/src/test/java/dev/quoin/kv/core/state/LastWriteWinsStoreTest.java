@@ -31,6 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LastWriteWinsStoreTest {
   private static final int KEYSPACE = 3;
@@ -123,7 +125,8 @@ class LastWriteWinsStoreTest {
             removal("deleted", SECOND),
             Cell.put(9, utf8("later"), expiring, utf8("v")),
             Cell.put(9, utf8("due"), at(SECOND, 1_500), utf8("v"))));
-    one.drop(keyspace -> keyspace == 9);
+    one.beginDrops(keyspace -> keyspace == 9);
+    one.finishDrops();
 
     assertThat(one.sweep(2 * SECOND)).isFalse();
     assertThat(KeyspaceStateMachineTest.content(engines.get(0)))
@@ -280,9 +283,32 @@ class LastWriteWinsStoreTest {
   @Test
   void droppingAKeyspaceRemovesItsEntriesAndResetsTheDigest() {
     one.merge(List.of(put("a", 1, "x")));
-    one.drop(keyspace -> keyspace == KEYSPACE);
+    one.beginDrops(keyspace -> keyspace == KEYSPACE);
+    one.finishDrops();
     assertThat(entries(one)).isEmpty();
     assertThat(one.pages().sums()).isEqualTo(other.pages().sums());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void mergesAndSweepsDuringADropLeaveTheDigestRight(boolean wasDigestIncomplete) {
+    one.merge(List.of(Cell.put(9, utf8("due"), at(SECOND, 1_500), utf8("v")), put("a", 1, "x")));
+    if (wasDigestIncomplete) {
+      one.rebuildDigest();
+    }
+
+    one.beginDrops(keyspace -> keyspace == 9);
+    one.merge(List.of(put("b", 2, "y")));
+    one.sweep(2 * SECOND);
+    assertThat(one.pages().sums()).isNull();
+    assertThat(one.find(9, utf8("due")).isTombstone()).isFalse();
+    assertThat(one.pages().since(0, ContentPages.BEGIN, 1 << 20).cells()).hasSize(2);
+    one.finishDrops();
+    one.pages().computeDigest();
+
+    other.merge(List.of(put("a", 1, "x"), put("b", 2, "y")));
+    assertThat(one.pages().sums()).isEqualTo(other.pages().sums());
+    assertThat(engines.get(0).tableNames()).doesNotContain("d9");
   }
 
   @Test

@@ -52,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicas of eventual shards on this node, and the services they share. Thread-safe. */
 public final class EventualGroups {
+  /** A drop concerns all shards of a pool at once, which must leave CPU time for requests. */
+  private static final int SCANNING_THREADS = 2;
+
   private final GroupParts parts;
   private final EventualRing ring;
   private final Stamps stamps;
@@ -106,7 +109,15 @@ public final class EventualGroups {
 
     this.rebuilding =
         new Rebuild.Context(
-            parts, calls, ring, stamps, repair, salvager, new Host(), new AtomicBoolean());
+            parts,
+            calls,
+            ring,
+            stamps,
+            new BoundedExecutor(threads, SCANNING_THREADS),
+            repair,
+            salvager,
+            new Host(),
+            new AtomicBoolean());
     ring.setLocalHealth(this::health);
   }
 
