@@ -196,7 +196,18 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   }
 
   private @Nullable KvException admit(Submission submission) {
-    return parts.admission().admit(spec.number(), monitor.followers(), keys, submission.command());
+    KvException rejection =
+        parts.admission().admit(spec.number(), monitor.followers(), keys, submission.command());
+    return (rejection != null || replica.isStalledOnDisk()) && monitor.isHandingOverForSpace()
+        ? handingOver()
+        : rejection;
+  }
+
+  private KvException handingOver() {
+    return KvException.notApplied(
+        ErrorCode.UNAVAILABLE,
+        "group %s: this node's disk is full, so another replica takes over; retry shortly"
+            .formatted(spec.number()));
   }
 
   /** Returns whether a full disk keeps this replica from applying committed entries. */
@@ -231,7 +242,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
       return;
     }
     if (!parts.diskSpace().reserve(bytes)) {
-      pending.rejected(noRoom());
+      pending.rejected(monitor.isHandingOverForSpace() ? handingOver() : noRoom());
       return;
     }
     TracedEntry traced = TracedEntry.of(payload, pending);

@@ -3,11 +3,13 @@ package dev.quoin.kv.consensus.group;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.replica.Replica;
+import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Judges the health of one replica by its progress, and acts on it: while the replica is sick or
@@ -128,6 +130,23 @@ public final class HealthMonitor {
       }
     }
     return voters;
+  }
+
+  /**
+   * Returns whether this node's disk has run out while a healthy majority has room. One of those
+   * replicas is about to lead, so a write should be retried instead of failing with NO_SPACE.
+   */
+  boolean isHandingOverForSpace() {
+    if (!replica.isStalledOnDisk() && !parts.diskSpace().use().isExhausted()) {
+      return false;
+    }
+    Map<String, Fullness> reports = parts.admission().reports();
+    long withRoom =
+        peers(ReplicaHealth.HEALTHY).stream()
+            .map(reports::get)
+            .filter(report -> report != null && !report.disk().isFull())
+            .count();
+    return withRoom > member.voters().size() / 2;
   }
 
   private boolean limitsWrites(String node) {

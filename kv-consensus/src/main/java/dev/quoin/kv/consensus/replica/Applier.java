@@ -26,6 +26,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -81,9 +82,13 @@ final class Applier {
   private final EntryTraces traces;
   private final SealTimes seals;
   private final IntSupplier pendingCommands;
+  private final BooleanSupplier leads;
 
   /** The tasks that need the engine to themselves. They run between two batches. */
   private final Queue<Runnable> exclusive = new ConcurrentLinkedQueue<>();
+
+  /** Whether the current turn has a worker to itself. Set before each turn. */
+  private boolean hasOwnWorker;
 
   /** Held while the engine is being synced or replaced. */
   private final Object engineLock = new Object();
@@ -111,6 +116,7 @@ final class Applier {
    * @param history receives the applied changes
    * @param hybridClock is advanced to the timestamps of applied entries
    * @param pendingCommands returns the number of local commands that have no result yet
+   * @param leads returns whether this replica is the leader
    * @param onFailure runs once if applying fails
    */
   Applier(
@@ -121,6 +127,7 @@ final class Applier {
       HybridLogicalClock hybridClock,
       EntryTraces traces,
       IntSupplier pendingCommands,
+      BooleanSupplier leads,
       Consumer<Throwable> onFailure) {
     this.machine = machine;
     this.log = parts.log();
@@ -135,11 +142,12 @@ final class Applier {
     this.executions = listener.newExecutionListener();
     this.traces = traces;
     this.pendingCommands = pendingCommands;
+    this.leads = leads;
     this.onFailure = onFailure;
     this.applied = machine.appliedIndex();
     this.queue =
         new ApplyQueue(applied, () -> Math.min(options.queuedBytes(), memory.queuedBytes()));
-    this.turns = new SerialTask(parts.applyExecutor(), this::turn);
+    this.turns = new SerialTask(turn -> dispatch(turn, parts), this::turn);
     this.syncs = new SerialTask(parts.platform().scheduler()::execute, this::syncTurn);
     this.syncedAtNanos = clock.nanos();
     this.readAtNanos = syncedAtNanos - MAX_POSTPONED_NANOS;
@@ -328,14 +336,31 @@ final class Applier {
     }
   }
 
+  /**
+   * Starts a turn. Replacing an engine takes time in proportion to its data, so a turn with {@link
+   * #exclusive} tasks stays off the few threads that apply the entries of all shards.
+   */
+  private void dispatch(Runnable turn, ReplicaParts parts) {
+    hasOwnWorker = !exclusive.isEmpty();
+    if (hasOwnWorker) {
+      parts.platform().scheduler().execute(turn);
+    } else {
+      parts.applyExecutor().execute(turn);
+    }
+  }
+
   private void turn() {
     if (stopped) {
       return;
     }
     try {
-      for (Runnable task = exclusive.poll(); task != null; task = exclusive.poll()) {
+      while (!exclusive.isEmpty()) {
+        if (!hasOwnWorker) {
+          turns.run(); // the task arrived after this turn was dispatched
+          return;
+        }
         writePostponed();
-        task.run();
+        exclusive.remove().run();
       }
       serveFreezes();
       KeyspaceStateMachine target = machine;
@@ -345,6 +370,13 @@ final class Applier {
       serveFreezes();
       if (damage.pausesApplying()) {
         failQueued(damage.tryElsewhere());
+      } else if (isStalled() && !leads.getAsBoolean() && damage.hasHealthyPeer()) {
+        // The disk may stay full for long, and a retry gets its result from the new leader.
+        KvException why =
+            KvException.notApplied(
+                ErrorCode.UNAVAILABLE, "the write was committed, but this node's disk is full");
+        stalled.failCallers(why);
+        failQueued(why);
       }
     } catch (RuntimeException | Error e) {
       fail(e);

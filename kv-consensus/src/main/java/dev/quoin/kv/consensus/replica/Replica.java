@@ -84,7 +84,15 @@ public final class Replica implements AutoCloseable {
     this.traces = new EntryTraces(parts.platform().tracer());
     this.applier =
         new Applier(
-            machine, parts, waiters, history, hybridClock, traces, proposals::count, this::fail);
+            machine,
+            parts,
+            waiters,
+            history,
+            hybridClock,
+            traces,
+            proposals::count,
+            () -> leading,
+            this::fail);
     this.memory = parts.memory();
     memory.add(this);
   }

@@ -33,6 +33,17 @@ final class StalledEntries {
     untilNanos = nowNanos + PAUSE_NANOS;
   }
 
+  /** Fails the commands of all entries as IN_DOUBT, and keeps the entries. */
+  void failCallers(KvException why) {
+    List<Committed> entries = stalled;
+    stalled = entries.stream().map(it -> new Committed(it.index(), it.payload(), null)).toList();
+    for (Committed entry : entries) {
+      if (entry.local() != null) {
+        entry.local().inDoubt(why);
+      }
+    }
+  }
+
   boolean isDue(long nowNanos) {
     return nowNanos - untilNanos >= 0;
   }

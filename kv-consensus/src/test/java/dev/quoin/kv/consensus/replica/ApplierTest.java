@@ -276,6 +276,24 @@ class ApplierTest {
   }
 
   @Test
+  void engineIsReplacedOffTheThreadsThatShardsShareEvenIfATurnIsAlreadyQueued() {
+    commit(entry("a", "1"));
+    group.replica.tick();
+    List<Boolean> wasShared = new ArrayList<>();
+
+    var unused =
+        group.replica.replace(
+            8,
+            () -> {
+              wasShared.add(group.isOnSharedThread);
+              return KeyspaceStateMachine.open(engine, Durability.BUFFERED);
+            });
+    group.settle();
+
+    assertThat(wasShared).containsExactly(false);
+  }
+
+  @Test
   void replicaSkipsInstallingASnapshotWhoseIndexItHasAlreadyApplied() {
     commit(entry("a", "1"));
     group.settle();

@@ -39,6 +39,7 @@ final class TestGroup implements ReplicaListener {
   final List<Integer> batches = new ArrayList<>();
   final StorageEngine engine;
   final Replica replica;
+  boolean isOnSharedThread;
   int reads;
   int featureLevel = Feature.LATEST_LEVEL;
   long truncatedUpTo;
@@ -63,13 +64,22 @@ final class TestGroup implements ReplicaListener {
                 this::propose,
                 this::round,
                 loop::execute,
-                scheduler::execute,
+                this::executeOnSharedThread,
                 HistoryBudget.defaults(clock),
                 memory,
                 platform,
                 options,
                 this,
                 () -> featureLevel));
+  }
+
+  private void executeOnSharedThread(Runnable task) {
+    scheduler.execute(
+        () -> {
+          isOnSharedThread = true;
+          task.run();
+          isOnSharedThread = false;
+        });
   }
 
   static TestGroup of(StorageEngine engine, ReplicaOptions options) {

@@ -1,6 +1,8 @@
 package dev.quoin.kv.consensus.cluster.routing;
 
 import dev.quoin.kv.Consistency;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.Shard;
@@ -29,7 +31,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -386,36 +387,45 @@ public final class RoutedShard implements Shard {
     if (local != null && node == null) {
       CompletableFuture<ReadResult> read = local.read(query, consistency, seen, deadlineNanos);
       Damage damage = local.replica().damage();
-      return damage.hasHealthyPeer() && damage.cause() == null
-          ? read
-          : orElsewhere(
-              read,
-              other -> context.others.read(other, group, query, consistency, seen, deadlineNanos));
+      boolean mayFailHere =
+          !damage.hasHealthyPeer() || damage.cause() != null || query instanceof SnapshotQuery;
+      return mayFailHere ? orElsewhere(read, query, consistency, seen, deadlineNanos) : read;
     }
     if (node == null) {
       return unavailable();
     }
     long end = context.retries.attemptDeadline(waitedNanos, deadlineNanos);
+    CompletableFuture<ReadResult> read =
+        context.others.read(node, group, query, consistency, seen, end);
     return context.retries.abandonIf(
         isLinearizable && node.equals(leader())
             ? isRerouted(node)
             : () -> !replicas.get().contains(node),
         Outcome.NOT_APPLIED,
-        context.others.read(node, group, query, consistency, seen, end));
+        query instanceof SnapshotQuery ? orElsewhere(read, query, consistency, seen, end) : read);
   }
 
   /**
    * Repeats a read that fails on damage on each other replica in turn. Even if none of them is
-   * healthy, their damage is probably in other entries.
+   * healthy, their damage is probably in other entries. The same goes for a snapshot for which one
+   * node has no room.
    */
   private CompletableFuture<ReadResult> orElsewhere(
-      CompletableFuture<ReadResult> first, Function<String, CompletableFuture<ReadResult>> read) {
+      CompletableFuture<ReadResult> first,
+      Query query,
+      Consistency consistency,
+      long seen,
+      long deadlineNanos) {
     return first.exceptionallyCompose(
         failure -> {
           CompletableFuture<ReadResult> result = first;
-          for (String node :
-              TableReader.isUnreadable(Failure.of(failure)) ? replicas.get() : List.<String>of()) {
-            result = result.exceptionallyCompose(again -> read.apply(node));
+          KvException why = Failure.of(failure);
+          boolean isOfReplica = TableReader.isUnreadable(why) || why.code() == ErrorCode.NO_SPACE;
+          for (String node : isOfReplica ? replicas.get() : List.<String>of()) {
+            result =
+                result.exceptionallyCompose(
+                    again ->
+                        context.others.read(node, group, query, consistency, seen, deadlineNanos));
           }
           return result;
         });
