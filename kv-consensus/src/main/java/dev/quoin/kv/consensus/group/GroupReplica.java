@@ -361,13 +361,15 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   }
 
   /**
-   * Releases the entries that no transfer needs any more. If room is short, it releases all that
-   * only a transfer or a parked engine would need. Blocks.
+   * Releases the entries that no transfer needs any more. Blocks.
+   *
+   * @param unaffordable the last entry for which the log has no room, or 0. A transfer or a parked
+   *     engine that still needs it has to start from a later copy
    */
-  public void releaseLog(boolean isShortOfRoom) {
+  public void releaseLog(long unaffordable) {
     entries.expire();
-    if (isShortOfRoom) {
-      entries.releaseAll();
+    if (unaffordable > 0) {
+      entries.releaseUpTo(unaffordable);
       transfer.releaseUnappliedEntries();
     }
   }
@@ -436,6 +438,6 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   /** Closes a replica that will not open again, whose log records and files remain. */
   public void retire() {
     close(false);
-    entries.releaseAll();
+    entries.releaseUpTo(Long.MAX_VALUE);
   }
 }

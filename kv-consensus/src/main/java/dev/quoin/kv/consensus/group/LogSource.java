@@ -81,9 +81,9 @@ final class LogSource {
     }
   }
 
-  /** Ends all requests, because their entries take too much room. */
-  void releaseAll() {
-    release(hold -> true);
+  /** Ends the requests that need the entry at {@code index} or an earlier one. */
+  void releaseUpTo(long index) {
+    release(hold -> hold.from <= index);
   }
 
   private synchronized void release(Predicate<Hold> which) {

@@ -16,6 +16,12 @@ import java.util.List;
 /**
  * Keeps a node's shared log near its target size, and its number of entries within the heap. Not
  * thread-safe.
+ *
+ * <p>A replica that lacks released entries needs a snapshot, which costs much more than the
+ * entries. But it may lack them for any length of time, and its trouble must not fill this node's
+ * disk. So one rule covers every replica, whether it is slow, joining, copying, full, stalled or
+ * down: the node keeps the entries that it lacks until the log reaches its {@linkplain #limitBytes
+ * limit}, and then releases the old entries without waiting for any replica.
  */
 record LogMaintenance(
     SharedLog log,
@@ -27,8 +33,8 @@ record LogMaintenance(
     PeerHealth peers) {
   private static final Duration IDLE = Duration.ofMillis(500);
 
-  /** The log may grow to this multiple of its target size while a member is absent. */
-  private static final int GROWTH_FOR_ABSENT = 4;
+  /** The log may grow to this multiple of its target size for replicas that are behind. */
+  private static final int MAX_GROWTH = 4;
 
   /** Divides the target size on a nearly full disk, so that the log can cycle through two files. */
   private static final int SHRINK_IF_SCARCE = 8;
@@ -44,11 +50,21 @@ record LogMaintenance(
 
   /** Runs one step and returns the delay until the next. Blocks. */
   Duration step() {
-    log.setTargetBytes(diskSpace.isScarce() ? targetBytes / SHRINK_IF_SCARCE : targetBytes);
+    log.setTargetBytes(currentTargetBytes());
     List<GroupMember> members = groups.all().stream().map(GroupReplica::member).toList();
-    members.forEach(this::truncate);
+    boolean isAtLimit = log.bytes() > limitBytes();
+    boolean holdsTooMany = holdsTooManyEntries(members);
+    for (GroupReplica replica : groups.all()) {
+      GroupMember member = replica.member();
+      long surplus = log.releasableIndex(member.id());
+      // A leader knows which members are behind, and waits for them. A follower knows only which
+      // are absent, and keeps their entries because it may be the leader when they return.
+      if (surplus > 0 && (isAtLimit || !hasAbsentMember(member))) {
+        member.consensus().compact(surplus, isAtLimit ? member.members() : List.of());
+      }
+      replica.releaseLog(holdsTooMany ? Long.MAX_VALUE : isAtLimit ? surplus : 0);
+    }
     limitEntries(members);
-    limitHeldEntries(members);
     if (diskSpace.canCompact()) {
       return log.compact() ? Duration.ZERO : IDLE;
     }
@@ -56,17 +72,18 @@ record LogMaintenance(
     return IDLE;
   }
 
+  private long currentTargetBytes() {
+    return diskSpace.isScarce() ? targetBytes / SHRINK_IF_SCARCE : targetBytes;
+  }
+
   /**
-   * Truncates a group's log. Followers also keep entries for an absent member, because they may be
-   * the leader when it returns, unless disk space is scarce.
+   * Returns the size at which the log stops growing for other replicas. On a small disk, that is
+   * when it has taken as much space as it leaves, long before the node would reject writes.
    */
-  private void truncate(GroupMember member) {
-    long surplus = log.releasableIndex(member.id());
-    List<NodeId> absent = absent(member);
-    boolean mayGrow = !diskSpace.isScarce() && log.bytes() <= GROWTH_FOR_ABSENT * targetBytes;
-    if (surplus > 0 && (absent.isEmpty() || !mayGrow)) {
-      member.consensus().compact(surplus, absent);
-    }
+  private long limitBytes() {
+    long spareBytes = diskSpace.use().spareBytes(Priority.BACKGROUND);
+    long target = currentTargetBytes();
+    return Math.max(target, Math.min(MAX_GROWTH * target, spareBytes));
   }
 
   /** Halves the logs that exceed an even share, while all of them have too many entries. */
@@ -78,28 +95,25 @@ record LogMaintenance(
     long kept = Math.max(MIN_ENTRIES, max / members.size() / 2);
     for (GroupMember member : members) {
       if (log.retainedEntries(member.id()) > 2 * kept) {
-        member.consensus().compact(log.lastIndex(member.id()) - kept, absent(member));
+        member.consensus().compact(log.lastIndex(member.id()) - kept, member.members());
       }
     }
   }
 
-  /** Transfers and parked replicas keep entries for as long as the disk and the index have room. */
-  private void limitHeldEntries(List<GroupMember> members) {
+  /** Returns whether the entries that only transfers and engines need take too much memory. */
+  private boolean holdsTooManyEntries(List<GroupMember> members) {
     long held = members.stream().mapToLong(member -> log.heldEntries(member.id())).sum();
-    boolean isShort =
-        diskSpace.isScarce()
-            || !diskSpace.use().allows(Priority.BACKGROUND)
-            || held * HELD_ENTRY_BYTES > memory.logEntryBytes();
-    groups.all().forEach(replica -> replica.releaseLog(isShort));
+    return held * HELD_ENTRY_BYTES > memory.logEntryBytes();
   }
 
-  private List<NodeId> absent(GroupMember member) {
-    return member.members().stream().filter(id -> isAbsent(id, member)).toList();
+  private boolean hasAbsentMember(GroupMember own) {
+    return own.members().stream().anyMatch(other -> isAbsent(other, own.id()));
   }
 
-  /** A stalled member would otherwise make the log grow without limit. */
-  private boolean isAbsent(NodeId other, GroupMember own) {
+  private boolean isAbsent(NodeId other, long group) {
+    ReplicaHealth health = peers.of(other.name(), group);
     return !nodes.isLive(other.node().text())
-        || peers.of(other.name(), own.id()) == ReplicaHealth.STALLED;
+        || health == ReplicaHealth.STALLED
+        || health == ReplicaHealth.FULL;
   }
 }

@@ -39,17 +39,6 @@ public record GroupOptions(int snapshotEvery, int maxPending, int maxPerRequest)
     return new GroupOptions(commits, maxPending, perRequest);
   }
 
-  /**
-   * Returns whether a snapshot may be taken at {@code index}. MicroRaft takes its own snapshot at
-   * every multiple of the log capacity and assumes that the preceding tenth of the capacity is
-   * still in the log. A snapshot within that range drops those entries, and nodes of earlier
-   * releases that receive it would not notice.
-   */
-  boolean canSnapshotAt(long index) {
-    long capacity = (long) CAPACITY_FACTOR * snapshotEvery;
-    return capacity - index % capacity >= capacity / 10;
-  }
-
   /** Returns MicroRaft's configuration. Durations are in Raft time; see {@link RaftClock}. */
   RaftConfig toConfig() {
     return RaftConfig.newBuilder()

@@ -127,7 +127,6 @@ public final class RaftGroup {
     }
     if (!snapshotQueued
         && index - state.snapshotIndex() >= options.snapshotEvery()
-        && options.canSnapshotAt(index)
         && !adapter.isFollowerFetching()) {
 
       snapshotQueued = true;
@@ -137,9 +136,7 @@ public final class RaftGroup {
 
   private void snapshotNow() {
     snapshotQueued = false;
-    if (options.canSnapshotAt(state.commitIndex())) {
-      adapter.snapshotNow(node);
-    }
+    adapter.snapshotNow(node);
   }
 
   /**
@@ -157,10 +154,8 @@ public final class RaftGroup {
               Math.max(
                   Math.min(last + 1, state.commitIndex()),
                   state.commitIndex() - options.maxPerRequest());
-          if (!state.isTerminal()
-              && !adapter.isFollowerFetching()
-              && !state.leadsMemberBehind(needed, absent)) {
-            if (state.snapshotIndex() < last && options.canSnapshotAt(state.commitIndex())) {
+          if (!state.isTerminal() && !state.leadsMemberBehind(needed, absent)) {
+            if (state.snapshotIndex() < last) {
               adapter.snapshotNow(node);
             }
             state.dropUpTo(last);

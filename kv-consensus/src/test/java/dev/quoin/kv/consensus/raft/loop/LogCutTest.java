@@ -79,11 +79,34 @@ class LogCutTest {
   }
 
   @Test
-  void manualSnapshotIsSkippedWhenAScheduledOneIsDueSoon() {
-    GroupOptions options = GroupOptions.defaults().snapshotEvery(100);
-    assertThat(options.canSnapshotAt(450)).isTrue();
-    assertThat(options.canSnapshotAt(451)).isFalse();
-    assertThat(options.canSnapshotAt(500)).isTrue();
+  void leaderCompactsItsLogJustBeforeMicroRaftTakesItsOwnSnapshot() {
+    node.elect(B);
+    commit(480);
+    node.group.compactUpTo(475, List.of(C));
+    node.run();
+    NodeState state = new NodeState(node.group.node());
+    assertThat(state.contains(475)).isFalse();
+
+    commit(30);
+
+    assertThat(node.snapshotIndex()).isEqualTo(500);
+    assertThat(state.contains(475)).isFalse();
+    assertThat(state.contains(476, node.term())).isTrue();
+  }
+
+  @Test
+  void leaderWaitsForAFetchingFollowerUnlessItCountsAsAbsent() {
+    node.elect(B);
+    commit(150);
+    waitingForState();
+    node.group.compactUpTo(140, List.of());
+    node.run();
+    assertThat(node.snapshotIndex()).isEqualTo(100);
+
+    node.group.compactUpTo(140, List.of(C));
+    node.run();
+
+    assertThat(node.snapshotIndex()).isEqualTo(node.commitIndex());
   }
 
   private void acknowledge(RaftId follower) {

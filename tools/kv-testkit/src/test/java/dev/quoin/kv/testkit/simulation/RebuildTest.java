@@ -146,11 +146,7 @@ class RebuildTest {
     operator.awaitEqualReplicas();
     assertThat(cluster.node("n3").hasFile(spool)).isFalse();
     putLargeValues();
-    // An idle group could stay at an index at which it may take no snapshot.
-    writes = true;
-    write();
     cluster.until("the leader to release its log", () -> node("n1").logBytes() < 6 << 20);
-    writes = false;
   }
 
   /** Writes 8 MiB. */
