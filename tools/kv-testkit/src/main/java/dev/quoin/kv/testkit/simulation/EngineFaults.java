@@ -50,6 +50,7 @@ final class EngineFaults implements StorageEngineFactory {
   private final Map<Path, Block> blocks = new HashMap<>();
 
   private boolean checkpointsFit = true;
+  private long scannedRows;
 
   EngineFaults(StorageEngineFactory factory) {
     this.factory = factory;
@@ -112,6 +113,17 @@ final class EngineFaults implements StorageEngineFactory {
     return wasFound;
   }
 
+  /** Returns how many rows the cursors of all engines have returned. */
+  long scannedRows() {
+    return scannedRows;
+  }
+
+  /** Returns whether an open engine has a table for a keyspace. */
+  boolean hasTable(int keyspace) {
+    return open.values().stream()
+        .anyMatch(it -> it.tableNames().contains(StoreLayout.table(keyspace)));
+  }
+
   /** Counts the range tombstones, and the tombstones of eventual keyspaces, in the open engines. */
   long tombstones(List<Integer> keyspaces) {
     long count = 0;
@@ -146,8 +158,7 @@ final class EngineFaults implements StorageEngineFactory {
     }
 
     private StorageReader view(StorageReader reader) {
-      Block block = blocks.get(directory);
-      return block == null ? reader : new BlockedReader(reader, block);
+      return new ObservedReader(reader, blocks.get(directory));
     }
 
     @Override
@@ -196,10 +207,21 @@ final class EngineFaults implements StorageEngineFactory {
     }
   }
 
-  private record BlockedReader(StorageReader reader, Block block) implements StorageReader {
+  /** Counts the rows that are scanned, and fails the reads of a bad block. */
+  private final class ObservedReader implements StorageReader {
+    private final StorageReader reader;
+    private final @Nullable Block block;
+
+    ObservedReader(StorageReader reader, @Nullable Block block) {
+      this.reader = reader;
+      this.block = block;
+    }
+
     @Override
     public @Nullable Bytes get(Table table, Bytes key) {
-      block.check(table, key);
+      if (block != null) {
+        block.check(table, key);
+      }
       return reader.get(table, key);
     }
 
@@ -210,7 +232,8 @@ final class EngineFaults implements StorageEngineFactory {
         @Override
         public boolean next() {
           boolean isFound = cursor.next();
-          if (isFound) {
+          scannedRows += isFound ? 1 : 0;
+          if (isFound && block != null) {
             block.check(table, cursor.key());
           }
           return isFound;

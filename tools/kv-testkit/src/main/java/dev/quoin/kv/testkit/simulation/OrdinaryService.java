@@ -43,7 +43,7 @@ final class OrdinaryService {
     cluster.world().trace().say("%s clients run %s".formatted(clients.size(), mix.activities()));
     CallFailures failures = new CallFailures(cluster.world());
     this.shop = new WebShop(cluster, mix);
-    this.events = new RoutineEvents(cluster, shop, failures);
+    this.events = new RoutineEvents(cluster, shop, new BulkJobs(cluster, clients.get(0)), failures);
     cluster.world().onFailedCall(failures::judge);
   }
 

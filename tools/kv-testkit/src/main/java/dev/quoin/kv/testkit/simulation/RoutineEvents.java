@@ -1,5 +1,6 @@
 package dev.quoin.kv.testkit.simulation;
 
+import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.backup.Backup;
@@ -34,7 +35,12 @@ final class RoutineEvents {
     /** A node dies, and the operator gives it an empty disk or adds a new node. */
     REPLACEMENT,
     SPLIT,
-    BACKUP
+    BACKUP,
+
+    /** Another program fills the disk of one node for a while, and a job writes large values. */
+    FULL_DISK,
+    LARGE_DROP,
+    LARGE_VALUES
   }
 
   private static final String POOL = ClusterOptions.InitialLayout.NAME;
@@ -45,6 +51,7 @@ final class RoutineEvents {
 
   private final VirtualCluster cluster;
   private final WebShop shop;
+  private final BulkJobs jobs;
   private final CallFailures failures;
   private final SplittableRandom random;
   private final List<String> members = new ArrayList<>();
@@ -54,17 +61,22 @@ final class RoutineEvents {
   static VirtualCluster start(SimulationOptions options, long seed) {
     SplittableRandom random = new SplittableRandom(~seed);
     int founders = random.nextInt(3, 5);
+    int shards = random.nextInt(1, 3);
+    // With the default interval between snapshots, only its size limits the log.
+    NodeLimits limits =
+        random.nextBoolean() ? NodeLimits.TIGHT : new NodeLimits(NodeLimits.TIGHT.bytes(), 10_000);
     return VirtualCluster.start(
-        options.nodes(founders + 1).shards(random.nextInt(1, 3)),
-        NodeLimits.TIGHT.withShortGrace().withClockSkew(Duration.ofMillis(200)),
+        options.nodes(founders + 1).shards(shards),
+        limits.withShortGrace().withClockSkew(Duration.ofMillis(200)),
         node -> LAYOUT,
         founders,
         seed);
   }
 
-  RoutineEvents(VirtualCluster cluster, WebShop shop, CallFailures failures) {
+  RoutineEvents(VirtualCluster cluster, WebShop shop, BulkJobs jobs, CallFailures failures) {
     this.cluster = cluster;
     this.shop = shop;
+    this.jobs = jobs;
     this.failures = failures;
     this.random = cluster.world().random().split();
     cluster.nodes().forEach(name -> (cluster.node(name).isRunning() ? members : spares).add(name));
@@ -74,21 +86,31 @@ final class RoutineEvents {
   void execute(Event event) {
     String node = members.get(random.nextInt(members.size()));
     cluster.world().trace().say("the event is " + event);
-    if (event == Event.BACKUP) {
-      backUp();
-      return;
+    switch (event) {
+      case RESTART -> disturb(() -> restart(node));
+      case CRASH -> disturb(() -> crash(node, shortOutage()));
+      case LONG_ABSENCE -> disturb(() -> crash(node, WebShop.GRACE.multipliedBy(2)));
+      case REPLACEMENT -> disturb(() -> replace(node));
+      case SPLIT -> disturb(this::split);
+      case BACKUP -> backUp();
+      case FULL_DISK -> jobs.inNewKeyspaces(keyspaces -> disturb(() -> fillDisk(node, keyspaces)));
+      case LARGE_DROP -> jobs.inNewKeyspaces(jobs::loadManyKeys);
+      case LARGE_VALUES ->
+          jobs.inNewKeyspaces(keyspaces -> jobs.overwriteLargeValues(keyspaces, members));
     }
+  }
+
+  private void disturb(Runnable event) {
     failures.whileDisturbed(
         () -> {
-          switch (event) {
-            case RESTART -> restart(node);
-            case CRASH -> crash(node, shortOutage());
-            case LONG_ABSENCE -> crash(node, WebShop.GRACE.multipliedBy(2));
-            case REPLACEMENT -> replace(node);
-            default -> split();
-          }
+          event.run();
           awaitHealth();
         });
+  }
+
+  private void fillDisk(String node, List<AsyncKeyspace> keyspaces) {
+    List<String> others = members.stream().filter(member -> !member.equals(node)).toList();
+    cluster.node(node).whileDiskIsFull(() -> jobs.overwriteLargeValues(keyspaces, others));
   }
 
   private Duration shortOutage() {

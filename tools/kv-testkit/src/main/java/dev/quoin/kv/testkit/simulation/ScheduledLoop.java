@@ -20,12 +20,18 @@ final class ScheduledLoop implements LoopDriver {
   private static final int MAX_TURNS = 100_000;
 
   private final Scheduler scheduler;
+  private final Executor applying;
   private final RaftLoop loop;
   private Cancellable timer = () -> {};
   private boolean due;
   private boolean closed;
 
-  ScheduledLoop(Scheduler scheduler, LongSupplier syncNanos, Function<Executor, RaftLoop> maker) {
+  ScheduledLoop(
+      Scheduler scheduler,
+      LongSupplier syncNanos,
+      Executor applying,
+      Function<Executor, RaftLoop> maker) {
+    this.applying = applying;
     this.scheduler = scheduler;
     this.loop =
         maker.apply(sync -> scheduler.schedule(sync, Duration.ofNanos(syncNanos.getAsLong())));
@@ -34,8 +40,12 @@ final class ScheduledLoop implements LoopDriver {
     wake();
   }
 
-  /** Returns the default consensus, with a loop that runs on a simulated process. */
-  static ConsensusFactory consensus(Scheduler process, LongSupplier syncNanos) {
+  /**
+   * Returns the default consensus, with a loop that runs on a simulated process.
+   *
+   * @param applying runs each task of the threads that apply the writes of all shards, inline
+   */
+  static ConsensusFactory consensus(Scheduler process, LongSupplier syncNanos, Executor applying) {
     return new ConsensusFactory() {
       @Override
       public String name() {
@@ -45,7 +55,7 @@ final class ScheduledLoop implements LoopDriver {
       @Override
       public Consensus start(ConsensusContext context) {
         return new MicroRaftConsensus(
-            context, (name, maker) -> new ScheduledLoop(process, syncNanos, maker));
+            context, (name, maker) -> new ScheduledLoop(process, syncNanos, applying, maker));
       }
     };
   }
@@ -65,6 +75,11 @@ final class ScheduledLoop implements LoopDriver {
   @Override
   public RaftLoop loop() {
     return loop;
+  }
+
+  @Override
+  public Executor afterTurn(Executor pool) {
+    return task -> pool.execute(() -> applying.execute(task));
   }
 
   private void wake() {

@@ -97,6 +97,7 @@ final class SimulatedNode {
   private CrashableFiles disk = new CrashableFiles();
   private @Nullable Running running;
   private long slowSyncNanos;
+  private long longestApplyRows;
   private @Nullable BackupConfig backup;
 
   /** Not the budget of the process, whose other stores would make the simulation irreproducible. */
@@ -212,7 +213,7 @@ final class SimulatedNode {
             .transport(server)
             .log(options.log())
             .peerTransport(peers.factory())
-            .consensus(ScheduledLoop.consensus(process, this::syncNanos))
+            .consensus(ScheduledLoop.consensus(process, this::syncNanos, this::apply))
             .dispatchListener(defectListener(process))
             .storageListener(StorageListener.NONE)
             .clusterListener(leaderListener());
@@ -319,6 +320,22 @@ final class SimulatedNode {
         }
       }
     };
+  }
+
+  private void apply(Runnable task) {
+    long before = engines.scannedRows();
+    task.run();
+    longestApplyRows = Math.max(longestApplyRows, engines.scannedRows() - before);
+  }
+
+  /**
+   * Returns the most rows that one task has scanned since the last call, on the threads that apply
+   * the writes of all shards. Work takes no simulated time, so this stands for their longest stall.
+   */
+  long takeLongestApplyRows() {
+    long rows = longestApplyRows;
+    longestApplyRows = 0;
+    return rows;
   }
 
   private long syncNanos() {
@@ -593,6 +610,19 @@ final class SimulatedNode {
     running().files.limitSpace(leftBytes);
     // A node stops if it cannot even store a vote. Its log reports later writes as IO_ERROR.
     running().injected.addAll(List.of(ErrorCode.NO_SPACE, ErrorCode.IO_ERROR));
+  }
+
+  /**
+   * Runs a step while another program has filled the disk. Unlike {@link #fillDisk}, the node can
+   * reuse the space that it frees, such as its reserves, and has no excuse to stop.
+   */
+  void whileDiskIsFull(Runnable step) {
+    FaultyFiles files = running().files;
+    long capacity = disk.usedBytes();
+    files.limitSpace(0);
+    files.probe((operation, file) -> files.limitSpace(Math.max(0, capacity - disk.usedBytes())));
+    step.run();
+    files.heal();
   }
 
   /** Returns the node's view of the cluster, or null if the node is not running. */
