@@ -7,6 +7,7 @@ import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.eventual.Members;
 import dev.quoin.kv.consensus.eventual.PeerDirectory;
+import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import java.util.Collection;
 import java.util.List;
@@ -161,9 +162,7 @@ public final class EventualRing implements PeerDirectory {
       return isLocalBehind(group);
     }
     NodeHeartbeat heartbeat = live.get(id);
-    return heartbeat == null
-        || heartbeat.leaving()
-        || health(heartbeat, group) != ReplicaHealth.HEALTHY;
+    return heartbeat == null || heartbeat.leaving() || health(id, group) != ReplicaHealth.HEALTHY;
   }
 
   @Override
@@ -172,7 +171,15 @@ public final class EventualRing implements PeerDirectory {
       return localHealth.apply(group);
     }
     NodeHeartbeat heartbeat = live.get(id);
-    return heartbeat == null ? null : health(heartbeat, group);
+    if (heartbeat == null) {
+      return null;
+    }
+    // A heartbeat lists only unhealthy replicas, so one from before the node joined proves nothing.
+    CatalogState state = view.state();
+    NodeId member = heartbeat.epoch() < state.epoch() ? state.member(group, id) : null;
+    return member != null && heartbeat.epoch() < member.joined()
+        ? ReplicaHealth.CATCHING_UP
+        : health(heartbeat, group);
   }
 
   private static ReplicaHealth health(NodeHeartbeat heartbeat, long group) {

@@ -131,10 +131,11 @@ class EventualRepairCostTest {
 
       cluster.restart(emptied);
 
-      Keyspace throughEmptied = through(cluster, emptied);
-      for (int i = 0; i < 300; i++) {
-        assertThat(throughEmptied.count(KeyRange.all())).isEqualTo(200);
-        cluster.run(Duration.ofMillis(5));
+      List<Keyspace> throughEach =
+          cluster.nodes().stream().map(name -> through(cluster, name)).toList();
+      for (int i = 0; i < 600; i++) {
+        assertThat(throughEach.get(i % throughEach.size()).count(KeyRange.all())).isEqualTo(200);
+        cluster.run(Duration.ofMillis(1));
       }
     }
   }
