@@ -14,6 +14,10 @@ import java.util.function.Function;
  * closing either succeeds or fails with {@code CLOSED}, and must never access freed memory. Only
  * {@link #name}, {@link #limits} and {@link #capabilities} may still answer.
  *
+ * <p><b>Reads never go back.</b> A write takes effect at one moment for every kind of read. Once a
+ * get, cursor, snapshot or {@link #readConsistently} has seen it, so does each that starts later,
+ * in any thread, even if the write has not returned yet.
+ *
  * <p><b>Keys</b> sort as {@link Bytes#compareTo} does. Every read and write of an empty key is
  * rejected with {@code INVALID_ARGUMENT}. An empty value is allowed. A get or delete of a key over
  * the {@linkplain #limits limit} either treats it as absent or fails with {@code TOO_LARGE}.

@@ -311,6 +311,7 @@ public final class MmapEngine implements StorageEngine {
       Supplier<TreeVersion> pin, BiFunction<TreeVersion, OpenViews.Lease, T> reader) {
     int ticket = gate.enter();
     try {
+      writer.awaitExposed();
       return parts.views().open(pin, TreeVersion::release, reader);
     } catch (InternalError e) {
       throw unreadable(e);

@@ -16,6 +16,7 @@ import dev.quoin.kv.storage.mmap.segment.SegmentRoller;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import dev.quoin.kv.storage.mmap.segment.WriteLock;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * fails only that write. If the update is interrupted nevertheless, the log stops.
  */
 final class Writer {
+  private static final int SPINS = 2_048;
+  private static final long SLEEP_NANOS = 20_000;
+
   private final WriteLock lock;
   private final SegmentLog log;
   private final SegmentSet segments;
@@ -50,6 +54,11 @@ final class Writer {
   private volatile long batchesVisible = Long.MAX_VALUE;
 
   private final AtomicLong indexedSequence;
+
+  /**
+   * The last write that a get may have seen. It is ahead of {@link #indexedSequence} only briefly.
+   */
+  private final AtomicLong exposedSequence = new AtomicLong();
 
   Writer(
       WriteLock lock,
@@ -170,6 +179,7 @@ final class Writer {
       delta.publish();
       indexedSequence.setRelease(log.lastSequence());
     } catch (RuntimeException | Error e) {
+      exposedSequence.set(0);
       throw log.interrupted(e);
     }
     freeEmptiedPartitions(records);
@@ -209,6 +219,7 @@ final class Writer {
     long previous = records.previous(i);
     HashIndex index = records.table(i).index;
     account(records, i, segment, address);
+    exposedSequence.setRelease(log.lastSequence());
     if (!records.isTombstone(i)) {
       index.put(records.hash(i), address, previous);
     } else if (previous != 0) {
@@ -227,6 +238,7 @@ final class Writer {
       records.table(i).index.put(records.hash(i), address, now);
       delta.append(address, records.table(i).id, records.hash(i), records.isTombstone(i));
     }
+    exposedSequence.setRelease(log.lastSequence());
     batchesVisible = Long.MAX_VALUE;
     for (int i = 0; i < records.count(); i++) {
       long address = segment.address(at + records.start(i));
@@ -274,6 +286,24 @@ final class Writer {
    */
   long indexedSequence() {
     return indexedSequence.get();
+  }
+
+  /**
+   * Waits until the delta has every write that a get may have seen, so that a cursor or snapshot
+   * does not go back before it. The writer has only index updates in memory left by then. Taking
+   * the write lock instead could wait for the disk.
+   */
+  void awaitExposed() {
+    long exposed = exposedSequence.get();
+    for (int tries = 0;
+        indexedSequence.get() < exposed && exposedSequence.get() == exposed;
+        tries++) {
+      if (tries < SPINS) {
+        Thread.onSpinWait();
+      } else {
+        LockSupport.parkNanos(this, SLEEP_NANOS);
+      }
+    }
   }
 
   /** Waits until the write in progress, if any, is visible, and throws if it never will be. */

@@ -14,11 +14,14 @@ import dev.quoin.kv.spi.storage.StorageReader;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -137,6 +140,108 @@ abstract class ConcurrencyTck extends StorageSuite {
       readAll(snapshot, scanned);
       assertThat(seen).as("snapshot gets, compared with a snapshot scan").isEqualTo(scanned);
     }
+  }
+
+  /** Each batch raises a counter and deletes the keys that the previous one has put. */
+  @Test
+  void noKindOfReadGoesBackBeforeABatchThatAnotherHasSeen() {
+    assertReadsAgree(
+        writes(),
+        number ->
+            writeInBatch(
+                batch -> {
+                  batch.put(table, key(0), value(number));
+                  for (int k = 1; k <= KEYS; k++) {
+                    batch.delete(table, key((number - 1) % 2 * KEYS + k));
+                    batch.put(table, key(number % 2 * KEYS + k), value(number));
+                  }
+                }),
+        (value, seen) -> number(value));
+  }
+
+  /**
+   * Odd writes put their number and even ones delete it, so an absent key follows the last put
+   * seen.
+   */
+  @Test
+  void noKindOfReadGoesBackBeforeAPutOrDeleteThatAnotherHasSeen() {
+    assertReadsAgree(
+        10 * writes(),
+        number -> {
+          if (number % 2 == 1) {
+            engine.put(table, key(0), value(number), Durability.BUFFERED);
+          } else {
+            delete(key(0));
+          }
+        },
+        (value, seen) -> value == null ? seen + seen % 2 : number(value));
+  }
+
+  /**
+   * Polls key 0 with one kind of read until it changes, and then reads it at once with another.
+   *
+   * @param progress returns the number of the write that a value shows, given the last one seen
+   */
+  private void assertReadsAgree(
+      int writes, IntConsumer write, BiFunction<@Nullable Bytes, Integer, Integer> progress) {
+    Bytes key = key(0);
+    AtomicInteger checked = new AtomicInteger();
+    Workers workers = new Workers();
+    workers.start(
+        () -> {
+          ReadKind[] kinds = ReadKind.values();
+          for (int number = 1; number <= writes && !workers.hasFailed(); number++) {
+            ReadKind first = kinds[number / 2 % kinds.length];
+            ReadKind second = kinds[number / 2 / kinds.length % kinds.length];
+            for (int polls = 1;
+                progress.apply(read(first, key), number - 1) < number && !workers.hasFailed();
+                polls++) {
+              if (polls % 200 == 0) {
+                Workers.pauseBriefly();
+              }
+            }
+            assertThat(progress.apply(read(second, key), number - 1))
+                .as("the write that %s sees after %s", second, first)
+                .isEqualTo(number);
+            checked.set(number);
+          }
+        });
+    workers.start(
+        () -> {
+          for (int number = 1; number <= writes && !workers.hasFailed(); number++) {
+            write.accept(number);
+            awaitValue(checked, number, workers);
+          }
+        });
+    workers.join();
+  }
+
+  private enum ReadKind {
+    GET,
+    SEVERAL_GETS,
+    CURSOR,
+    SNAPSHOT
+  }
+
+  private @Nullable Bytes read(ReadKind kind, Bytes key) {
+    return switch (kind) {
+      case GET -> engine.get(table, key);
+      case SEVERAL_GETS ->
+          engine
+              .readConsistently(
+                  state -> Arrays.asList(state.get(table, key), state.get(table, key(1))))
+              .get(0);
+      case CURSOR -> {
+        try (Cursor cursor = engine.scan(table, ScanRange.all())) {
+          yield cursor.next() ? cursor.value() : null;
+        }
+      }
+      case SNAPSHOT -> {
+        try (Snapshot snapshot = engine.snapshot()) {
+          yield snapshot.get(table, key);
+        }
+      }
+    };
   }
 
   @Test
