@@ -7,9 +7,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.ResultPage;
 import dev.quoin.kv.spi.internal.ResponseSize;
-import dev.quoin.kv.spi.internal.call.AcceptedCalls;
 import dev.quoin.kv.spi.internal.call.LargeResults;
-import dev.quoin.kv.spi.lease.Leases;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,9 +29,6 @@ final class AsyncCall<T> {
   private final Deadline deadline;
   private final CompletableFuture<T> future = new CompletableFuture<>();
 
-  /** The small reads with which a lease checks its locks never wait or fail for memory. */
-  private final boolean isOfLease;
-
   private final long bytes;
   private final List<Bytes> values;
 
@@ -51,13 +46,13 @@ final class AsyncCall<T> {
     this.keyspace = keyspace;
     this.operation = operation;
     this.deadline = new Deadline(store.clock, keyspace.timeout());
-    this.isOfLease = keyspace.name().equals(Leases.KEYSPACE);
-    this.bytes = isOfLease ? AcceptedCalls.EXEMPT : bytes;
-    this.values = isOfLease ? List.of() : values;
+
+    this.bytes = bytes;
+    this.values = values;
   }
 
   CompletableFuture<T> start() {
-    KvException refusal = isOfLease ? null : store.callbacks.checkRoom();
+    KvException refusal = store.callbacks.checkRoom();
     refusal = refusal != null ? refusal : store.accept(bytes, values);
     if (refusal != null) {
       future.completeExceptionally(refusal);
@@ -89,7 +84,7 @@ final class AsyncCall<T> {
     Runnable completion = () -> future.complete(result);
     // Only reads have large results.
     long size = heapBytes(result);
-    if (size <= LargeResults.MAX_SMALL_BYTES || isOfLease || reservation != null) {
+    if (size <= LargeResults.MAX_SMALL_BYTES || reservation != null) {
       end(completion, size);
     } else {
       endOrWait(completion, size);

@@ -37,9 +37,15 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
   private final EmbeddedStore store;
   private final EmbeddedKeyspace blocking;
 
-  EmbeddedAsyncKeyspace(EmbeddedStore store, EmbeddedKeyspace blocking) {
+  /**
+   * Whether each call gets a thread of its own instead; see {@link EmbeddedKeyspace#background}.
+   */
+  private final boolean isBackground;
+
+  EmbeddedAsyncKeyspace(EmbeddedStore store, EmbeddedKeyspace blocking, boolean isBackground) {
     this.store = store;
     this.blocking = blocking;
+    this.isBackground = isBackground;
   }
 
   @Override
@@ -54,7 +60,7 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
 
   @Override
   public Edits.Async withTimeout(Duration timeout) {
-    return new EmbeddedAsyncKeyspace(store, blocking.withTimeout(timeout));
+    return new EmbeddedAsyncKeyspace(store, blocking.withTimeout(timeout), isBackground);
   }
 
   @Override
@@ -145,10 +151,18 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
   private <T> CompletableFuture<T> write(
       long bytes, List<Bytes> values, Function<EmbeddedKeyspace, T> operation) {
     EscapedWrites.checkWrite(name());
-    return new AsyncCall<>(store, blocking, bytes, values, operation).start();
+    return start(bytes, values, operation);
   }
 
   private <T> CompletableFuture<T> call(long bytes, Function<EmbeddedKeyspace, T> operation) {
-    return new AsyncCall<>(store, blocking, bytes, List.of(), operation).start();
+    return start(bytes, List.of(), operation);
+  }
+
+  private <T> CompletableFuture<T> start(
+      long bytes, List<Bytes> values, Function<EmbeddedKeyspace, T> operation) {
+    return isBackground
+        ? CompletableFuture.supplyAsync(
+            () -> operation.apply(blocking), store.options.platform().scheduler()::execute)
+        : new AsyncCall<>(store, blocking, bytes, values, operation).start();
   }
 }

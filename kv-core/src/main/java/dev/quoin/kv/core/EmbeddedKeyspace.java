@@ -18,6 +18,7 @@ import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.internal.StoreMember;
+import dev.quoin.kv.spi.internal.call.BackgroundCalls;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * options have no effect. Calls that consist of one engine read or write start immediately and
  * cannot be aborted, so they do not read the clock.
  */
-final class EmbeddedKeyspace implements Edits.Blocking, StoreMember {
+final class EmbeddedKeyspace implements Edits.Blocking, StoreMember, BackgroundCalls {
   private final EmbeddedStore store;
   private final String name;
   private final Duration timeout;
@@ -78,7 +79,12 @@ final class EmbeddedKeyspace implements Edits.Blocking, StoreMember {
 
   @Override
   public AsyncKeyspace async() {
-    return new EmbeddedAsyncKeyspace(store, this);
+    return new EmbeddedAsyncKeyspace(store, this, false);
+  }
+
+  @Override
+  public AsyncKeyspace background() {
+    return new EmbeddedAsyncKeyspace(store, this, true);
   }
 
   @Override

@@ -106,7 +106,7 @@ final class Revalidator {
     Request request = new Request.Revalidate(slots.keyspace(), List.of(KeyRange.all()), token);
     var unused =
         CompletableFuture.completedFuture(request)
-            .thenCompose(it -> keyspace.send(it, POLL_TIMEOUT))
+            .thenCompose(it -> keyspace.sendInBackground(it, POLL_TIMEOUT))
             .thenAccept(response -> apply((Response.Invalidated) response, now))
             .whenComplete(
                 (done, failure) -> {

@@ -31,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -284,5 +286,27 @@ class NearCacheTest {
     assertThat(registry.get("cache.evictions").functionCounter().count()).isEqualTo(201);
     assertThat(registry.get("cache.gets").tag("result", "hit").functionCounter().count())
         .isEqualTo(1);
+  }
+
+  @Test
+  void cacheKeepsServingWhileContinuationsQueue() throws Exception {
+    TypedKeyspace<String, Long> prices = prices(open(builder(start(NettyTransport.NAME, ""))));
+    prices.put("apple", 1L);
+    AtomicBoolean isBusy = new AtomicBoolean(true);
+    Thread caller = Thread.currentThread();
+    Runnable step =
+        () ->
+            LockSupport.parkNanos(
+                isBusy.get() && !caller.equals(Thread.currentThread()) ? 2_000_000 : 0);
+    var calls =
+        IntStream.range(0, 20_000)
+            .mapToObj(i -> prices.async().get("apple").thenRun(step))
+            .toList();
+    try (NearCache<String, Long> near = NearCache.of(prices, 10, BOUND)) {
+      Awaits.until(() -> near.get("apple").isPresent() && near.hits() > 0);
+      assertThat(calls.stream().filter(call -> !call.isDone()).count()).isGreaterThan(5_000);
+    } finally {
+      isBusy.set(false);
+    }
   }
 }

@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.internal.BlockingKeyspace;
 import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.internal.cache.CallObserver;
 import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
+import dev.quoin.kv.spi.internal.call.BackgroundCalls;
 import dev.quoin.kv.spi.internal.watch.PollingWatch;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
@@ -22,7 +23,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The blocking view of a client's keyspace. */
-public final class ClientKeyspace extends BlockingKeyspace implements StoreMember, RemoteKeyspace {
+public final class ClientKeyspace extends BlockingKeyspace
+    implements StoreMember, RemoteKeyspace, BackgroundCalls {
   final ClientAsyncKeyspace awaited;
   private final ClientAsyncKeyspace async;
   private final Platform platform;
@@ -68,6 +70,11 @@ public final class ClientKeyspace extends BlockingKeyspace implements StoreMembe
   }
 
   @Override
+  public AsyncKeyspace background() {
+    return awaited;
+  }
+
+  @Override
   public Watch watch(KeyRange range, WatchOptions options) {
     return PollingWatch.begin(
         awaited.watches(platform.scheduler()), platform, name(), range, options);
@@ -86,6 +93,14 @@ public final class ClientKeyspace extends BlockingKeyspace implements StoreMembe
   @Override
   public CompletableFuture<Response> send(Request request, Duration timeout) {
     return async.calls.call(Arguments.nanos(timeout), request, Function.identity());
+  }
+
+  @Override
+  public CompletableFuture<Response> sendInBackground(Request request, Duration timeout) {
+    return awaited
+        .calls
+        .call(Arguments.nanos(timeout), request, Function.identity())
+        .whenCompleteAsync((response, failure) -> {}, platform.scheduler()::execute);
   }
 
   @Override

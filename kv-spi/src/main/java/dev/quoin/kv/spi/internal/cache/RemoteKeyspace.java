@@ -16,6 +16,11 @@ public interface RemoteKeyspace {
   /** Executes a request without blocking. */
   CompletableFuture<Response> send(Request request, Duration timeout);
 
+  /** Like {@link #send}, but the result does not wait for the application's continuations. */
+  default CompletableFuture<Response> sendInBackground(Request request, Duration timeout) {
+    return send(request, timeout);
+  }
+
   /**
    * Passes every call of this client, in any keyspace, to an observer.
    *

@@ -9,6 +9,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.internal.call.BackgroundCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -64,15 +65,18 @@ final class LeasedEntry extends Renewable {
    * fails right away in a keyspace where renewals could never succeed.
    */
   static LeasedEntry put(RunningLease lease, Keyspace keyspace, Bytes key, Bytes value) {
+    WaitDeadline deadline = lease.newDeadline(Duration.ZERO, keyspace.timeout());
     while (true) {
       PutOptions unchanged =
-          keyspace
+          deadline
+              .limit(keyspace)
               .get(key)
               .map(found -> PutOptions.ifVersion(found.version()))
               .orElse(PutOptions.ifAbsent());
       long sent = lease.nanos();
       try {
-        Version version = keyspace.put(key, value, unchanged.expiresAfter(lease.time()));
+        Version version =
+            deadline.limit(keyspace).put(key, value, unchanged.expiresAfter(lease.time()));
         return new LeasedEntry(lease, keyspace, key, value::equals, version, sent);
       } catch (KvException e) {
         if (e.code() != ErrorCode.CONDITION_FAILED) {
@@ -118,7 +122,7 @@ final class LeasedEntry extends Renewable {
     return CompletableFuture.completedFuture(keyspace.withTimeout(timeout))
         .thenCompose(
             blocking -> {
-              AsyncKeyspace calls = blocking.async();
+              AsyncKeyspace calls = BackgroundCalls.of(blocking);
               return calls.get(key).thenCompose(found -> renew(calls, found));
             });
   }
@@ -180,7 +184,7 @@ final class LeasedEntry extends Renewable {
     if (leftNanos(lease.nanos()) <= 0) {
       return CompletableFuture.completedFuture(true);
     }
-    AsyncKeyspace calls = keyspace.withTimeout(timeout).async();
+    AsyncKeyspace calls = BackgroundCalls.of(keyspace.withTimeout(timeout));
     return calls
         .get(key)
         .thenCompose(

@@ -243,6 +243,7 @@ public final class RunningLease implements Lease {
     private final long beganNanos = nanos();
     private final Duration timeout;
     private volatile boolean hasFailed;
+    private volatile Scheduler.Cancellable expiry = () -> {};
 
     Round(Duration timeout) {
       this.timeout = timeout;
@@ -251,6 +252,22 @@ public final class RunningLease implements Lease {
     void start() {
       for (int i = 0; i < MAX_CONCURRENT_RENEWALS; i++) {
         work();
+      }
+      loseWhenOverdue();
+    }
+
+    /**
+     * A renewal can outlast its timeout, as in a stalled engine, and must not delay {@code onLost}.
+     */
+    private void loseWhenOverdue() {
+      if (activeWorkers.get() == 0 || hasEnded() || number != rounds.get()) {
+        return;
+      }
+      long left = leftNanos();
+      if (left == 0) {
+        lose("it was not renewed within " + time, lastFailure);
+      } else {
+        expiry = platform.scheduler().schedule(this::loseWhenOverdue, Duration.ofNanos(left));
       }
     }
 
@@ -270,7 +287,11 @@ public final class RunningLease implements Lease {
           return;
         }
       }
-      if (activeWorkers.decrementAndGet() == 0 && !hasEnded() && number == rounds.get()) {
+      if (activeWorkers.decrementAndGet() > 0) {
+        return;
+      }
+      expiry.cancel();
+      if (!hasEnded() && number == rounds.get()) {
         long wait =
             hasFailed
                 ? time.toNanos() / RETRY_DIVISOR

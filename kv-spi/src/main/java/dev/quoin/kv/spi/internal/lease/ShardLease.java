@@ -5,6 +5,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.call.BackgroundCalls;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Edit.Lease.Action;
@@ -180,11 +181,7 @@ final class ShardLease extends Renewable {
     if (expected.isEmpty()) {
       return CompletableFuture.completedFuture(RenewalResult.RENEWED);
     }
-    return lease
-        .kv()
-        .keyspace(recordId.keyspace())
-        .withTimeout(timeout)
-        .async()
+    return BackgroundCalls.of(lease.kv().keyspace(recordId.keyspace()).withTimeout(timeout))
         .getAll(expected.stream().map(OwnedTicket::key).toList())
         .thenApply(
             present -> {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.tck.Awaits;
@@ -66,12 +65,11 @@ class SlowCallbacksTest {
                         (caller.equals(Thread.currentThread()) || release.join())
                             && entry.map(Entry::value).equals(Optional.of(VALUE))));
       }
-      // Blocking calls keep working, and so does the call that a lease makes after each renewal.
+      // Blocking calls keep working.
       assertThat(keyspace.get(KEY)).isPresent();
-      var tickets = stack.kv().keyspace(Leases.KEYSPACE).async().getAll(List.of(KEY));
+
       release.complete(true);
 
-      assertThat(tickets.join()).isEmpty();
       Awaits.until(() -> calls.stream().allMatch(CompletableFuture::isDone));
       assertThat(calls).allMatch(CompletableFuture::join);
     }
