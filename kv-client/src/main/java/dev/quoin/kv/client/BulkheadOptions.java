@@ -9,9 +9,9 @@ package dev.quoin.kv.client;
  * and calls to shards without a leader have further slots. A call that has waited for half of its
  * timeout lets newer ones pass, so that lasting overload does not make every call late.
  *
- * <p>With any other options, only their two numbers count. Before a call is rejected, calls to
- * shards that have had no leader for 500 ms fail with {@code UNAVAILABLE}, to make room for calls
- * to other shards.
+ * <p>With any other options, only their two numbers count, except that the renewals of leases,
+ * snapshots and near caches never wait. Before a call is rejected, calls to shards that have had no
+ * leader for 500 ms fail with {@code UNAVAILABLE}, to make room for calls to other shards.
  *
  * @param maxCalls the maximum number of calls in flight; 4,096 by default
  * @param maxWaiting how many further calls may wait for a free slot, each until its deadline; calls

@@ -8,7 +8,8 @@ import java.time.Duration;
  *
  * @param minConnections the number of connections kept open after the first call to the node; 1 by
  *     default
- * @param maxConnections the maximum number of connections; another is opened when all open ones are
+ * @param maxConnections the maximum number of connections, besides one for the renewals of leases,
+ *     snapshots and near caches while the others are busy; another is opened when all open ones are
  *     full; 4 by default
  * @param callsPerConnection the number of in-flight calls at which a connection is full; 256 by
  *     default

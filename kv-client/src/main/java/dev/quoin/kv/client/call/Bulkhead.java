@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Calls to a shard without a leader last until their deadlines, and must not keep the calls to
  * other shards out. They therefore move to slots of their own. If the application has set its own
- * limits, no call exceeds them, and some fail early instead.
+ * limits, only {@link Renewals} exceed them, and some calls fail early instead.
  *
  * <p>It also enforces deadlines as a last resort. A transport times out a call on the I/O thread
  * that delivers its response. If that thread is blocked, this class fails the call shortly after
@@ -82,13 +82,9 @@ public final class Bulkhead implements Interceptor {
     return options.equals(BulkheadOptions.defaults());
   }
 
-  /**
-   * Returns whether a request keeps a lease or a near cache valid, which a burst must not prevent.
-   */
-  static boolean isKeepAlive(Request request) {
-    return request.needsLeases()
-        || Leases.KEYSPACE.equals(request.keyspace())
-        || RequestType.of(request) == RequestType.REVALIDATE;
+  /** Returns whether a request belongs to a lease or its locks, which a burst must not prevent. */
+  static boolean isOfLease(Request request) {
+    return request.needsLeases() || Leases.KEYSPACE.equals(request.keyspace());
   }
 
   @Override
@@ -100,7 +96,8 @@ public final class Bulkhead implements Interceptor {
     if (common.tryTake()) {
       return dispatchCommon(context, request, reply);
     }
-    if (queuesAll && (isKeepAlive(request) || RequestType.of(request).isLongPoll())) {
+    if (Renewals.isRenewal(request)
+        || (queuesAll && (isOfLease(request) || RequestType.of(request).isLongPoll()))) {
       common.take();
       return dispatch(common, next, context, request, reply);
     }

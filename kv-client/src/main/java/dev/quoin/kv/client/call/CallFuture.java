@@ -10,7 +10,6 @@ import dev.quoin.kv.spi.internal.call.AcceptedCalls;
 import dev.quoin.kv.spi.internal.call.LargeResults;
 import dev.quoin.kv.spi.internal.call.SharedValues;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
-import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
@@ -29,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The future is completed on the callback executor, so that the application's dependent actions
  * never run on an I/O thread. While the queue of that executor is full, new calls fail with {@code
- * OVERLOADED}, and a read with a large result {@linkplain LargeResults waits for room}. Neither
- * applies to the small reads with which a lease checks its locks.
+ * OVERLOADED}, and a read with a large result {@linkplain LargeResults waits for room}.
  */
 public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   /** The approximate size of an exception with its stack trace. */
@@ -50,7 +48,6 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   private @Nullable Clock clock;
   private long deadlineNanos;
   private boolean isRead;
-  private boolean isOfLease;
 
   private @Nullable AcceptedCalls accepted;
 
@@ -92,7 +89,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   /** Counts the call until it ends and returns null, or returns why it must not start. */
   @Nullable KvException admit(AcceptedCalls calls, Request request) {
     long bytes =
-        callbacks == Calls.DIRECT || Bulkhead.isKeepAlive(request)
+        callbacks == Calls.DIRECT || Bulkhead.isOfLease(request)
             ? AcceptedCalls.EXEMPT
             : AcceptedCalls.bytesOf(request);
     List<Bytes> values = bytes == AcceptedCalls.EXEMPT ? List.of() : SharedValues.of(request);
@@ -142,7 +139,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   }
 
   private @Nullable KvException checkRoom() {
-    return callbacks instanceof Callbacks queue && !isOfLease ? queue.checkRoom() : null;
+    return callbacks instanceof Callbacks queue ? queue.checkRoom() : null;
   }
 
   @Override
@@ -163,10 +160,8 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     Runnable completion = () -> complete(result);
     AcceptedCalls calls = accepted;
     boolean mayWait =
-        reader != null
-            && !isOfLease
-            && reservation == null
-            && Thread.currentThread() != startingThread;
+        reader != null && reservation == null && Thread.currentThread() != startingThread;
+
     if (calls == null || !mayWait || bytes <= LargeResults.MAX_SMALL_BYTES) {
       end(completion, bytes);
     } else if (calls.largeResults().offer(completion, bytes, valuesOf(response))) {
@@ -229,7 +224,6 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     clock = source;
     deadlineNanos = nanos;
     isRead = !request.isWrite();
-    isOfLease = Leases.KEYSPACE.equals(request.keyspace());
   }
 
   boolean isOverdue() {

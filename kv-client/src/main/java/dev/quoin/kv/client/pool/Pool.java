@@ -8,6 +8,7 @@ import dev.quoin.kv.client.ClientListener;
 import dev.quoin.kv.client.PoolOptions;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
+import dev.quoin.kv.client.call.Renewals;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.WaitingCalls;
 import dev.quoin.kv.spi.internal.Futures;
@@ -41,6 +42,10 @@ import org.jspecify.annotations.Nullable;
  * immediately with the last connection failure. Calls do not wait for a slow connection attempt if
  * another node can serve them.
  *
+ * <p>A connection delivers in order, so one large call delays all that follow it. If no connection
+ * is idle, {@link Renewals} therefore get one of their own, which does not count toward the
+ * maximum.
+ *
  * <p>The pool also feeds the node's circuit breaker; see {@link #unanswered}.
  */
 final class Pool implements Interceptor {
@@ -59,6 +64,15 @@ final class Pool implements Interceptor {
   private final SerialTask assign = new SerialTask(this::assignWaiting);
   private final List<PooledConnection> open = new CopyOnWriteArrayList<>();
   private final AtomicBoolean healthCheckStarted = new AtomicBoolean();
+
+  /** The renewals that wait while their connection is being opened. */
+  private final WaitingCalls renewals;
+
+  /** The open connection that only renewals use. It becomes a shared one if no other is left. */
+  private volatile @Nullable PooledConnection forRenewals;
+
+  @GuardedBy("this")
+  private boolean isConnectingForRenewals;
 
   @GuardedBy("this")
   private int connecting;
@@ -107,10 +121,65 @@ final class Pool implements Interceptor {
     this.listener = listener;
     this.backoff = new Backoff(options.firstPause(), options.longestPause(), platform.random());
     this.waiting = new WaitingCalls(platform, "a connection to " + endpoint);
+    this.renewals = new WaitingCalls(platform, "a connection to " + endpoint);
   }
 
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
+    if (!Renewals.isRenewal(request) || !isBusy()) {
+      return callShared(context, request, reply);
+    }
+    PooledConnection own = forRenewals;
+    if (own != null && own.isUsable()) {
+      return callRenewal(context, request, reply);
+    }
+    Pending pending = renewals.add(context, request, reply);
+    connectForRenewals();
+    return pending;
+  }
+
+  private boolean isBusy() {
+    return !open.isEmpty()
+        && open.stream().noneMatch(each -> isShared(each) && each.inFlight() == 0);
+  }
+
+  private boolean isShared(PooledConnection connection) {
+    return connection != forRenewals;
+  }
+
+  private void connectForRenewals() {
+    boolean connects;
+    synchronized (this) {
+      if (isConnectingForRenewals && !slow) {
+        return;
+      }
+      PooledConnection own = forRenewals;
+      connects =
+          !isConnectingForRenewals
+              && !backingOff
+              && terminalFailure == null
+              && (own == null || !own.isUsable());
+      if (connects) {
+        isConnectingForRenewals = true;
+        connecting++;
+      }
+    }
+    if (connects) {
+      connect(true);
+    } else {
+      renewals.startAll(this::callRenewal);
+    }
+  }
+
+  /** Falls back to the shared connections, because the node may accept no further one. */
+  private Pending callRenewal(RequestContext context, Request request, Reply reply) {
+    PooledConnection own = forRenewals;
+    return own != null && own.tryReserve()
+        ? own.call(context, request, reply)
+        : callShared(context, request, reply);
+  }
+
+  private Pending callShared(RequestContext context, Request request, Reply reply) {
     PooledConnection connection = waiting.size() == 0 ? reserve() : null;
     if (connection != null) {
       return connection.call(context, request, reply);
@@ -247,6 +316,7 @@ final class Pool implements Interceptor {
       terminalFailure = reason;
     }
     waiting.failAll(reason);
+    renewals.failAll(reason);
     open.forEach(action);
     breaker.close();
   }
@@ -268,7 +338,9 @@ final class Pool implements Interceptor {
     while (true) {
       PooledConnection best = null;
       for (PooledConnection connection : open) {
-        if (connection.isUsable() && (best == null || connection.inFlight() < best.inFlight())) {
+        if (isShared(connection)
+            && connection.isUsable()
+            && (best == null || connection.inFlight() < best.inFlight())) {
           best = connection;
         }
       }
@@ -323,7 +395,8 @@ final class Pool implements Interceptor {
       }
       // A connection whose login has ended takes no new calls, but may drain for long.
       if (connecting > 0
-          || open.stream().filter(each -> !each.isStale()).count() >= options.maxConnections()) {
+          || open.stream().filter(each -> isShared(each) && !each.isStale()).count()
+              >= options.maxConnections()) {
         return null;
       }
       if (backingOff) {
@@ -331,7 +404,7 @@ final class Pool implements Interceptor {
       }
       connecting++;
     }
-    connect();
+    connect(false);
     return null;
   }
 
@@ -344,10 +417,10 @@ final class Pool implements Interceptor {
       }
       connecting++;
     }
-    connect();
+    connect(false);
   }
 
-  private void connect() {
+  private void connect(boolean isForRenewals) {
     long startNanos = platform.clock().nanos();
     // Composing turns anything that the transport throws into a failed attempt.
     CompletableFuture<Connection> attempt =
@@ -365,9 +438,15 @@ final class Pool implements Interceptor {
                 slow = false;
               }
               if (failure == null) {
-                connected(connection);
+                connected(connection, isForRenewals);
               } else {
                 connectFailed(asKvException(failure), platform.clock().nanos() - startNanos);
+              }
+              if (isForRenewals) {
+                synchronized (this) {
+                  isConnectingForRenewals = false;
+                }
+                renewals.startAll(this::callRenewal);
               }
             });
   }
@@ -384,6 +463,7 @@ final class Pool implements Interceptor {
     synchronized (this) {
       slow = !attempt.isDone();
     }
+    renewals.startAll(this::callRenewal);
     divertIfSlow();
   }
 
@@ -407,7 +487,7 @@ final class Pool implements Interceptor {
     return type == RequestType.PING || type.scope() != RequestType.Scope.NODE;
   }
 
-  private void connected(Connection connection) {
+  private void connected(Connection connection, boolean isForRenewals) {
     PooledConnection pooled =
         new PooledConnection(connection, platform.clock(), options.callsPerConnection(), this);
     boolean again;
@@ -418,6 +498,9 @@ final class Pool implements Interceptor {
       if (terminalFailure != null) {
         pooled.close();
         return;
+      }
+      if (isForRenewals && !open.isEmpty()) {
+        forRenewals = pooled;
       }
       open.add(pooled);
       lastFailure = null;
@@ -468,6 +551,9 @@ final class Pool implements Interceptor {
   private void lost(PooledConnection connection, @Nullable KvException broken) {
     boolean byClient = connection.isRetired();
     open.remove(connection);
+    if (open.size() <= 1) {
+      forRenewals = null;
+    }
     connection.retire();
     listener.disconnected(endpoint, broken);
     synchronized (this) {

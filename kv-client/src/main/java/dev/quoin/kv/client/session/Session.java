@@ -6,6 +6,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
+import dev.quoin.kv.client.call.Renewals;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.client.call.WaitingCalls;
@@ -83,6 +84,10 @@ final class Session implements Interceptor {
       if (sequence != 0) {
         return send(sequence, context, request, reply);
       }
+    }
+    if (Renewals.isRenewal(request)) {
+      // Applying a renewal twice is harmless, whereas waiting for a number could cost the lease.
+      return next.call(context, request, reply);
     }
     Pending pending = waiting.add(context, request, reply);
     if (state.compareAndSet(State.NEW, State.OPENING)) {

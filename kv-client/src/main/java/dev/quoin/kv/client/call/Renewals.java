@@ -1,0 +1,33 @@
+package dev.quoin.kv.client.call;
+
+import dev.quoin.kv.spi.internal.SnapshotToken;
+import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
+
+/**
+ * Recognizes the requests that keep a lease, a snapshot or a near cache valid. They are few, small
+ * and safe to repeat, and pass every queue of the client so that a burst cannot make them late.
+ */
+public final class Renewals {
+  private Renewals() {}
+
+  public static boolean isRenewal(Request request) {
+    if (request instanceof Request.Transact transact) {
+      // A renewal for no time ends its lease.
+      return transact.then().size() == 1
+          && transact.otherwise().isEmpty()
+          && transact.then().get(0) instanceof Request.Update update
+          && update.edit() instanceof Edit.Lease lease
+          && lease.action() == Edit.Lease.Action.RENEW
+          && lease.millis() > 0;
+    } else if (request instanceof Request.CloseSnapshot close) {
+      return SnapshotToken.isRenewal(close);
+    }
+    RequestType type = RequestType.of(request);
+    // After each renewal, a lease reads the entries of its locks.
+    return type == RequestType.REVALIDATE
+        || (type == RequestType.GET_ALL && Leases.KEYSPACE.equals(request.keyspace()));
+  }
+}
