@@ -26,7 +26,7 @@ final class BatchedCall implements Pending, Reply {
   final Request request;
   private final Reply reply;
 
-  /** Completes when this call has ended or been sent by itself, so that no batch delays it. */
+  /** Completes when this call has ended or been sent, so that its lane no longer delays it. */
   final Release released = new Release();
 
   @GuardedBy("this")

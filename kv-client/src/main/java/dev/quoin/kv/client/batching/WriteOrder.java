@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a write from passing an earlier one of the same key that batching has delayed. That
- * includes a write in a batch in flight, which is sent again if the node leaves it out.
+ * Keeps a write from passing an earlier one of the same key that waits for a batch. It does not
+ * wait for the response too, which would allow a busy key only one write for each round trip.
  * Thread-safe.
  */
 final class WriteOrder {
@@ -30,7 +30,7 @@ final class WriteOrder {
   private final Interceptor batched;
   private final Platform platform;
 
-  /** For each target of delayed writes, when all of them have ended or been sent by themselves. */
+  /** For each target of delayed writes, when all of them have ended or been sent. */
   private final Map<Target, CompletableFuture<?>> delayed = new ConcurrentHashMap<>();
 
   /** {@code batched} returns a {@link BatchedCall} for a write that it delays. */

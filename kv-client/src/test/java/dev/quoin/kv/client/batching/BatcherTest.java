@@ -11,7 +11,6 @@ import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
-import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
@@ -187,9 +186,7 @@ class BatcherTest {
     first.answer(WRITTEN);
     assertThat(sentKeys()).containsExactly(List.of(key(1), key(2), key(5)));
     fixture.node.take().answer(new Response.Many(List.of(WRITTEN, WRITTEN, WRITTEN)));
-    ScriptedCall delete = next();
-    assertThat(delete.request).isEqualTo(new Request.Delete("users", key(1), DeleteOptions.ALWAYS));
-    assertThat(keys(after(delete))).containsExactly(key(2));
+    assertThat(sentKeys()).containsExactly(List.of(key(1), key(2)));
   }
 
   @Test
@@ -212,17 +209,13 @@ class BatcherTest {
   }
 
   @Test
-  void writeThatItsBatchLeftOutIsSentAgainBeforeALaterOneOfItsKey() {
+  void writeDoesNotWaitForTheResponseToABatchWithItsKey() {
     ScriptedCall batch = batchOf(2, this::puts);
-    calls.add(fixture.keyspace().delete(key(1)));
-    CompletableFuture<?> hurried = fixture.withTimeout(Duration.ofMillis(100)).delete(key(2));
-    fixture.advanceMillis(100);
-    assertFailed(hurried, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
+    calls.add(fixture.keyspace().increment(key(1), 1));
+    assertThat(next().request).isInstanceOf(Request.Update.class);
 
-    batch.answer(new Response.Many(List.of(LEFT_OUT, WRITTEN)));
-    assertThat(next().request).isInstanceOf(Request.Put.class);
-    assertThat(next().request).isInstanceOf(Request.Delete.class);
-    assertThat(sentKeys()).isEmpty();
+    batch.answer(new Response.Many(List.of(WRITTEN, LEFT_OUT)));
+    assertThat(sentKeys()).containsExactly(List.of(key(2)));
   }
 
   @Test
