@@ -294,7 +294,7 @@ public final class Router implements Interceptor, FailFast.Targets {
       isForwarded = table == null || !isTarget(node, table);
       if (isForwarded && !isForAnyReplica(request) && group.leader() == null) {
         // A forwarded call succeeds without naming the leader, so only a new map can.
-        maps.refresh(null);
+        maps.refreshIfOld();
       }
       RequestContext routed =
           table == null || isForwarded

@@ -49,6 +49,9 @@ public final class ShardMaps {
   /** A keyspace that is missing from a map younger than this is assumed not to exist. */
   private static final Duration FRESH = Duration.ofMillis(100);
 
+  /** The interval between fetches while calls are forwarded, which behind a proxy is always. */
+  private static final Duration FORWARDING_RECHECK = Duration.ofSeconds(1);
+
   private final Nodes nodes;
   private final String transportName;
   private final Platform platform;
@@ -180,6 +183,13 @@ public final class ShardMaps {
       fetchAfter(delay);
     } else {
       fetch(source == null ? nodes.choose(null) : source);
+    }
+  }
+
+  /** Fetches the map unless it is recent. For a call that can succeed without a new one. */
+  void refreshIfOld() {
+    if (!isYoungerThan(FORWARDING_RECHECK)) {
+      refresh(null);
     }
   }
 

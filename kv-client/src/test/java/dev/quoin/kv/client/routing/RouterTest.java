@@ -386,4 +386,21 @@ class RouterTest {
 
     ClientFixture.assertFailed(deletion, ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
   }
+
+  @Test
+  void forwardedCallsFetchTheShardMapOnlyOccasionally() {
+    cluster.started();
+    cluster.node("n1").die();
+    ClientFixture.ignore(put(1));
+    cluster.advanceMillis(1_000);
+    cluster.members.forEach(name -> cluster.node(name).mapRequests = 0);
+
+    for (int i = 0; i < 100; i++) {
+      CompletableFuture<?> write = put(1);
+      cluster.advanceMillis(50);
+      assertAnswered(write);
+    }
+
+    assertThat(cluster.node("n2").mapRequests + cluster.node("n3").mapRequests).isBetween(1, 6);
+  }
 }
