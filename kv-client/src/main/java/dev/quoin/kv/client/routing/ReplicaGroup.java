@@ -62,7 +62,10 @@ final class ReplicaGroup {
               : new Outage(
                   clock.nanos(),
                   KvException.notApplied(
-                      ErrorCode.UNAVAILABLE, "group " + number + " has no leader"));
+                      ErrorCode.UNAVAILABLE,
+                      "group "
+                          + number
+                          + " has no leader, and has probably lost the majority of its replicas; see `kv status`"));
     }
   }
 

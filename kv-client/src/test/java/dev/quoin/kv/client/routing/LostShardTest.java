@@ -107,7 +107,8 @@ class LostShardTest {
 
     CompletableFuture<?> refused = cluster.keyspace().get(lost);
     cluster.advanceMillis(1);
-    assertThat(failure(refused)).hasMessageContaining("group 1 has no leader");
+    assertThat(failure(refused))
+        .hasMessageContainingAll("group 1 has no leader", "lost the majority", "kv status");
     CompletableFuture<?> other = cluster.keyspace().get(healthy);
     CompletableFuture<?> weak = cluster.keyspace().get(lost, ReadOptions.of(Consistency.EVENTUAL));
     cluster.advanceMillis(20);
