@@ -187,6 +187,7 @@ final class RocksMaintenance {
   }
 
   void checkpoint(Path target, String name, int format) {
+    NativePaths.check(target.toString());
     FileStore files = options.platform().files();
     if (files.exists(target)) {
       throw KvException.notApplied(

@@ -21,6 +21,7 @@ final class RocksOpener {
   private RocksOpener() {}
 
   static RocksEngine open(RocksOptions options, String name, int format) {
+    NativePaths.check(options.directory().toString());
     FileStore files = options.platform().files();
     EngineDirectory directory = lock(options, name, format);
     boolean opened = false;

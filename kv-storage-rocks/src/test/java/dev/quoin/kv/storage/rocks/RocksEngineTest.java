@@ -22,11 +22,13 @@ import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -375,5 +377,19 @@ class RocksEngineTest {
               assertThat(e.code()).isEqualTo(code);
               assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
             });
+  }
+
+  /** Uses a ZIP file system, because the default one has no such names in an ASCII locale. */
+  @Test
+  void pathWithAnEmojiIsRefusedBeforeAnythingIsCreated() throws Exception {
+    try (var zip = FileSystems.newFileSystem(dir.resolve("names.zip"), Map.of("create", "true"));
+        RocksEngine engine = RocksEngine.open(RocksOptions.at(dir.resolve("plain")))) {
+      Path path = zip.getPath("/" + Character.toString(0x1F4E6), "store");
+
+      assertThatThrownBy(() -> RocksEngine.open(RocksOptions.at(path)))
+          .hasMessageContaining("U+1F4E6");
+      assertCode(() -> engine.checkpoint(path), ErrorCode.INVALID_ARGUMENT);
+      assertThat(path.getParent()).doesNotExist();
+    }
   }
 }
