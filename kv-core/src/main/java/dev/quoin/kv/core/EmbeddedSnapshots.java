@@ -1,6 +1,8 @@
 package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.core.operation.Query;
@@ -92,6 +94,12 @@ record EmbeddedSnapshots(EmbeddedStore store) implements SnapshotView.Requests {
       return store.snapshots.read(
           new SnapshotQuery.Read(SnapshotQuery.Id.of(token, context), token.time(), query),
           () -> deadline.check(Outcome.NOT_APPLIED));
+    } catch (KvException e) {
+      if (e.code() == ErrorCode.HISTORY_GONE) {
+        // Closing the store ends its snapshots too, and then reading again cannot help.
+        store.checkOpen();
+      }
+      throw e;
     }
   }
 }

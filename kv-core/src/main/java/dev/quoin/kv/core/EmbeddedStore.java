@@ -114,10 +114,11 @@ final class EmbeddedStore {
 
   void close() {
     accepted.close(options.timeout());
-    snapshots.close();
+
     evictions.close();
     expiries.close();
     closed = true;
+    snapshots.close();
     revisions.close();
     feed.close();
     batches.close();
