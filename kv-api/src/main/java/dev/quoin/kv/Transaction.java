@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * commit. Reads see the transaction's own writes; an uncommitted entry has the placeholder version
  * 0.0. Until the commit validates them, separate reads may be inconsistent with each other.
  *
- * <p>A transaction is not thread-safe. Using it after its function has returned throws {@link
- * IllegalStateException}.
+ * <p>A transaction is thread-safe: concurrent calls take turns. Using it after its function has
+ * returned throws {@link IllegalStateException}.
  */
 public interface Transaction {
   /**

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The view of a {@link TypedKeyspace} inside a {@link Transaction}, obtained from {@link
- * TypedKeyspace#in}. It is not thread-safe, and is valid until the transaction function returns.
+ * TypedKeyspace#in}. It is thread-safe, and is valid until the transaction function returns.
  *
  * @param <K> the type of keys
  * @param <V> the type of values

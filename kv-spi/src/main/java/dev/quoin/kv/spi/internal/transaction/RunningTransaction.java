@@ -100,7 +100,6 @@ final class RunningTransaction implements Transaction {
   private final List<Check> ranges = new ArrayList<>();
   private final Map<EntryId, Change> writes = new LinkedHashMap<>();
   private final Map<String, OwnWrites> byKeyspace = new HashMap<>();
-  private boolean hasEnded;
 
   /** The entries that a nested transaction has written after this one had read them. */
   private final List<EntryId> overwritten = new ArrayList<>();
@@ -146,7 +145,6 @@ final class RunningTransaction implements Transaction {
 
   /** Ends the attempt and returns its commit request, or null if no commit is needed. */
   Request.@Nullable Transact end() {
-    hasEnded = true;
     List<Check> checks = new ArrayList<>(ranges);
     reads.forEach(
         (id, entry) ->
@@ -174,13 +172,6 @@ final class RunningTransaction implements Transaction {
     return List.of(new Request.Delete(id.keyspace(), id.key(), DeleteOptions.ALWAYS));
   }
 
-  private void checkOpen() {
-    if (hasEnded) {
-      throw new IllegalStateException(
-          "the transaction has ended; use it only inside the function passed to transact");
-    }
-  }
-
   @Override
   public void checkSameStore(Keyspace keyspace) {
     if (StoreMember.isForeign(keyspace, store.keyspace(keyspace.name()))) {
@@ -193,7 +184,6 @@ final class RunningTransaction implements Transaction {
 
   @Override
   public Optional<Entry> get(String keyspace, Bytes key) {
-    checkOpen();
     EntryId id = new EntryId(keyspace, key);
     Change change = writes.get(id);
     if (change == null || change instanceof Added) {
@@ -242,7 +232,6 @@ final class RunningTransaction implements Transaction {
 
   @Override
   public Map<Bytes, Entry> getAll(String keyspace, Collection<Bytes> keys) {
-    checkOpen();
     Set<Bytes> unknown = new LinkedHashSet<>();
     for (Bytes key : keys) {
       EntryId id = new EntryId(keyspace, key);
@@ -263,7 +252,6 @@ final class RunningTransaction implements Transaction {
 
   @Override
   public Page scan(String keyspace, Scan scan) {
-    checkOpen();
     OwnWrites own = ownWrites(keyspace);
     List<Entry> entries = new ArrayList<>();
     KeyRange rest = scan.range().isEmpty() ? null : scan.range();
@@ -401,7 +389,6 @@ final class RunningTransaction implements Transaction {
 
   @Override
   public void put(String keyspace, Bytes key, Bytes value, Expiry expiry) {
-    checkOpen();
     EntryId id = new EntryId(keyspace, key);
     if (expiry instanceof Expiry.Kept) {
       followEarlierWrite(id, new Written(value, expiry));
@@ -419,7 +406,6 @@ final class RunningTransaction implements Transaction {
 
   @Override
   public void delete(String keyspace, Bytes key) {
-    checkOpen();
     EntryId id = new EntryId(keyspace, key);
     unmerged.remove(id);
     write(id, new Removed());
@@ -427,7 +413,6 @@ final class RunningTransaction implements Transaction {
 
   @Override
   public void increment(String keyspace, Bytes key, long delta) {
-    checkOpen();
     EntryId id = new EntryId(keyspace, key);
     Change before = effectOf(writes.get(id));
     Change sum = before == null ? new Added(List.of(delta)) : add(key, before, delta);

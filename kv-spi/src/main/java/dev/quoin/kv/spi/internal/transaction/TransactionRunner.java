@@ -39,7 +39,7 @@ public final class TransactionRunner {
 
   /** An attempt whose function is running, and the one whose function has started it, if any. */
   private record Frame(
-      TransactionRunner runner, RunningTransaction transaction, @Nullable Frame outer) {}
+      TransactionRunner runner, LockedTransaction transaction, @Nullable Frame outer) {}
 
   private static final ThreadLocal<@Nullable Frame> INNERMOST = new ThreadLocal<>();
 
@@ -107,9 +107,15 @@ public final class TransactionRunner {
   private <T extends @Nullable Object> Supplier<T> attempt(
       RunningTransaction transaction, Function<Transaction, T> work) {
     Frame outer = INNERMOST.get();
-    INNERMOST.set(new Frame(this, transaction, outer));
+    LockedTransaction shared = new LockedTransaction(transaction);
+    INNERMOST.set(new Frame(this, shared, outer));
     try {
-      T result = EscapedWrites.detectIn(() -> work.apply(transaction));
+      T result;
+      try {
+        result = EscapedWrites.detectIn(() -> work.apply(shared));
+      } finally {
+        shared.end();
+      }
       return () -> result;
     } catch (Exception | AssertionError e) {
       // Inconsistent reads may have caused the failure, so validate them before rethrowing. A
