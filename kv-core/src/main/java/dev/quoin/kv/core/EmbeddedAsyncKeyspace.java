@@ -65,12 +65,14 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
 
   @Override
   public CompletableFuture<Optional<Entry>> get(Bytes key, ReadOptions options) {
+    EscapedWrites.recordRead(store, name(), key);
     return call(bytes(key), keyspace -> keyspace.get(key, options));
   }
 
   @Override
   public CompletableFuture<Map<Bytes, Entry>> getAll(Collection<Bytes> keys, ReadOptions options) {
     List<Bytes> copy = List.copyOf(keys);
+    EscapedWrites.recordReads(store, name(), copy);
     return call(
         AcceptedCalls.bytesOf(new Request.GetAll(name(), copy, options)),
         keyspace -> keyspace.getAll(copy, options));

@@ -62,6 +62,11 @@ final class EmbeddedKeyspace implements Edits.Blocking, StoreMember, BackgroundC
   }
 
   @Override
+  public Object owner() {
+    return store;
+  }
+
+  @Override
   public boolean sharesStoreWith(StoreMember other) {
     store.checkOpen();
     return other instanceof EmbeddedKeyspace embedded && store.equals(embedded.store);
@@ -90,12 +95,14 @@ final class EmbeddedKeyspace implements Edits.Blocking, StoreMember, BackgroundC
   @Override
   public Optional<Entry> get(Bytes key, ReadOptions options) {
     Objects.requireNonNull(options, "options");
+    EscapedWrites.recordRead(store, name, key);
     return Optional.ofNullable(reads.get(key, timeoutNanos));
   }
 
   @Override
   public Map<Bytes, Entry> getAll(Collection<Bytes> keys, ReadOptions options) {
     Objects.requireNonNull(options, "options");
+    EscapedWrites.recordReads(store, name, keys);
     Map<Bytes, Entry> found = new LinkedHashMap<>();
     for (Entry entry : reads.getAll(keys, deadline())) {
       found.put(entry.key(), entry);

@@ -96,6 +96,7 @@ public final class ClientAsyncKeyspace implements Edits.Async {
   @Override
   public CallFuture<Optional<Entry>> get(Bytes key, ReadOptions options) {
     Objects.requireNonNull(options, "options");
+    EscapedWrites.recordRead(calls.accepted(), name, key);
     Request request = new Request.Get(name, key, options);
     return call(key, request, Response.Found.class, found -> Optional.ofNullable(found.entry()));
   }
@@ -103,6 +104,7 @@ public final class ClientAsyncKeyspace implements Edits.Async {
   @Override
   public CallFuture<Map<Bytes, Entry>> getAll(Collection<Bytes> keys, ReadOptions options) {
     Objects.requireNonNull(options, "options");
+    EscapedWrites.recordReads(calls.accepted(), name, keys);
     Request request = new Request.GetAll(name, List.copyOf(keys), options);
     return calls.call(
         timeoutNanos, request, Response.Entries.class, found -> byKey(found.entries()));

@@ -46,6 +46,11 @@ public final class ClientKeyspace extends BlockingKeyspace
   }
 
   @Override
+  public Object owner() {
+    return awaited.calls.accepted();
+  }
+
+  @Override
   public boolean sharesStoreWith(StoreMember other) {
     if (!(other instanceof ClientKeyspace remote)) {
       return false;

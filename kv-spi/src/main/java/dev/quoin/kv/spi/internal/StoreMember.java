@@ -9,6 +9,9 @@ public interface StoreMember {
   /** The fact by which a standalone node identifies its store until it restarts. */
   String INSTANCE_FACT = "instance";
 
+  /** Returns an object that the keyspaces of one client or embedded store share. */
+  Object owner();
+
   /** May block to ask a node, and fails as any read does. */
   boolean sharesStoreWith(StoreMember other);
 

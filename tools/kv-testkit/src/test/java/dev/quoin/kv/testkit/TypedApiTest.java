@@ -130,6 +130,44 @@ final class TypedApiTest {
     }
   }
 
+  @ParameterizedTest(autoCloseArguments = false)
+  @MethodSource("stores")
+  void writeOfAKeyThatWasReadOutsideItsTransactionWarnsOnce(Kv kv) {
+    String name = "unvalidated-" + kv.getClass().getSimpleName();
+    TypedKeyspace<String, Long> counts = counts(kv, name);
+    TypedKeyspace<String, Long> elsewhere =
+        counts(kv.equals(embedded) ? clustered : embedded, name);
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    var logger = java.util.logging.Logger.getLogger(EscapedWrites.class.getName());
+    logger.setFilter(record -> warnings.add(record.getMessage()));
+    try {
+      kv.transact(
+          tx -> {
+            var unused =
+                List.of(
+                    counts.getAll(List.of("read", "scanned", "added", "unwritten")),
+                    counts.in(tx).get("read"),
+                    counts.in(tx).scan(Scan.prefix(utf8("s"))),
+                    elsewhere.get("copied"));
+            List.of("read", "scanned", "copied", "blind")
+                .forEach(key -> counts.in(tx).put(key, 1L));
+            counts.in(tx).increment("added", 1);
+            return counts.get("blind");
+          });
+      assertThat(warnings).isEmpty();
+      for (int i = 0; i < 2; i++) {
+        kv.transact(
+            tx -> {
+              counts.in(tx).put("read", counts.get("read").orElseThrow().value() + 1);
+              return true;
+            });
+      }
+      assertThat(warnings).singleElement().asString().contains(name, "has read outside", "in(tx)");
+    } finally {
+      logger.setFilter(null);
+    }
+  }
+
   @Test
   void rangeOverACodecThatDoesNotKeepOrderWarnsOnce() {
     List<String> warnings = new CopyOnWriteArrayList<>();

@@ -14,6 +14,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
@@ -104,9 +105,27 @@ final class RunningTransaction implements Transaction {
   /** The entries that a nested transaction has written after this one had read them. */
   private final List<EntryId> overwritten = new ArrayList<>();
 
+  private final EscapedWrites.Reads escapedReads = new EscapedWrites.Reads();
+
   RunningTransaction(TransactionalStore store, Clock clock) {
     this.nowMillis = clock.wallMillis();
     this.store = store;
+  }
+
+  EscapedWrites.Reads escapedReads() {
+    return escapedReads;
+  }
+
+  /** Warns if a write may depend on a read of its key that the commit will not validate. */
+  private void checkEscapedRead(EntryId id) {
+    Object owner = escapedReads.ownerOf(id.keyspace(), id.key());
+    if (owner != null
+        && !reads.containsKey(id)
+        && ranges.stream().noneMatch(range -> covers(range, id))
+        && store.keyspace(id.keyspace()) instanceof StoreMember own
+        && owner.equals(own.owner())) {
+      EscapedWrites.warnOfUnvalidatedRead(id.keyspace());
+    }
   }
 
   /** Discards the buffered writes, so that the commit only validates the reads. */
@@ -390,6 +409,7 @@ final class RunningTransaction implements Transaction {
   @Override
   public void put(String keyspace, Bytes key, Bytes value, Expiry expiry) {
     EntryId id = new EntryId(keyspace, key);
+    checkEscapedRead(id);
     if (expiry instanceof Expiry.Kept) {
       followEarlierWrite(id, new Written(value, expiry));
     } else {
@@ -407,6 +427,7 @@ final class RunningTransaction implements Transaction {
   @Override
   public void delete(String keyspace, Bytes key) {
     EntryId id = new EntryId(keyspace, key);
+    checkEscapedRead(id);
     unmerged.remove(id);
     write(id, new Removed());
   }

@@ -112,7 +112,7 @@ public final class TransactionRunner {
     try {
       T result;
       try {
-        result = EscapedWrites.detectIn(() -> work.apply(shared));
+        result = EscapedWrites.detectIn(transaction.escapedReads(), () -> work.apply(shared));
       } finally {
         shared.end();
       }
