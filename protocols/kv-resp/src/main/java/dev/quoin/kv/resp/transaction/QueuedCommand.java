@@ -92,6 +92,19 @@ public record QueuedCommand(
   /** A stand-in response for a put. Transactions return no versions, and RESP replies need none. */
   static final Response.Written WRITTEN = new Response.Written(new Version(0, 0));
 
+  boolean isReadOnly() {
+    return rewrite == null
+        && (evaluated == null || !evaluated.isWrite())
+        && parts.stream().noneMatch(Request::isWrite);
+  }
+
+  /** Returns the size of the values in some responses. */
+  static long valueBytes(List<Response> responses) {
+    return responses.stream()
+        .mapToLong(response -> Objects.requireNonNullElse(value(response), Bytes.EMPTY).length())
+        .sum();
+  }
+
   public static boolean isSupported(String command, String group) {
     return group.equals("hash") || SUPPORTED.contains(command);
   }

@@ -5,10 +5,12 @@ import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespVersion;
@@ -29,18 +31,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to execute the commands between MULTI and EXEC as a {@link Request.Transact}.
  *
  * <p>A {@link Rewrite}, such as HSET, needs the current value, and SET NX and TTL also depend on
  * the current entry. The plan reads those keys first, follows each through the queued commands, and
- * requires the keys to be unchanged at commit. If one has changed, a new plan starts over. Used
- * only on the connection's event loop.
+ * requires the keys to be unchanged at commit. If one has changed, a new plan starts over. If the
+ * commands only read, that plan uses a snapshot, which no writer can disturb. Used only on the
+ * connection's event loop.
  */
 public final class TransactionPlan {
   /** A few bytes of commands can each put another copy of a large hash. */
   private static final int MAX_REWRITTEN_BYTES = (int) Share.REDIS_TRANSACTION.ofHeap();
+
+  /** Likewise, they can each return another copy of a value that was read only once. */
+  private static final int MAX_REPLY_BYTES = MAX_REWRITTEN_BYTES;
+
+  /** Ends the snapshot of a command that has timed out or lost its connection. */
+  private static final long SNAPSHOT_MILLIS = TextConnection.REQUEST_TIMEOUT.toMillis();
 
   private final String keyspace;
   private final List<Check> watched;
@@ -54,9 +64,6 @@ public final class TransactionPlan {
   /** The watched keys, followed by those that were read. */
   private final List<Check> checks;
 
-  /** The responses to the evaluated requests, by the index of their command. */
-  private final Map<Integer, Response> evaluations = new HashMap<>();
-
   /**
    * The index of a key's last part, if that is the put of a rewrite, which the next one replaces.
    */
@@ -64,11 +71,16 @@ public final class TransactionPlan {
 
   private final List<Request> parts = new ArrayList<>();
 
-  /** The index of each command's first part. */
-  private final List<Integer> starts = new ArrayList<>();
+  private final KnownReads reads = new KnownReads();
+
+  /** For each command, where the responses to its parts come from. */
+  private final List<List<KnownReads.Source>> sources = new ArrayList<>();
 
   /** The size of the values that the rewrites put. */
   private long rewrittenBytes;
+
+  /** The open snapshot from which the keys are read, if any. */
+  private @Nullable Bytes snapshot;
 
   public TransactionPlan(
       String keyspace,
@@ -86,6 +98,48 @@ public final class TransactionPlan {
 
   /** Returns the first step, which leads to the reply to EXEC. */
   public Step start() {
+    return read(keysToEvaluate());
+  }
+
+  /** Like {@link #start}, after another plan has met a conflict. */
+  private Step startOver() {
+    if (!queued.stream().allMatch(QueuedCommand::isReadOnly)) {
+      return start();
+    }
+    Set<Bytes> keys = keysToEvaluate();
+    queued.forEach(command -> command.parts().forEach(part -> keys.add(key(part))));
+    List<Request.OpenSnapshot.Part> ranges =
+        keys.stream()
+            .map(
+                key ->
+                    new Request.OpenSnapshot.Part(keyspace, KeyRange.of(key, KeyRange.after(key))))
+            .toList();
+    return RespCall.exclusive(
+        new Request.OpenSnapshot(ranges, SNAPSHOT_MILLIS),
+        Response.class,
+        (response, out) -> {
+          if (response instanceof Response.SnapshotOpened opened) {
+            snapshot = opened.snapshot();
+            return read(keys);
+          }
+          // Too many snapshots may be open. Any other cause fails the plain attempt too.
+          return start();
+        });
+  }
+
+  private Request inSnapshot(Request read) {
+    return snapshot == null ? read : new Request.ReadSnapshot(snapshot, read);
+  }
+
+  /** Closes the snapshot, if any, before the next step. If that fails, its lifetime ends it. */
+  private Step afterReads(Step next) {
+    return snapshot == null
+        ? next
+        : RespCall.exclusive(
+            new Request.CloseSnapshot(snapshot), Response.class, (response, out) -> next);
+  }
+
+  private Set<Bytes> keysToEvaluate() {
     Set<Bytes> keys = new LinkedHashSet<>();
     for (QueuedCommand command : queued) {
       if (command.rewrite() != null) {
@@ -94,16 +148,20 @@ public final class TransactionPlan {
         keys.add(key(command.evaluated()));
       }
     }
+    return keys;
+  }
+
+  private Step read(Set<Bytes> keys) {
     if (keys.isEmpty()) {
       return commit();
     }
     return RespCall.exclusive(
-        new Request.GetAll(keyspace, List.copyOf(keys), ReadOptions.DEFAULT),
+        inSnapshot(new Request.GetAll(keyspace, List.copyOf(keys), ReadOptions.DEFAULT)),
         Response.class,
         (response, out) ->
             response instanceof Response.Entries found
                 ? follow(keys, found.entries())
-                : failure(response));
+                : afterReads(failure(response)));
   }
 
   private static Bytes key(Request request) {
@@ -116,7 +174,10 @@ public final class TransactionPlan {
     for (Bytes key : keys) {
       Entry entry = entries.get(key);
       states.put(key, new KeyState(entry == null ? null : entry.value(), KeyState.NEVER));
-      checks.add(new Check.Unchanged(keyspace, key, entry == null ? null : entry.version()));
+      reads.set(key, state(key).value());
+      if (snapshot == null) {
+        checks.add(new Check.Unchanged(keyspace, key, entry == null ? null : entry.version()));
+      }
     }
     Set<Bytes> timed = new LinkedHashSet<>();
     for (QueuedCommand command : queued) {
@@ -133,15 +194,15 @@ public final class TransactionPlan {
   /** The checks cover these later reads too, because a new expiry gives an entry a new version. */
   private Step readExpiries(Iterator<Bytes> keys) {
     if (!keys.hasNext()) {
-      return commit();
+      return afterReads(commit());
     }
     Bytes key = keys.next();
     return RespCall.exclusive(
-        new Request.GetExpiry(keyspace, key, ReadOptions.DEFAULT),
+        inSnapshot(new Request.GetExpiry(keyspace, key, ReadOptions.DEFAULT)),
         Response.class,
         (response, out) -> {
           if (!(response instanceof Response.Lifetime lifetime)) {
-            return failure(response);
+            return afterReads(failure(response));
           }
           states.put(key, state(key).with(lifetime));
           return readExpiries(keys);
@@ -154,12 +215,14 @@ public final class TransactionPlan {
 
   private Step commit() {
     for (QueuedCommand command : queued) {
-      starts.add(parts.size());
-      command.parts().forEach(this::add);
+      List<KnownReads.Source> own = new ArrayList<>();
+      sources.add(own);
+      command.parts().forEach(part -> own.add(add(part)));
       if (command.rewrite() != null) {
         apply(command.rewrite());
       } else if (command.evaluated() != null) {
-        evaluations.put(starts.size() - 1, evaluate(command.evaluated()));
+        Response evaluation = evaluate(command.evaluated());
+        own.add(responses -> evaluation);
       }
       if (rewrittenBytes > MAX_REWRITTEN_BYTES) {
         return failure(
@@ -180,7 +243,7 @@ public final class TransactionPlan {
           if (!(response instanceof Response.Transacted done)) {
             return failure(response);
           } else if (done.failedCheck() >= watched.size()) {
-            return new TransactionPlan(keyspace, watched, queued, clock, session).start();
+            return new TransactionPlan(keyspace, watched, queued, clock, session).startOver();
           } else if (done.failedCheck() == Response.Transacted.SUCCEEDED) {
             reply(done.responses(), out);
           } else {
@@ -227,6 +290,7 @@ public final class TransactionPlan {
           && parts.get(last) instanceof Request.Put earlier) {
         rewrittenBytes -= earlier.value().length();
         parts.set(last, new Request.Put(keyspace, key, decision.value(), earlier.options()));
+        reads.follow(parts.get(last), responses -> responses.get(last));
         states.put(key, new KeyState(decision.value(), state(key).expiresAtMillis()));
       } else {
         add(
@@ -237,26 +301,36 @@ public final class TransactionPlan {
     }
   }
 
-  private void add(Request part) {
+  private KnownReads.Source add(Request part) {
     Bytes key = key(part);
+    KnownReads.Source known = part.isWrite() ? null : reads.find(key);
+    if (known != null) {
+      return known;
+    }
+    int index = parts.size();
+    KnownReads.Source response = responses -> responses.get(index);
+    reads.follow(part, response);
     parts.add(part);
     replaceable.remove(key);
     states.computeIfPresent(key, (same, state) -> state.after(part, clock.wallMillis()));
+    return response;
   }
 
   private void reply(List<Response> responses, ByteBuf out) {
+    int start = out.writerIndex();
     RespWriter.array(out, queued.size());
     for (int i = 0; i < queued.size(); i++) {
       QueuedCommand command = queued.get(i);
-      int start = starts.get(i);
-      Response evaluation = evaluations.get(i);
-      command
-          .reply()
-          .write(
-              evaluation != null
-                  ? List.of(evaluation)
-                  : responses.subList(start, start + command.parts().size()),
-              out);
+      List<Response> own = sources.get(i).stream().map(source -> source.from(responses)).toList();
+      long readBytes = command.isReadOnly() ? QueuedCommand.valueBytes(own) : 0;
+      if (readBytes > 0 && out.writerIndex() - start + readBytes > MAX_REPLY_BYTES) {
+        RespWriter.error(
+            out,
+            "ERR the reply to EXEC would exceed %s bytes; read fewer values at a time"
+                .formatted(MAX_REPLY_BYTES));
+      } else {
+        command.reply().write(own, out);
+      }
     }
   }
 

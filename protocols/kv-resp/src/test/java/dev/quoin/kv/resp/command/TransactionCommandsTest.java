@@ -292,4 +292,25 @@ final class TransactionCommandsTest {
           .isEqualTo("+OK|" + "+QUEUED|".repeat(4) + "*4|" + expected);
     }
   }
+
+  @Test
+  void valueCountsOnceTowardTheReadLimitAndNotAfterItsPut() {
+    String large = "x".repeat(30_000);
+    ask("HSET h small 1 large " + large + "|");
+    assertThat(ask("MULTI|" + "HGET h small|EXPIRE h 60|".repeat(20) + "EXEC|"))
+        .endsWith("*40|" + "$1|1|:1|".repeat(20));
+
+    assertThat(ask("MULTI|SET a " + large + "|EXPIRE a 60|STRLEN a|EXEC|"))
+        .endsWith("*3|+OK|:1|:30000|");
+    Request.Transact sent = (Request.Transact) node.requests().get(node.requests().size() - 1);
+    assertThat(sent.then()).hasSize(2).allMatch(Request::isWrite);
+  }
+
+  @Test
+  void repeatedReadsOfOneValueCannotMakeTheReplyUnbounded() {
+    ask("SETRANGE a 200000 x|");
+    assertThat(ask("MULTI|MGET" + " a".repeat(200) + "|INCR n|EXEC|"))
+        .contains("*2|-ERR the reply to EXEC would exceed")
+        .endsWith("|:1|");
+  }
 }
