@@ -14,6 +14,7 @@ import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.resp.codec.TimedCommand;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -107,16 +108,18 @@ final class MoveCommands {
       return SAME_KEY;
     }
     PutOptions condition = replaces ? PutOptions.ALWAYS : PutOptions.ifAbsent();
-    return read(
-        move,
-        (entry, expiry, out) -> {
-          if (entry != null) {
-            return SetCommands.conditionalPut(
-                move.target(), move.to(), entry.value(), condition.expires(expiry));
-          }
-          RespWriter.integer(out, 0);
-          return null;
-        });
+    Step first =
+        read(
+            move,
+            (entry, expiry, out) -> {
+              if (entry != null) {
+                return SetCommands.conditionalPut(
+                    move.target(), move.to(), entry.value(), condition.expires(expiry));
+              }
+              RespWriter.integer(out, 0);
+              return null;
+            });
+    return TimedCommand.of(first, session.clock);
   }
 
   /** {@code MOVE key n}. */
@@ -125,11 +128,13 @@ final class MoveCommands {
     Move move = new Move(session.keyspace(), key, database(arguments, 2, session), key);
     return move.isOntoItself()
         ? SAME_KEY
-        : rename(
-            move,
-            PutOptions.ifAbsent(),
-            out -> RespWriter.integer(out, 0),
-            out -> RespWriter.integer(out, 1));
+        : TimedCommand.of(
+            rename(
+                move,
+                PutOptions.ifAbsent(),
+                out -> RespWriter.integer(out, 0),
+                out -> RespWriter.integer(out, 1)),
+            session.clock);
   }
 
   private static String database(RespArguments arguments, int index, RespSession session) {
@@ -141,12 +146,18 @@ final class MoveCommands {
   }
 
   static Step rename(RespArguments arguments, RespSession session) {
-    return rename(move(arguments, session), PutOptions.ALWAYS, NO_KEY, RespWriter::ok);
+    return TimedCommand.of(
+        rename(move(arguments, session), PutOptions.ALWAYS, NO_KEY, RespWriter::ok), session.clock);
   }
 
   static Step renameNx(RespArguments arguments, RespSession session) {
-    return rename(
-        move(arguments, session), PutOptions.ifAbsent(), NO_KEY, out -> RespWriter.integer(out, 1));
+    return TimedCommand.of(
+        rename(
+            move(arguments, session),
+            PutOptions.ifAbsent(),
+            NO_KEY,
+            out -> RespWriter.integer(out, 1)),
+        session.clock);
   }
 
   private static Move move(RespArguments arguments, RespSession session) {

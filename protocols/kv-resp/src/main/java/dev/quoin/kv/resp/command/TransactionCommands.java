@@ -6,6 +6,7 @@ import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.resp.codec.TimedCommand;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
 import dev.quoin.kv.resp.transaction.QueuedCommand;
 import dev.quoin.kv.resp.transaction.RespTransaction;
@@ -102,7 +103,9 @@ final class TransactionCommands {
     } else if (isWatchFailed) {
       return (Step.Reply) out -> RespWriter.nullArray(out, session);
     }
-    return new TransactionPlan(session.keyspace(), watched, queued, session.clock, session).start();
+    return TimedCommand.of(
+        new TransactionPlan(session.keyspace(), watched, queued, session.clock, session).start(),
+        session.clock);
   }
 
   private static Step watch(RespArguments arguments, RespSession session) {

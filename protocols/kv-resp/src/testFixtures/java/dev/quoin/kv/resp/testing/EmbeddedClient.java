@@ -8,6 +8,7 @@ import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.netty.server.WireProtocol;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
@@ -33,6 +34,11 @@ public final class EmbeddedClient implements AutoCloseable {
   }
 
   public EmbeddedClient(WireProtocol protocol, RequestHandler handler, int maxFrameBytes) {
+    this(protocol, handler, maxFrameBytes, Platform.system().clock());
+  }
+
+  public EmbeddedClient(
+      WireProtocol protocol, RequestHandler handler, int maxFrameBytes, Clock clock) {
     channel.config().setAllocator(allocator);
     ListenOptions options =
         ListenOptions.at(new Endpoint("localhost", 0)).maxFrameBytes(maxFrameBytes);
@@ -40,11 +46,7 @@ public final class EmbeddedClient implements AutoCloseable {
         new ConnectionContext(
             channel,
             new ListenerContext(
-                handler,
-                options,
-                Platform.system().clock(),
-                "default",
-                MemoryBudget.of(0, maxFrameBytes)));
+                handler, options, clock, "default", MemoryBudget.of(0, maxFrameBytes)));
     protocol.install(channel.pipeline(), context);
     channel
         .pipeline()
