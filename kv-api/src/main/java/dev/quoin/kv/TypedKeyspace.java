@@ -286,7 +286,9 @@ public final class TypedKeyspace<K, V> {
    *
    * <p>Each update of a single entry is atomic. It reads the entry and then writes on the condition
    * that the version is unchanged, retrying after a concurrent write. The function passed to {@code
-   * compute}, {@code merge} and similar methods may therefore run more than once. The costs are:
+   * compute}, {@code merge} and similar methods may therefore run more than once. An update fails
+   * with {@code CONFLICT} if other writers have kept every such update of the key in this process
+   * from succeeding for the timeout of the keyspace. The costs are:
    *
    * <ul>
    *   <li>{@code get}, {@code containsKey} and {@code isEmpty}: one read.

@@ -39,15 +39,19 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
    */
   private Change<V> change(
       K key, Predicate<@Nullable V> when, Function<@Nullable V, @Nullable V> next) {
-    while (true) {
-      TypedEntry<K, V> found = keyspace.get(key).orElse(null);
-      V before = found == null ? null : found.value();
-      if (!when.test(before)) {
-        return new Change<>(before, before);
-      }
-      V after = next.apply(before);
-      if (replace(key, found, after)) {
-        return new Change<>(before, after);
+    try (Conflicts conflicts = new Conflicts(keyspace.keyspace(), keyspace.encodeKey(key))) {
+      while (true) {
+        TypedEntry<K, V> found = keyspace.get(key).orElse(null);
+        V before = found == null ? null : found.value();
+        if (!when.test(before)) {
+          return new Change<>(before, before);
+        }
+        V after = next.apply(before);
+        if (replace(key, found, after)) {
+          conflicts.recordSuccess();
+          return new Change<>(before, after);
+        }
+        conflicts.recordConflict();
       }
     }
   }

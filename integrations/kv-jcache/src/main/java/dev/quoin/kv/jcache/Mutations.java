@@ -63,11 +63,12 @@ final class Mutations<K, V> {
     return locks.with(
         ids,
         () -> {
+          Runnable onConflict = entries.newConflictCheck();
           while (true) {
             StoredEntries.Found<V> found = entries.read(ids);
             Mutation<K, V> mutation = new Mutation<>(key, found, entries, integration::readThrough);
             T result = operation.apply(mutation);
-            if (commit(ids, found, mutation, mode, start)) {
+            if (commit(ids, found, mutation, mode, start, onConflict)) {
               return result;
             }
           }
@@ -80,7 +81,8 @@ final class Mutations<K, V> {
       StoredEntries.Found<V> found,
       Mutation<K, V> mutation,
       Mode mode,
-      long start) {
+      long start,
+      Runnable onConflict) {
     Mutation.Action action = mutation.action();
     if (action == Mutation.Action.NONE || action == Mutation.Action.ACCESS) {
       if (action == Mutation.Action.ACCESS) {
@@ -101,6 +103,7 @@ final class Mutations<K, V> {
       // An outdated value counts as none here, but a process with the earlier class still reads it.
       while ((changes(before, value, expiry) || before.isOutdated())
           && !write(before, entries.next(key, value), expiry)) {
+        onConflict.run();
         before = entries.read(ids);
         // A change of only the expiry is no conflict. Nor is any change after a write-through,
         // which holds the lock: the entry has at most expired or been cleared.

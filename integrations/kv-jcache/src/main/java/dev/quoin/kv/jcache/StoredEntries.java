@@ -17,6 +17,7 @@ import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.codec.ObjectKeys;
 import dev.quoin.kv.spi.codec.SerializationCodec;
+import dev.quoin.kv.spi.internal.retry.ConflictDeadline;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.io.InvalidClassException;
 import java.io.InvalidObjectException;
@@ -347,5 +348,18 @@ final class StoredEntries<K, V> {
 
   Watch watch() {
     return call(() -> keyspace.watch(KeyRange.prefix(prefix), WatchOptions.DEFAULT.withPrevious()));
+  }
+
+  /**
+   * Returns a task to run after each conflict of one operation. It throws once the timeout is over.
+   */
+  Runnable newConflictCheck() {
+    ConflictDeadline deadline = new ConflictDeadline(Platform.system().clock(), keyspace.timeout());
+    return () ->
+        call(
+            () -> {
+              deadline.recordConflict();
+              return true;
+            });
   }
 }

@@ -10,10 +10,13 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.codec.ObjectKeys;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.storage.mmap.MmapEngine;
+import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.testkit.TestKv;
@@ -635,6 +638,29 @@ final class SharedCacheTest {
       assertThatThrownBy(() -> manager.createCache("b", counters()).put("k", 1L))
           .isInstanceOf(CacheException.class)
           .hasMessageContaining("fail at once");
+    }
+  }
+
+  @Test
+  @Tag("integration")
+  void processorThatAlwaysConflictsEndsAfterTheTimeout(@TempDir Path directory) {
+    EmbeddedOptions hurried = EmbeddedOptions.defaults().timeout(Duration.ofSeconds(1));
+    try (Kv kv = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory)), hurried)) {
+      Cache<String, Long> own = newManager(kv).createCache("counts", counters());
+      Cache<String, Long> rival = newManager(kv).createCache("counts", counters());
+      own.put("n", 0L);
+
+      assertThatThrownBy(
+              () ->
+                  own.invoke(
+                      "n",
+                      (entry, arguments) -> {
+                        rival.put("n", entry.getValue() + 1);
+                        entry.setValue(-1L);
+                        return true;
+                      }))
+          .isInstanceOf(CacheException.class)
+          .hasMessageContaining("conflicted with every attempt");
     }
   }
 }
