@@ -36,12 +36,14 @@ public final class JsonCodec<T> implements Codec<T> {
   private final ObjectMapper mapper;
   private final ObjectWriter writer;
   private final ObjectReader reader;
+  private final LostProperties lostProperties;
 
   private JsonCodec(JavaType type, ObjectMapper mapper) {
     this.type = type;
     this.mapper = mapper;
     this.writer = mapper.writerFor(type);
     this.reader = mapper.readerFor(type);
+    this.lostProperties = new LostProperties(mapper);
   }
 
   static JsonMapper.Builder defaults() {
@@ -79,14 +81,18 @@ public final class JsonCodec<T> implements Codec<T> {
    * Serializes a value to JSON, and checks that it can be read back.
    *
    * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if Jackson cannot serialize it or
-   *     read it back, or would read it or a part of it as a superclass that lacks some of its
-   *     fields
+   *     read it back, would lose a property that it cannot set, or would read it or a part of it as
+   *     a superclass that lacks some of its fields
    */
   @Override
   public Bytes encode(T value) {
     Bytes json = write(value);
     try {
-      LostSubclasses.check(mapper, value, decode(json));
+      T copy = decode(json);
+      LostSubclasses.check(mapper, value, copy);
+      if (!isWrittenAs(copy, json)) {
+        lostProperties.check(value, copy, json);
+      }
     } catch (UncheckedIOException e) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
@@ -95,6 +101,14 @@ public final class JsonCodec<T> implements Codec<T> {
           e);
     }
     return json;
+  }
+
+  private boolean isWrittenAs(T copy, Bytes json) {
+    try {
+      return UnsafeBytes.wrap(writer.writeValueAsBytes(copy)).equals(json);
+    } catch (JsonProcessingException e) {
+      return false; // a getter may need a field that is not stored
+    }
   }
 
   /** Like {@link #encode}, without reading the value back. */

@@ -1,0 +1,213 @@
+package dev.quoin.kv.json;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.introspect.AnnotatedField;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds a property that Jackson writes from a getter and cannot set again, because its field has
+ * another name, as {@code isBlocked} has for {@code blocked}.
+ *
+ * <p>A computed getter cannot be set either, and loses nothing. So a property counts as lost only
+ * if the copy returns another value, the original keeps returning the same, and a field that
+ * Jackson does not know differs too. The objects of a class are compared as a whole, because the
+ * elements of a set cannot always be paired. Thread-safe.
+ */
+final class LostProperties {
+  /** Stands for the value of a getter that throws, or of a field that is not accessible. */
+  private static final String UNREADABLE = "(unreadable)";
+
+  /** What Jackson does with the members of a class, without those that the application excludes. */
+  private record Shape(
+      List<AnnotatedMember> settable,
+      Map<String, AnnotatedMember> unsettable,
+      List<AnnotatedField> unknownFields) {}
+
+  private final ObjectMapper mapper;
+  private final Map<Class<?>, Shape> shapes = new ConcurrentHashMap<>();
+
+  LostProperties(ObjectMapper mapper) {
+    this.mapper = mapper;
+  }
+
+  /**
+   * Throws INVALID_ARGUMENT, naming the property, if the copy that was read from JSON has lost one.
+   */
+  void check(@Nullable Object value, @Nullable Object copy, Bytes json) {
+    Map<Class<?>, List<Object>> copies = objectsIn(copy);
+    objectsIn(value)
+        .forEach(
+            (type, originals) ->
+                compare(type, originals, copies.getOrDefault(type, List.of()), json));
+  }
+
+  private void compare(Class<?> type, List<Object> originals, List<Object> copies, Bytes json) {
+    Shape shape = shapeOf(type);
+    if (copies.size() < originals.size()
+        || shape.unknownFields.stream().allMatch(field -> haveSame(field, originals, copies))) {
+      return;
+    }
+    shape.unsettable.forEach(
+        (name, getter) -> {
+          Object before = results(getter, originals);
+          // A custom serializer, a filter or a view may have left the property out.
+          if (!before.equals(results(getter, copies))
+              && before.equals(results(getter, originals))
+              && json.toUtf8().contains('"' + name + '"')) {
+            throw KvException.notApplied(
+                ErrorCode.INVALID_ARGUMENT,
+                "the property %1$s of %2$s would be lost when it is read back from JSON; add a setter, put @JsonProperty(\"%1$s\") on its field, or exclude it with @JsonIgnore"
+                    .formatted(name, type.getName()));
+          }
+        });
+  }
+
+  private static boolean haveSame(
+      AnnotatedField field, List<Object> originals, List<Object> copies) {
+    // A lock or a helper without equals differs in every copy, so only its class is compared.
+    Function<Object, Object> value =
+        each ->
+            Optional.ofNullable(read(field, each))
+                .map(held -> isValue(held) ? held : held.getClass());
+    return setOf(originals.stream().map(value)).equals(setOf(copies.stream().map(value)));
+  }
+
+  private static boolean isValue(Object held) {
+    return held.hashCode() != System.identityHashCode(held) || held instanceof Enum;
+  }
+
+  private Object results(AnnotatedMember getter, List<Object> objects) {
+    try {
+      return setOf(
+          objects.stream().map(each -> withoutOrder(mapper.valueToTree(read(getter, each)))));
+    } catch (IllegalArgumentException needsItsOwnSerializer) {
+      return UNREADABLE;
+    }
+  }
+
+  private static Object withoutOrder(JsonNode node) {
+    if (node.isObject()) {
+      return setOf(
+          node.properties().stream()
+              .map(each -> List.of(each.getKey(), withoutOrder(each.getValue()))));
+    }
+    return node.isArray()
+        ? setOf(StreamSupport.stream(node.spliterator(), false).map(LostProperties::withoutOrder))
+        : node;
+  }
+
+  /** Drops duplicates, because an object that a value holds twice is read back as two. */
+  private static Set<Object> setOf(Stream<?> values) {
+    return values.collect(Collectors.toSet());
+  }
+
+  private static @Nullable Object read(AnnotatedMember member, Object owner) {
+    try {
+      member.fixAccess(true);
+      return member.getValue(owner);
+    } catch (IllegalArgumentException e) {
+      return UNREADABLE;
+    }
+  }
+
+  /** Returns the application's objects that a value stores, by class. */
+  private Map<Class<?>, List<Object>> objectsIn(@Nullable Object value) {
+    Map<Class<?>, List<Object>> found = new LinkedHashMap<>();
+    collect(value, Collections.newSetFromMap(new IdentityHashMap<>()), found);
+    return found;
+  }
+
+  private void collect(
+      @Nullable Object value, Set<Object> visited, Map<Class<?>, List<Object>> found) {
+    if (value == null || !visited.add(value)) {
+      return;
+    }
+    if (value instanceof Optional<?> optional) {
+      collect(optional.orElse(null), visited, found);
+    } else if (value instanceof Object[] array) {
+      collect(Arrays.asList(array), visited, found);
+    } else if (value instanceof Map<?, ?> map) {
+      collect(map.values(), visited, found);
+    } else if (value instanceof Collection<?> elements) {
+      elements.forEach(element -> collect(element, visited, found));
+    } else if (!TrustedTypes.isJdk(value.getClass()) && !(value instanceof Enum)) {
+      found.computeIfAbsent(value.getClass(), type -> new ArrayList<>()).add(value);
+      shapeOf(value.getClass())
+          .settable
+          .forEach(member -> collect(read(member, value), visited, found));
+    }
+  }
+
+  private Shape shapeOf(Class<?> type) {
+    return shapes.computeIfAbsent(type, this::introspect);
+  }
+
+  private Shape introspect(Class<?> type) {
+    Shape shape = new Shape(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>());
+    try {
+      addMembers(mapper.constructType(type), shape);
+    } catch (IllegalArgumentException noBean) {
+      // Jackson has written and read the class, so it has a serializer or deserializer of its own.
+      return new Shape(List.of(), Map.of(), List.of());
+    }
+    return shape;
+  }
+
+  private void addMembers(JavaType type, Shape shape) {
+    var reading = mapper.getDeserializationConfig();
+    BeanDescription read = reading.introspect(type);
+    // The ignored names are known only once the properties have been collected.
+    var unused = read.findProperties();
+    Set<String> ignored = new HashSet<>(read.getIgnoredPropertyNames());
+    var ofClass = reading.getDefaultPropertyIgnorals(type.getRawClass(), read.getClassInfo());
+    ignored.addAll(ofClass == null ? Set.of() : ofClass.getIgnored());
+
+    BeanDescription written = mapper.getSerializationConfig().introspect(type);
+    Set<String> known = new HashSet<>(ignored);
+    for (BeanPropertyDefinition property : written.findProperties()) {
+      if (property.hasField()) {
+        known.add(property.getField().getName());
+      }
+      if (!property.couldSerialize() || ignored.contains(property.getName())) {
+        continue;
+      }
+      if (property.couldDeserialize()) {
+        shape.settable.add(property.hasField() ? property.getField() : property.getAccessor());
+      } else {
+        shape.unsettable.put(property.getName(), property.getAccessor());
+      }
+    }
+    for (AnnotatedField field : written.getClassInfo().fields()) {
+      if (!field.isTransient()
+          && !known.contains(field.getName())
+          && !field.hasAnnotation(JsonIgnore.class)) {
+        shape.unknownFields.add(field);
+      }
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package dev.quoin.kv.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Codec;
+import dev.quoin.kv.KvException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The classes whose getters {@link JsonCodec} refuses, and the similar ones that lose nothing. */
+class LostPropertiesTest {
+  /** What Lombok's {@code @Getter} and Kotlin's {@code val} generate. */
+  static class Door {
+    boolean isLocked;
+
+    public boolean isLocked() {
+      return isLocked;
+    }
+  }
+
+  /** What Lombok's {@code @Data} and Kotlin's {@code var} generate. */
+  static class WithSetter extends Door {
+    public void setLocked(boolean locked) {
+      isLocked = locked;
+    }
+  }
+
+  static class WithCreator extends Door {
+    @JsonCreator
+    WithCreator(@JsonProperty("locked") boolean locked) {
+      isLocked = locked;
+    }
+  }
+
+  static class ReadOnly extends Door {
+    @Override
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public boolean isLocked() {
+      return isLocked;
+    }
+  }
+
+  @JsonIgnoreProperties(value = "locked", allowGetters = true)
+  static class Excluded extends Door {}
+
+  static class Inherited extends Door {}
+
+  static class Price {
+    long cents;
+
+    public double getAmount() {
+      return cents / 100.0;
+    }
+  }
+
+  static class Computed {
+    public Set<String> tags = new LinkedHashSet<>(List.of("z", "a", "m"));
+    final Object lock = new Object();
+    transient boolean isNew;
+    @Nullable String cached;
+
+    public long getAge() {
+      return System.nanoTime();
+    }
+
+    public String getLabel() {
+      if (cached == null) {
+        cached = tags.size() + " tags";
+      }
+      return cached;
+    }
+
+    public String[] getTagArray() {
+      return tags.toArray(String[]::new);
+    }
+
+    public String getSummary() {
+      return String.join(",", tags);
+    }
+
+    public boolean isNew() {
+      return isNew;
+    }
+  }
+
+  record House(Set<Door> doors, Map<String, List<Door>> floors, @JsonIgnore @Nullable Door spare) {}
+
+  record Flags(boolean isOn, Set<WithSetter> doors) {
+    public boolean isOff() {
+      return !isOn;
+    }
+  }
+
+  private static <D extends Door> D locked(D door) {
+    door.isLocked = true;
+    return door;
+  }
+
+  private static <T> Bytes encode(Class<T> type, Object value) {
+    return JsonCodec.of(type).encode(type.cast(value));
+  }
+
+  static List<Object> losing() {
+    Price price = new Price();
+    price.cents = 250;
+    Door door = locked(new Door());
+    return List.of(
+        door,
+        locked(new Inherited()),
+        price,
+        new House(Set.of(new Door(), door), Map.of(), null),
+        new House(Set.of(), Map.of("first", List.of(door, door)), null));
+  }
+
+  static List<Object> keeping() {
+    Computed computed = new Computed();
+    computed.isNew = true;
+    return List.of(
+        new Door(),
+        locked(new WithSetter()),
+        new WithCreator(true),
+        locked(new ReadOnly()),
+        locked(new Excluded()),
+        computed,
+        new House(Set.of(new Door()), Map.of(), locked(new Door())),
+        new Flags(true, Set.of(new WithSetter(), locked(new WithSetter()))));
+  }
+
+  @ParameterizedTest
+  @MethodSource("losing")
+  void valueThatWouldLoseAPropertyIsRefused(Object value) {
+    assertThatThrownBy(() -> encode(value.getClass(), value))
+        .isInstanceOf(KvException.class)
+        .hasMessageContaining("the property " + (value instanceof Price ? "amount" : "locked"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("keeping")
+  void valueThatLosesNothingUnintendedIsStored(Object value) {
+    assertThat(encode(value.getClass(), value).toUtf8()).startsWith("{");
+  }
+
+  @Test
+  void mapperThatSeesTheFieldKeepsIt() {
+    Codec<Door> codec =
+        JsonCodec.of(
+            Door.class,
+            JsonCodec.defaults().visibility(PropertyAccessor.FIELD, Visibility.ANY).build());
+    assertThat(codec.decode(codec.encode(locked(new Door()))).isLocked()).isTrue();
+  }
+}
