@@ -20,6 +20,7 @@ import dev.quoin.kv.client.keyspace.ClientWatches;
 import dev.quoin.kv.client.pool.Breakers;
 import dev.quoin.kv.client.pool.Nodes;
 import dev.quoin.kv.spi.backup.BackupSource;
+import dev.quoin.kv.spi.internal.Redeployment;
 import dev.quoin.kv.spi.internal.SnapshotView;
 import dev.quoin.kv.spi.internal.call.AcceptedCalls;
 import dev.quoin.kv.spi.lease.Leases;
@@ -274,6 +275,7 @@ public final class KvClient implements Kv, BackupSource {
         end();
       } finally {
         listener.closed(this);
+        Redeployment.releaseRecordClasses();
         ended.complete(true);
       }
     } else {

@@ -11,6 +11,7 @@ import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.Redeployment;
 import dev.quoin.kv.spi.internal.SnapshotView;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
@@ -217,5 +218,6 @@ public final class EmbeddedKv implements Kv {
   @Override
   public void close() {
     store.close();
+    Redeployment.releaseRecordClasses();
   }
 }

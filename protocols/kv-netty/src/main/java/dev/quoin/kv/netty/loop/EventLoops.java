@@ -26,6 +26,10 @@ import java.util.concurrent.TimeUnit;
 
 /** A group of event loops, each a daemon thread that starts on first use. Thread-safe. */
 public final class EventLoops implements AutoCloseable {
+  static {
+    FlightRecorderFix.apply();
+  }
+
   private final List<Thread> started = new CopyOnWriteArrayList<>();
   private final EventLoopGroup group;
   private final boolean epoll;
