@@ -12,9 +12,10 @@ public final class Scan {
   /** The default page size: 1 MiB of keys and values. */
   public static final int DEFAULT_PAGE_BYTES = 1 << 20;
 
+  private static final int UNSET = 0;
+
   private static final Scan ALL =
-      new Scan(
-          KeyRange.all(), false, Long.MAX_VALUE, DEFAULT_PAGE_BYTES, false, ReadOptions.DEFAULT);
+      new Scan(KeyRange.all(), false, Long.MAX_VALUE, UNSET, false, ReadOptions.DEFAULT);
 
   private final KeyRange range;
   private final boolean reverse;
@@ -80,6 +81,9 @@ public final class Scan {
    * page may be smaller, so a scan is complete only when {@link Page#next} is null. An entry larger
    * than the page size is still returned whole.
    *
+   * <p>If a scan has neither a page size nor a {@linkplain #limit(long) limit}, its streams begin
+   * with a page of 4 KiB, and their pages grow to {@link #DEFAULT_PAGE_BYTES}.
+   *
    * @throws IllegalArgumentException if {@code bytes} is not positive
    */
   public Scan pageBytes(int bytes) {
@@ -116,7 +120,12 @@ public final class Scan {
 
   /** Returns the approximate page size, in bytes of keys and values. */
   public int pageBytes() {
-    return pageBytes;
+    return pageBytes == UNSET ? DEFAULT_PAGE_BYTES : pageBytes;
+  }
+
+  /** Returns whether the caller has said how much to read, by a page size or a limit. */
+  boolean hasSize() {
+    return pageBytes != UNSET || limit != Long.MAX_VALUE;
   }
 
   /** Returns whether values are omitted. */

@@ -17,34 +17,48 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class ScanIterator implements Iterator<Entry> {
+  private static final int FIRST_PAGE_BYTES = 4 << 10;
+  private static final int GROWTH = 8;
+
   private final Function<Scan, Page> reader;
+  private final boolean grows;
   private @Nullable Scan next;
   private List<Entry> page = List.of();
   private int position;
 
   /** Creates an iterator at the start of {@code scan}, without reading anything yet. */
   public ScanIterator(Keyspace keyspace, Scan scan) {
-    this(keyspace::scan, scan);
+    this(keyspace::scan, scan, false);
   }
 
-  private ScanIterator(Function<Scan, Page> reader, Scan scan) {
+  private ScanIterator(Function<Scan, Page> reader, Scan scan, boolean grows) {
     this.reader = reader;
-    this.next = scan;
+    this.grows = grows;
+    this.next = grows ? scan.pageBytes(FIRST_PAGE_BYTES) : scan;
   }
 
-  /** Returns a lazy stream of all pages that {@code reader} returns for a scan. */
+  /**
+   * Returns a lazy stream of all pages that {@code reader} returns for a scan. A stream often ends
+   * early, as in {@code findFirst}, and a transaction conflicts with writes to all that it has
+   * fetched. So the pages start small, unless the scan says how much to read.
+   */
   static Stream<Entry> stream(Function<Scan, Page> reader, Scan scan) {
     int order = Spliterator.ORDERED | Spliterator.DISTINCT | Spliterator.NONNULL;
     return StreamSupport.stream(
-        Spliterators.spliteratorUnknownSize(new ScanIterator(reader, scan), order), false);
+        Spliterators.spliteratorUnknownSize(new ScanIterator(reader, scan, !scan.hasSize()), order),
+        false);
   }
 
   @Override
   public boolean hasNext() {
     while (position == page.size() && next != null) {
+      int pageBytes = next.pageBytes();
       Page read = reader.apply(next);
       page = read.entries();
       next = read.next();
+      if (grows && next != null) {
+        next = next.pageBytes(Math.min(Scan.DEFAULT_PAGE_BYTES, GROWTH * pageBytes));
+      }
       position = 0;
     }
     return position < page.size();
