@@ -214,7 +214,7 @@ public final class StoreService implements AutoCloseable {
 
   private Response write(RequestContext context, Request request) {
     Result result =
-        context.session() == RequestContext.NO_SESSION
+        context.session() == RequestContext.NO_SESSION || RequestType.isReadOnlyTransaction(request)
             ? applyWrite(context, request, null, store.durability)
             : sessions.once(
                 context, receipt -> applyWrite(context, request, receipt, store.durability));

@@ -4,6 +4,7 @@ import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.call.FailFast;
+import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Outage;
 import dev.quoin.kv.client.call.Pending;
@@ -57,10 +58,42 @@ public final class Router implements Interceptor, FailFast.Targets {
     if (maps.isStandalone()) {
       return nodes.call(context, request, reply);
     }
+    if (request instanceof Request.OpenSnapshot open) {
+      return openSnapshot(context, open, reply);
+    }
     ReplicaGroup group = groupOf(request);
     return group == null
         ? callAny(anyNode(request), context, request, reply)
         : new Routed(group, context, request, reply).start(choose(group, request, null));
+  }
+
+  /**
+   * Any node can open a snapshot. One of a single shard goes to the leader if that is known, where
+   * it shares the quorum rounds of other reads.
+   */
+  private Pending openSnapshot(RequestContext context, Request.OpenSnapshot open, Reply reply) {
+    RoutingTable table = maps.table();
+    ReplicaGroup group = table == null ? null : table.groupOfAllParts(open);
+    Node leader = group == null ? null : group.leader();
+    if (group == null || leader == null || leader.isUnavailable()) {
+      return nodes.choose(null).call(context, open, reply);
+    }
+    return leader.call(
+        context,
+        open,
+        new ForwardingReply(reply) {
+          @Override
+          public void failed(KvException failure) {
+            if (isUnanswered(failure)) {
+              group.doubtLeader(leader);
+            }
+            super.failed(failure);
+          }
+        });
+  }
+
+  private static boolean isUnanswered(KvException failure) {
+    return failure.code() == ErrorCode.UNAVAILABLE || failure.code() == ErrorCode.DEADLINE_EXCEEDED;
   }
 
   /**
@@ -72,9 +105,7 @@ public final class Router implements Interceptor, FailFast.Targets {
     Node holder = null;
     if (table != null && request instanceof Request.ReadSnapshot read) {
       holder = table.node(SnapshotToken.decode(read.snapshot()).node());
-    } else if (table != null
-        && request instanceof Request.CloseSnapshot close
-        && SnapshotToken.isRenewal(close)) {
+    } else if (table != null && request instanceof Request.CloseSnapshot close) {
       holder = table.node(SnapshotToken.of(close).node());
     }
     return holder == null || holder.isUnavailable() ? nodes.choose(null) : holder;
@@ -361,9 +392,7 @@ public final class Router implements Interceptor, FailFast.Targets {
     @Override
     public void failed(KvException failure) {
       Node failedNode = target;
-      boolean noResponse =
-          failure.code() == ErrorCode.UNAVAILABLE || failure.code() == ErrorCode.DEADLINE_EXCEEDED;
-      if (noResponse && failedNode != null) {
+      if (isUnanswered(failure) && failedNode != null) {
         group.doubtLeader(failedNode);
         group.waiting.recordFailure(failure);
       }

@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.client.call.Outage;
 import dev.quoin.kv.client.pool.Node;
+import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.routing.KeyHash;
@@ -158,6 +159,20 @@ final class RoutingTable {
     return route != null && route.isEventual();
   }
 
+  /** Returns the one group that holds all ranges of a snapshot, or else null. */
+  @Nullable ReplicaGroup groupOfAllParts(Request.OpenSnapshot open) {
+    ReplicaGroup only = null;
+    for (Request.OpenSnapshot.Part part : open.parts()) {
+      Route route = keyspaces.get(part.keyspace());
+      ReplicaGroup group = route == null ? null : route.of(part.range());
+      if (group == null || (only != null && group != only)) {
+        return null;
+      }
+      only = group;
+    }
+    return only;
+  }
+
   /** Returns the named node, or null if it is unknown or lacks the client's transport. */
   @Nullable Node node(String name) {
     return nodes.get(name);
@@ -179,6 +194,9 @@ final class RoutingTable {
       return route.of(key);
     } else if (range != null) {
       return route.of(range);
+    } else if (request instanceof Request.Transact transact
+        && transact.checks().get(0) instanceof Check.RangeUnchanged first) {
+      return route.of(first.range());
     }
     return route.of(RequestType.keys(request));
   }

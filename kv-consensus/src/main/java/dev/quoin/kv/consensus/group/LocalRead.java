@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.Replica;
+import dev.quoin.kv.core.operation.CompoundQuery;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.state.Reading;
@@ -13,6 +14,7 @@ import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 
 /**
@@ -31,16 +33,25 @@ record LocalRead(
     Replica replica,
     LoggedTime time,
     Query query,
+    Execution execution,
     Executor executor,
     Clock clock,
     long deadlineNanos) {
   /** How long a read follows the log before it fails, so that its caller can check the leader. */
   private static final long LOCK_TIMEOUT_NANOS = Duration.ofMillis(300).toNanos();
 
+  /** The same for a {@link CompoundQuery}, whose caller can queue for the locks instead. */
+  private static final long COMPOUND_TIMEOUT_NANOS = Duration.ofMillis(30).toNanos();
+
   private static final long ANY_INDEX = KeyspaceStateMachine.NOT_LOCKED - 1;
 
   /** Stands for the time of the last applied log entry. */
   private static final long LOG_TIME = 0;
+
+  /** One attempt at the query, as {@link KeyspaceStateMachine#read} makes it. */
+  interface Execution {
+    Reading run(KeyspaceStateMachine machine, Query query, long now, BooleanSupplier isTimedOut);
+  }
 
   /**
    * Ends a read that has a {@link Reading#unloggedMillis}, so that other reads need no extra stage.
@@ -87,8 +98,17 @@ record LocalRead(
       return CompletableFuture.failedFuture(failure);
     }
     long now = clock.nanos();
-    long timeout = Math.min(LOCK_TIMEOUT_NANOS, (deadlineNanos - now) / 2);
-    return retry(ready.join(), ready.join(), now + timeout);
+    long half = (deadlineNanos - now) / 2;
+    if (!(query instanceof CompoundQuery)) {
+      return retry(ready.join(), ready.join(), now + Math.min(LOCK_TIMEOUT_NANOS, half));
+    }
+    return retry(ready.join(), ready.join(), now + Math.min(COMPOUND_TIMEOUT_NANOS, half))
+        .exceptionallyCompose(
+            last ->
+                isLockConflict(last)
+                    ? CompletableFuture.completedFuture(
+                        new ReadResult(ready.join(), CompoundQuery.LOCKED))
+                    : CompletableFuture.failedFuture(last));
   }
 
   /**
@@ -135,10 +155,15 @@ record LocalRead(
 
   /** Reads unless a key was locked by an entry up to {@code index}, or before the newest one. */
   private ReadResult unlessLockedBy(long index, KeyspaceStateMachine machine, long now) {
+    long checked = machine.appliedIndex();
     long lockedAt = machine.lockedAt(query);
     if (lockedAt > index) {
       Reading reading = execute(machine, now);
       ReadResult result = result(reading, machine);
+      if (query instanceof CompoundQuery && machine.lastLockIndex() > checked) {
+        // Taking a snapshot can outlast entries, whose locks may even have been released again.
+        lockedAt = Math.min(lockedAt, checked + 1);
+      }
       if (lockedAt >= result.index() && !reading.isLocked()) {
         if (reading.unloggedMillis() != 0 && now != LOG_TIME) {
           throw new UnloggedExpiry(reading.unloggedMillis());
@@ -150,7 +175,7 @@ record LocalRead(
   }
 
   private Reading execute(KeyspaceStateMachine machine, long now) {
-    return machine.read(query, now, () -> deadlineNanos - clock.nanos() <= 0);
+    return execution.run(machine, query, now, () -> deadlineNanos - clock.nanos() <= 0);
   }
 
   /** Takes the index after the read, so that it covers everything the read saw. */

@@ -10,6 +10,7 @@ import dev.quoin.kv.consensus.replica.Replica;
 import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.SnapshotQuery;
+import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Response;
@@ -126,14 +127,21 @@ final class ReplicaReads {
       return poll(watched, executor, deadlineNanos);
     } else if (query instanceof Query.ReadKeys keys) {
       return replica.keys(keys, executor, deadlineNanos);
-    } else if (query instanceof SnapshotQuery ofSnapshot) {
+    } else if (query instanceof SnapshotQuery ofSnapshot
+        && !(query instanceof SnapshotQuery.Take)) {
       return snapshots.serve(ofSnapshot, executor, deadlineNanos);
     }
     if (replica.damage().isParked() && consistency == Consistency.LINEARIZABLE) {
       return CompletableFuture.failedFuture(replica.damage().tryElsewhere());
     }
-    LocalRead read =
-        new LocalRead(replica, time, query, executor, parts.platform().clock(), deadlineNanos);
+    if (query instanceof SnapshotQuery.Take take) {
+      return snapshots.take(
+          take,
+          execution ->
+              localRead(take, execution, deadlineNanos)
+                  .linearizable(replica.linearizable(deadlineNanos)));
+    }
+    LocalRead read = localRead(query, KeyspaceStateMachine::read, deadlineNanos);
     return switch (consistency) {
       case LINEARIZABLE -> read.linearizable(replica.linearizable(deadlineNanos));
       case SEQUENTIAL -> read.sequential(sequential(seen, deadlineNanos));
@@ -145,6 +153,17 @@ final class ReplicaReads {
                   "a pool in raft mode does not support consistency %s; use LINEARIZABLE, SEQUENTIAL or EVENTUAL"
                       .formatted(consistency)));
     };
+  }
+
+  private LocalRead localRead(Query query, LocalRead.Execution execution, long deadlineNanos) {
+    return new LocalRead(
+        replica,
+        time,
+        query,
+        execution,
+        executorFor(query),
+        parts.platform().clock(),
+        deadlineNanos);
   }
 
   /**

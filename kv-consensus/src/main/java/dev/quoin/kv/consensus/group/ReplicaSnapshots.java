@@ -6,14 +6,18 @@ import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.Replica;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.consensus.space.Priority;
+import dev.quoin.kv.core.operation.CompoundQuery;
 import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.state.HeldSnapshot;
 import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Serves one replica's part of the snapshots that clients read. Thread-safe. */
@@ -62,13 +66,49 @@ final class ReplicaSnapshots implements AutoCloseable {
         executor);
   }
 
-  private ReadResult open(SnapshotQuery.Open open, KeyspaceStateMachine machine) {
+  /**
+   * Takes a snapshot in each attempt of a read, and keeps that of the attempt that succeeds.
+   *
+   * @param read runs the attempts as a linearizable read
+   */
+  CompletableFuture<ReadResult> take(
+      SnapshotQuery.Take take, Function<LocalRead.Execution, CompletableFuture<ReadResult>> read) {
+    Deque<HeldSnapshot> attempts = new ConcurrentLinkedDeque<>();
+    return read.apply(
+            (machine, query, now, isTimedOut) -> {
+              checkSpace();
+              closeAll(attempts);
+              return machine.take(take, now, attempts::add);
+            })
+        .thenApply(
+            result -> {
+              if (result.response().equals(CompoundQuery.LOCKED)) {
+                return result;
+              }
+              // If this request is a copy, the snapshot of the first one stays.
+              held.add(take.id(), attempts.remove(), take.lifetimeMillis());
+              SnapshotQuery.Opened opened = new SnapshotQuery.Opened(node, held.timeOf(take.id()));
+              return new ReadResult(result.index(), opened.toResponse());
+            })
+        .whenComplete((result, failure) -> closeAll(attempts));
+  }
+
+  private static void closeAll(Deque<HeldSnapshot> snapshots) {
+    snapshots.forEach(HeldSnapshot::close);
+    snapshots.clear();
+  }
+
+  private void checkSpace() {
     if (isShortOfSpace()) {
       throw KvException.notApplied(
           ErrorCode.NO_SPACE,
           "node %s is too full to keep a snapshot; use a plain scan, or free space"
               .formatted(node));
     }
+  }
+
+  private ReadResult open(SnapshotQuery.Open open, KeyspaceStateMachine machine) {
+    checkSpace();
     long time;
     if (open.isTrial()) {
       held.prepare(engine.get());

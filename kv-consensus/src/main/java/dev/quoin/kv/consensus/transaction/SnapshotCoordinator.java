@@ -11,12 +11,14 @@ import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.CompoundQuery;
 import dev.quoin.kv.core.operation.Precondition;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -33,14 +35,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Takes one snapshot of several Raft groups. Thread-safe; never blocks.
+ * Takes one snapshot of any Raft groups. Thread-safe; never blocks.
  *
- * <p>It locks the ranges of each group like a transaction that only reads, in the same order. Once
- * all are locked, a replica of each group takes a snapshot and confirms that its lock still holds.
- * No range has changed since the last lock, so the snapshots show that instant. Entries expire as
- * of the latest time that any group has reached by then. Each group logs that time first, so that
- * none of them can return. The transaction is then aborted, as its groups would do by themselves if
- * this node failed.
+ * <p>A single group has one order of writes, so a linearizable read takes its snapshot.
+ *
+ * <p>Of several groups, it locks the ranges of each group like a transaction that only reads, in
+ * the same order. Once all are locked, a replica of each group takes a snapshot and confirms that
+ * its lock still holds. No range has changed since the last lock, so the snapshots show that
+ * instant. Entries expire as of the latest time that any group has reached by then. Each group logs
+ * that time first, so that none of them can return. The transaction is then aborted, as its groups
+ * would do by themselves if this node failed.
  */
 public final class SnapshotCoordinator {
   /** Groups release older locks anyway. */
@@ -84,17 +88,17 @@ public final class SnapshotCoordinator {
    * Takes a snapshot. Every failure is NOT_APPLIED.
    *
    * @param parts the ranges of each group, in the {@linkplain Lineage#order order} of locking
-   * @param whileLocked a further check, whose instant becomes that of the snapshot
+   * @param check a further check, which runs at or after the instant of the snapshot
    */
   public CompletableFuture<Taken> take(
       RequestContext context,
       SortedMap<Long, List<SnapshotQuery.Part>> parts,
       long lifetimeMillis,
-      Supplier<CompletableFuture<?>> whileLocked) {
-    Attempt attempt = new Attempt(context, parts, lifetimeMillis);
-    return CompletableFuture.completedFuture(attempt)
-        .thenCompose(it -> it.openAll(true, context.deadlineNanos()))
-        .thenCompose(tried -> attempt.lockAndOpen(whileLocked))
+      Supplier<CompletableFuture<?>> check) {
+    boolean needsLocks =
+        parts.size() != 1 || cluster.catalog().featureLevel() < Feature.UNLOGGED_READS.level();
+    return CompletableFuture.completedFuture(new Attempt(context, parts, lifetimeMillis))
+        .thenCompose(it -> needsLocks ? it.takeUnderLocks(check) : it.takeByRead(check))
         .exceptionally(
             failure -> {
               KvException why = Failure.of(failure);
@@ -139,7 +143,34 @@ public final class SnapshotCoordinator {
           SnapshotQuery.Id.of(new TransactionId(notAfter, numbers.getAndIncrement()), context);
     }
 
-    CompletableFuture<Taken> lockAndOpen(Supplier<CompletableFuture<?>> whileLocked) {
+    CompletableFuture<Taken> takeByRead(Supplier<CompletableFuture<?>> check) {
+      long group = parts.firstKey();
+      Query take = new SnapshotQuery.Take(id, partsOf(group), lifetimeMillis);
+      return cluster
+          .shard(group)
+          .read(take, Consistency.LINEARIZABLE, 0, context.deadlineNanos())
+          .thenCompose(
+              result -> {
+                if (result.response().equals(CompoundQuery.LOCKED)) {
+                  return new Attempt(context, parts, lifetimeMillis).takeUnderLocks(check);
+                }
+                SnapshotQuery.Opened opened = SnapshotQuery.Opened.of(result.response());
+                time = opened.time();
+                return check.get().thenApply(checked -> taken(Map.of(group, opened)));
+              })
+          .whenComplete(
+              (taken, failure) -> {
+                if (failure != null) {
+                  discard(group);
+                }
+              });
+    }
+
+    CompletableFuture<Taken> takeUnderLocks(Supplier<CompletableFuture<?>> check) {
+      return openAll(true, context.deadlineNanos()).thenCompose(tried -> lockAndOpen(check));
+    }
+
+    private CompletableFuture<Taken> lockAndOpen(Supplier<CompletableFuture<?>> check) {
       long now = clock.nanos();
       long deadline = now + Math.min(context.remainingNanos(now), LOCK_TIMEOUT.toNanos());
       Runnable stopCoordinating = cluster.coordinate(id.lock());
@@ -150,7 +181,7 @@ public final class SnapshotCoordinator {
       return locks
           .thenCompose(all -> openAll(true, deadline))
           .thenCompose(tried -> logTime(tried, deadline))
-          .thenCompose(agreed -> whileLocked.get())
+          .thenCompose(agreed -> check.get())
           .thenCompose(checked -> openAll(false, deadline))
           .thenApply(this::taken)
           .whenComplete(

@@ -124,7 +124,8 @@ public record TransactionPlan(SortedMap<Long, Part> parts) {
   }
 
   /** Returns the single operation that executes a transaction confined to one group. */
-  public static Operation ofOneGroup(RoutingContext routing, Request.Transact request, long group) {
+  public static TransactOperation ofOneGroup(
+      RoutingContext routing, Request.Transact request, long group) {
     Part then =
         of(
                 routing,

@@ -94,6 +94,11 @@ public final class ExpiryIndex {
     return Bytes.copyOf(ByteBuffer.allocate(Long.BYTES).putLong(millis).flip());
   }
 
+  /** Returns the key that precedes the records of a keyspace that are due at {@code millis}. */
+  public static Bytes bound(long millis, int keyspace) {
+    return Bytes.copyOf(ByteBuffer.allocate(AT_KEY).putLong(millis).putInt(keyspace).flip());
+  }
+
   /** Returns the entry that a record points to. */
   public static Place place(Bytes record, Bytes value) {
     int keyspace = record.asByteBuffer().getInt(Long.BYTES);

@@ -11,6 +11,7 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.entry.VerifiedLookup;
+import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
@@ -229,6 +230,26 @@ public record KeyspaceReader(
       }
     }
     return count;
+  }
+
+  /**
+   * Returns the count and digest of the unexpired entries in a range, for a transaction's check.
+   */
+  Result.Measured measure(KeyRange range, long now, Runnable checkDeadline) {
+    long count = 0;
+    long digest = 0;
+    int examined = 0;
+    try (Cursor cursor = source.scan(table, ScanRange.forward(range))) {
+      while (cursor.next()) {
+        check(++examined, checkDeadline);
+        Entry entry = unexpired(cursor.key(), cursor.value(), now);
+        if (entry != null) {
+          count++;
+          digest += Check.digest(entry);
+        }
+      }
+    }
+    return new Result.Measured(count, digest);
   }
 
   /** Measures the unexpired entries among the first {@link #MAX_PAGE_BYTES} of a range. */

@@ -29,6 +29,7 @@ public sealed interface Query
         Query.ReadChanges,
         Query.Load,
         Query.ReadKeys,
+        CompoundQuery,
         SnapshotQuery {
   /** How much a query reads, which decides the threads that run it. */
   enum Extent {

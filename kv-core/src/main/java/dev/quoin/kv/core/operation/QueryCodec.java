@@ -25,6 +25,8 @@ public final class QueryCodec {
   static final int CLOSE_SNAPSHOT = 11;
   static final int LOAD = 12;
   static final int READ_KEYS = 13;
+  static final int TRANSACTION = 14;
+  static final int TAKE_SNAPSHOT = 15;
   private static final int REVERSE = 1;
   private static final int KEYS_ONLY = 2;
 
@@ -59,8 +61,10 @@ public final class QueryCodec {
                   CommandCodec.range(in),
                   in.number(),
                   in.number("bytes", 0, Integer.MAX_VALUE));
-          case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT -> SnapshotQuery.decode(kind, in);
-          default -> throw in.malformed("query type: " + kind + " (expected: 1 to 13)");
+          case TRANSACTION -> ReadOnlyTransaction.decode(in);
+          case OPEN_SNAPSHOT, TAKE_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT ->
+              SnapshotQuery.decode(kind, in);
+          default -> throw in.malformed("query type: " + kind + " (expected: 1 to 15)");
         };
     if (query.keyspace() != keyspace) {
       throw in.malformed("keyspace: " + keyspace + " (expected: none for this query)");

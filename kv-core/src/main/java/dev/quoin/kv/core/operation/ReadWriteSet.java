@@ -89,6 +89,9 @@ public final class ReadWriteSet {
 
   /** Returns whether a query reads a key that this set writes. */
   public boolean blocks(Query query) {
+    if (query instanceof CompoundQuery compound) {
+      return compound.reads().stream().anyMatch(this::blocks);
+    }
     List<Bytes> keys = query.keys();
     return keys != null
         ? keys.stream().anyMatch(key -> writes.contains(new Key(query.keyspace(), key)))
@@ -97,6 +100,9 @@ public final class ReadWriteSet {
 
   /** Returns whether a query reads a key that this set reads or writes. */
   public boolean overlaps(Query query) {
+    if (query instanceof CompoundQuery compound) {
+      return compound.reads().stream().anyMatch(this::overlaps);
+    }
     List<Bytes> keys = query.keys();
     return keys != null
         ? keys.stream().anyMatch(key -> contains(query.keyspace(), key))

@@ -41,7 +41,10 @@ public sealed interface SnapshotQuery extends Query {
     }
   }
 
-  /** The result of {@link Open}: the node that holds the snapshot, and its hybrid time. */
+  /**
+   * The result of {@link Open} and {@link Take}: the node that holds the snapshot, and its hybrid
+   * time.
+   */
   record Opened(String node, long time) {
     public Response toResponse() {
       return new Response.Exported(new BinaryWriter().text(node).number(time).finish());
@@ -75,16 +78,20 @@ public sealed interface SnapshotQuery extends Query {
         .text(query.id().owner());
   }
 
+  private static BinaryWriter encodeParts(List<Part> parts, BinaryWriter out) {
+    return out.list(parts, part -> CommandCodec.range(out.number(part.keyspace()), part.range()));
+  }
+
+  private static List<Part> decodeParts(BinaryReader in) {
+    return in.list("parts", it -> new Part(CommandCodec.keyspace(it), CommandCodec.range(it)));
+  }
+
   /** Decodes the fields that follow the type and the keyspace. */
   static SnapshotQuery decode(int type, BinaryReader in) {
     Id id = new Id(TransactionCodec.id(in), in.text("owner", in.remaining()));
     return switch (type) {
-      case QueryCodec.OPEN_SNAPSHOT ->
-          new Open(
-              id,
-              in.list("parts", it -> new Part(CommandCodec.keyspace(it), CommandCodec.range(it))),
-              in.number(),
-              in.flag("trial"));
+      case QueryCodec.OPEN_SNAPSHOT -> new Open(id, decodeParts(in), in.number(), in.flag("trial"));
+      case QueryCodec.TAKE_SNAPSHOT -> new Take(id, decodeParts(in), in.number());
       case QueryCodec.READ_SNAPSHOT ->
           new Read(id, in.number(), QueryCodec.decode(in.bytes("read", in.remaining())));
       default -> new Close(id);
@@ -102,10 +109,23 @@ public sealed interface SnapshotQuery extends Query {
       implements SnapshotQuery {
     @Override
     public void encode(BinaryWriter out) {
-      head(this, QueryCodec.OPEN_SNAPSHOT, out)
-          .list(parts, part -> CommandCodec.range(out.number(part.keyspace()), part.range()))
+      encodeParts(parts, head(this, QueryCodec.OPEN_SNAPSHOT, out))
           .number(lifetimeMillis)
           .flag(isTrial);
+    }
+  }
+
+  /** Takes a whole snapshot, whose ranges are all in this shard, and so needs no locks. */
+  record Take(Id id, List<Part> parts, long lifetimeMillis)
+      implements SnapshotQuery, CompoundQuery {
+    @Override
+    public List<Query> reads() {
+      return parts.stream().<Query>map(part -> new Count(part.keyspace(), part.range())).toList();
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      encodeParts(parts, head(this, QueryCodec.TAKE_SNAPSHOT, out)).number(lifetimeMillis);
     }
   }
 

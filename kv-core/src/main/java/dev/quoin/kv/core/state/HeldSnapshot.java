@@ -11,11 +11,13 @@ import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageReader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A snapshot of one engine, from which a client may read some ranges. Thread-safe. */
@@ -44,16 +46,20 @@ public final class HeldSnapshot implements AutoCloseable {
       IntFunction<@Nullable KeyspaceReader> current,
       boolean hasExpiring,
       LongSupplier clock) {
-    this(engine, parts, current, hasExpiring, clock, Long.MAX_VALUE);
+    this(engine, parts, current, hasExpiring, state -> clock.getAsLong(), Long.MAX_VALUE);
   }
 
-  /** Takes a snapshot that can be read as of any time since its ranges were locked. */
+  /**
+   * Takes a snapshot that can be read as of any time since its ranges were locked.
+   *
+   * @param clock returns the hybrid time of the state that was taken
+   */
   HeldSnapshot(
       StorageEngine engine,
       List<SnapshotQuery.Part> parts,
       IntFunction<@Nullable KeyspaceReader> current,
       boolean hasExpiring,
-      LongSupplier clock,
+      ToLongFunction<StorageReader> clock,
       long lockedAt) {
     for (SnapshotQuery.Part part : parts) {
       readers.computeIfAbsent(part.keyspace(), current::apply);
@@ -64,7 +70,12 @@ public final class HeldSnapshot implements AutoCloseable {
     this.hasExpiring = hasExpiring;
     this.snapshot = engine.snapshot();
     snapshot.markAsLongLived();
-    this.sourceTime = clock.getAsLong();
+    try {
+      this.sourceTime = clock.applyAsLong(snapshot);
+    } catch (RuntimeException | Error e) {
+      snapshot.close();
+      throw e;
+    }
     this.time = Math.min(lockedAt, sourceTime);
   }
 
@@ -90,6 +101,10 @@ public final class HeldSnapshot implements AutoCloseable {
     return rangeBytes;
   }
 
+  StorageReader state() {
+    return snapshot;
+  }
+
   StorageEngine engine() {
     return engine;
   }
@@ -100,6 +115,10 @@ public final class HeldSnapshot implements AutoCloseable {
   }
 
   Response read(Query query, long now, Runnable checkDeadline) {
+    if (now < time) {
+      // The client's snapshot has ended, and a late copy of its request has taken this one.
+      throw HeldSnapshots.gone();
+    }
     List<Bytes> keys = query.keys();
     if (keys == null
         ? !covers(query.keyspace(), query.range())
@@ -110,7 +129,7 @@ public final class HeldSnapshot implements AutoCloseable {
     Response response =
         query.execute(
             reader == null ? null : reader.in(snapshot, sourceTime),
-            hasExpiring ? Math.max(now, time) : KeyspaceReader.NOTHING_EXPIRES,
+            hasExpiring ? now : KeyspaceReader.NOTHING_EXPIRES,
             checkDeadline);
     if (reader != null) {
       TableReader.checkNotDropped(engine, reader.table());

@@ -168,6 +168,11 @@ public final class HeldSnapshots implements AutoCloseable {
     }
   }
 
+  /** Returns the hybrid time of a snapshot. Throws HISTORY_GONE if it has ended. */
+  public long timeOf(SnapshotQuery.Id id) {
+    return find(id).time();
+  }
+
   private synchronized HeldSnapshot find(SnapshotQuery.Id id) {
     Held held = open.get(id);
     if (held == null || hasExpired(held)) {

@@ -45,6 +45,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -530,7 +531,7 @@ public final class KeyspaceStateMachine {
               open.parts(),
               tables::reader,
               tables.hasExpiring(),
-              this::appliedTimestamp,
+              state -> appliedTimestamp,
               lock.since());
       if (isPrepared(open.id().lock())) {
         return snapshot;
@@ -538,6 +539,18 @@ public final class KeyspaceStateMachine {
       snapshot.close();
     }
     throw KvException.notApplied(ErrorCode.HISTORY_GONE, "a shard has released its locks");
+  }
+
+  /**
+   * Takes a snapshot of the current state, whose entries expire as of the log's time. As with
+   * {@link #read}, the result says whether it may be used.
+   *
+   * @param hybridTime the caller's current time, or 0 for the time of the log
+   * @param owner receives the snapshot, and must close it even if this method throws
+   */
+  public Reading take(SnapshotQuery.Take query, long hybridTime, Consumer<HeldSnapshot> owner) {
+    checkServing();
+    return reads.take(query, hybridTime, owner);
   }
 
   /** Reads a page for a backup, as {@link Export#scan} does. */
@@ -587,6 +600,13 @@ public final class KeyspaceStateMachine {
    */
   public long lockedAt(Query query) {
     return transactions.lockedAt(query);
+  }
+
+  /**
+   * Returns the index of the last log entry that has prepared a transaction in this process, or 0.
+   */
+  public long lastLockIndex() {
+    return transactions.lastLockIndex();
   }
 
   /** Returns whether a command's keys conflict with the locks of a prepared transaction. */

@@ -55,6 +55,8 @@ final class PreparedTransactions {
   /** The locks that other threads see: {@link #held}, and those whose effect is not yet written. */
   private volatile List<Held> visible = List.of();
 
+  private volatile long lastLockIndex;
+
   PreparedTransactions(StorageEngine engine, @Nullable Table table) {
     if (table == null) {
       return;
@@ -92,6 +94,10 @@ final class PreparedTransactions {
       }
     }
     return first;
+  }
+
+  long lastLockIndex() {
+    return lastLockIndex;
   }
 
   List<Held> visible() {
@@ -277,6 +283,7 @@ final class PreparedTransactions {
       held.add(fresh);
       more.add(fresh);
       visible = more;
+      lastLockIndex = stamp.index();
       save(id, TransactionRecords.encode(fresh, command), overlay);
     }
     return mode == PrepareMode.PLAIN ? result : new Result.Prepared(time, done, until);

@@ -55,7 +55,9 @@ public enum Feature {
   /** A transaction over several shards reads at one instant, and its locks also delay expiries. */
   LOGGED_EXPIRY(17, 0, "locks on expiries"),
   /** Independent puts and deletes as one request, one log command and one result of a session. */
-  WRITE_ALL(18, 4096, "batched puts and deletes");
+  WRITE_ALL(18, 4096, "batched puts and deletes"),
+  /** A read-only transaction or a snapshot of one shard is a query, without a log entry. */
+  UNLOGGED_READS(19, 0, "consistent reads without log entries");
 
   /** The feature level of preview 1. */
   public static final int FIRST_LEVEL = 1;

@@ -238,4 +238,17 @@ public enum RequestType {
     RequestType type = of(request);
     return type.scope == Scope.KEY && type.access == Access.WRITE;
   }
+
+  /** Returns whether a request is a transaction without writes, which needs no session record. */
+  public static boolean isReadOnlyTransaction(Request request) {
+    if (!(request instanceof Request.Transact transact)) {
+      return false;
+    }
+    for (Request part : transact.parts()) {
+      if (part.isWrite()) {
+        return false;
+      }
+    }
+    return true;
+  }
 }

@@ -11,9 +11,11 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.Scan;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.UpgradeStatus;
@@ -103,6 +105,9 @@ class MixedClusterTest {
                   KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
         }
       }
+      if (release.featureLevel >= Feature.SNAPSHOTS.level()) {
+        readOneShardAtOneInstant(kv);
+      }
       if (!hasLatestLevel()) {
         // The request goes to each node in turn, and an old node would accept it.
         for (int attempt = 0; attempt < NODES; attempt++) {
@@ -118,6 +123,7 @@ class MixedClusterTest {
       kv.admin().finishUpgrade();
       assertThat(await(kv, UpgradeStatus::isFinished).featureLevel())
           .isEqualTo(Feature.LATEST_LEVEL);
+      readOneShardAtOneInstant(kv);
       for (String prefix : List.of("a", "after-1-", "after-2-")) {
         check(keyspace, "new-" + prefix);
         check(keyspace, "old-" + prefix);
@@ -226,6 +232,19 @@ class MixedClusterTest {
         assertThat(oldLoad.exitValue()).as(Files.readString(output)).isZero();
       } finally {
         oldLoad.destroyForcibly();
+      }
+    }
+  }
+
+  /** Each new keyspace lands on the next shard, so old and new nodes lead and coordinate. */
+  private static void readOneShardAtOneInstant(Kv kv) {
+    for (int i = 0; i < NODES; i++) {
+      String name = "single-" + i;
+      kv.keyspace(name).put(utf8("k"), utf8("v"));
+      for (int attempt = 0; attempt < NODES; attempt++) {
+        long inTransaction = kv.transact(tx -> tx.stream(name, Scan.all()).count());
+        long inSnapshot = kv.read(Set.of(name), view -> view.count(name, KeyRange.all()));
+        assertThat(List.of(inTransaction, inSnapshot)).containsOnly(1L);
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.cluster.requests;
 
+import dev.quoin.kv.Consistency;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
@@ -9,12 +10,16 @@ import dev.quoin.kv.consensus.transaction.TransactionPlan;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.RequestService.Caller;
 import dev.quoin.kv.core.RequestService.Pages;
+import dev.quoin.kv.core.operation.CompoundQuery;
 import dev.quoin.kv.core.operation.Evictor;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.ReadOnlyTransaction;
+import dev.quoin.kv.core.operation.TransactOperation;
 import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.spi.internal.Burst;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -160,10 +165,16 @@ public final class ClusterRequests implements RequestService {
     return cutovers.across(routing, now -> answer(now, request));
   }
 
-  /** Transactions and scans hold no thread here: like any request, they wait for their shards. */
+  /**
+   * Transactions, scans and snapshots hold no thread here: like any request, they wait for their
+   * shards.
+   */
   @Override
   public boolean takesLong(RequestType type) {
-    return type.takesLong() && type != RequestType.TRANSACT && type != RequestType.SCAN;
+    return switch (type) {
+      case TRANSACT, SCAN, OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT -> false;
+      default -> type.takesLong();
+    };
   }
 
   @Override
@@ -337,14 +348,34 @@ public final class ClusterRequests implements RequestService {
     CompletableFuture<Answer> committed =
         groups.size() > 1
             ? transactions.commit(routing, transact, last)
-            : shards.writeOne(
-                routing,
-                new ShardMap.Shard(last, List.of(), null),
-                transact,
-                TransactionPlan.ofOneGroup(routing, transact, last));
+            : commitInOneGroup(routing, transact, last);
     return transact.needsLeases() && cutovers.lineage().hasCutoverAfter(0, null)
         ? committed.thenCompose(answer -> leases.renewRelatives(routing, transact, answer))
         : committed;
+  }
+
+  private CompletableFuture<Answer> commitInOneGroup(
+      RoutingContext routing, Request.Transact transact, long group) {
+    ShardMap.Shard shard = new ShardMap.Shard(group, List.of(), null);
+    TransactOperation operation = TransactionPlan.ofOneGroup(routing, transact, group);
+    if (!RequestType.isReadOnlyTransaction(transact) || !shards.has(Feature.UNLOGGED_READS)) {
+      return shards.writeOne(routing, shard, transact, operation);
+    }
+    return shards
+        .readOne(routing, shard, new ReadOnlyTransaction(operation), Consistency.LINEARIZABLE)
+        .thenCompose(
+            answer -> {
+              Response response = answer.response();
+              if (response.equals(CompoundQuery.LOCKED)) {
+                return shards.writeOne(routing, shard, transact, operation);
+              }
+              return CompletableFuture.completedFuture(
+                  response instanceof Response.Moved
+                      ? answer
+                      : new Answer(
+                          ReadOnlyTransaction.resultOf(response).toResponse(transact),
+                          answer.seen()));
+            });
   }
 
   /** Executes all parts concurrently. Each write gets its own session sequence number. */

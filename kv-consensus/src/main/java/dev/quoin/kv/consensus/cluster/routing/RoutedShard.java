@@ -420,7 +420,10 @@ public final class RoutedShard implements Shard {
         failure -> {
           CompletableFuture<ReadResult> result = first;
           KvException why = Failure.of(failure);
-          boolean isOfReplica = TableReader.isUnreadable(why) || why.code() == ErrorCode.NO_SPACE;
+          boolean isOfReplica =
+              TableReader.isUnreadable(why)
+                  || (query instanceof SnapshotQuery
+                      && (why.code() == ErrorCode.NO_SPACE || why.code() == ErrorCode.OVERLOADED));
           for (String node : isOfReplica ? replicas.get() : List.<String>of()) {
             result =
                 result.exceptionallyCompose(

@@ -19,6 +19,7 @@ record ClientLoops(VirtualCluster cluster, List<ClientLoop> loops) implements Wo
     }
     if (mix.transactionClients() > 0 && mix.has(Activity.SNAPSHOTS)) {
       loops.addAll(SnapshotClient.team(cluster, mix));
+      loops.addAll(MirrorClient.team(cluster, mix));
     }
     if (mix.transactionClients() > 0 && mix.has(Activity.RESERVATIONS)) {
       loops.addAll(ReservationClient.team(cluster, mix));

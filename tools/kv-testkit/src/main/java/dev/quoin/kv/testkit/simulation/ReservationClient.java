@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * transaction must find both entries of a pair or neither.
  */
 final class ReservationClient extends ClientLoop {
-  private static final String KEYSPACE = "reservations";
+  static final String KEYSPACE = "reservations";
   private static final int CALLS_PER_ROUND = 6;
 
   /** What the clients share. They never run at the same time. */
@@ -56,7 +56,9 @@ final class ReservationClient extends ClientLoop {
 
   static List<ClientLoop> team(VirtualCluster cluster, Mix mix) {
     String pool = cluster.shardMap().keyspace(Kv.DEFAULT_KEYSPACE).pool();
-    cluster.createKeyspace(KEYSPACE, pool, RouteRule.whole());
+    // On one shard, the calls that only read must agree on the expiry without a log entry.
+    boolean spansShards = cluster.world().random().nextInt(3) > 0;
+    cluster.createKeyspace(KEYSPACE, pool, spansShards ? RouteRule.whole() : RouteRule.single());
     Team team = new Team();
     return IntStream.range(0, 3)
         .<ClientLoop>mapToObj(i -> new ReservationClient("reserving" + i, team, cluster, mix))

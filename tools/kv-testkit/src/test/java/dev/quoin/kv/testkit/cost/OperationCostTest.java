@@ -40,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -105,6 +106,7 @@ final class OperationCostTest {
                 .endpoints(String.valueOf(node.endpoints().get("main")))
                 .build()) {
       check("standalone", kv, operation -> median(operation, () -> 0));
+      checkLookups("standalone", kv, operation -> median(operation, () -> 0));
     }
   }
 
@@ -130,6 +132,42 @@ final class OperationCostTest {
           onNewThread(work -> meter.onThisThread(work, steady::peerMessages).per(60), minute));
       Budgets.read().check(costs);
     }
+  }
+
+  @Test
+  void lookupsOnOneShardWriteNothing(@TempDir Path directory) throws IOException {
+    PhysicalLogFactory logs = meter.wrap(PhysicalLogFactory.class, new MmapLogFactory());
+    try (SteadyCluster steady = new SteadyCluster(engines, logs, directory);
+        Kv kv = steady.client()) {
+      Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
+      checkLookups(
+          "replicated",
+          kv,
+          work -> mean(work, keyspace, steady).minus(mean(() -> {}, keyspace, steady)));
+    }
+  }
+
+  /** Reads an index and then its row at one instant, in a transaction and in a snapshot. */
+  private static void checkLookups(String deployment, Kv kv, Function<Runnable, Cost> costOf)
+      throws IOException {
+    String name = "orders";
+    Bytes row = Bytes.utf8("row");
+    Scan index = Scan.prefix(Bytes.utf8("index"));
+    kv.keyspace(name).put(row, Bytes.copyOf(new byte[VALUE_BYTES[0]]));
+    kv.keyspace(name).put(Bytes.utf8("index:1"), row);
+    Runnable transact =
+        () -> kv.transact(tx -> tx.get(name, tx.scan(name, index).entries().get(0).value()));
+    // A short lifetime needs no renewal, which would run beside the next call.
+    Runnable read =
+        () ->
+            kv.read(
+                Set.of(name),
+                Duration.ofSeconds(15),
+                view -> view.get(name, view.scan(name, index).entries().get(0).value()));
+    Map<String, Cost> costs = new LinkedHashMap<>();
+    costs.put(deployment + " transact 256", onNewThread(costOf, transact));
+    costs.put(deployment + " read 256", onNewThread(costOf, read));
+    Budgets.read().check(costs);
   }
 
   /** A hand-over includes a release, the next grant, and the former holder's joining again. */

@@ -14,6 +14,7 @@ import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
@@ -79,7 +80,19 @@ class OneInstantTest {
 
   @Test
   void transactionsAcrossShardsAreStrictlySerializableAroundAnExpiry() {
+    cluster.createKeyspace(ReservationClient.KEYSPACE, "", RouteRule.whole());
     check(ReservationClient::team);
+  }
+
+  @Test
+  void callsOnOneShardAreStrictlySerializableAroundAnExpiry() {
+    cluster.createKeyspace(ReservationClient.KEYSPACE, "", RouteRule.single());
+    check(ReservationClient::team);
+  }
+
+  @Test
+  void readsOfOneShardNeverGoBackBehindACommitThatSpansShards() {
+    check(MirrorClient::team);
   }
 
   @Test
