@@ -145,7 +145,7 @@ final class ReplicaReads {
     return switch (consistency) {
       case LINEARIZABLE -> read.linearizable(replica.linearizable(deadlineNanos));
       case SEQUENTIAL -> read.sequential(sequential(seen, deadlineNanos));
-      case EVENTUAL -> read.eventual(replica.eventual(deadlineNanos));
+      case EVENTUAL -> read.eventual(replica.sequential(0, deadlineNanos));
       default ->
           CompletableFuture.failedFuture(
               KvException.notApplied(

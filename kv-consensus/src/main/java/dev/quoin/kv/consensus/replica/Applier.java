@@ -28,7 +28,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  * Applies committed entries to the engine in batches, off the Raft loop. Batches are not synced
  * individually, because the log can replay them. Instead, the engine is synced periodically and the
  * durable index is reported to the log.
- *
- * <p>A write needs only its result, so a busy leader also postpones the engine batch, until it is
- * large enough or a read needs it. Small log entries then share the cost of one batch.
  *
  * <p>A full disk delays entries, and {@link Damage} in the engine parks the replica. Any other
  * failure stops the applier permanently, because the engine's contents are then unknown.
@@ -56,11 +52,6 @@ final class Applier {
    * waiting. This lets followers apply larger batches than the leader.
    */
   private static final int MAX_DEFERRED_ENTRIES = 128;
-
-  /** The size and the age at which a postponed batch is written. */
-  private static final long MAX_POSTPONED_BYTES = 64 << 10;
-
-  private static final long MAX_POSTPONED_NANOS = 100_000_000;
 
   private final ReplicaLog log;
   private final AppliedWaiters waiters;
@@ -81,7 +72,6 @@ final class Applier {
   private final Freezes freezes = new Freezes();
   private final EntryTraces traces;
   private final SealTimes seals;
-  private final IntSupplier pendingCommands;
   private final BooleanSupplier leads;
 
   /** The tasks that need the engine to themselves. They run between two batches. */
@@ -99,15 +89,6 @@ final class Applier {
   private volatile long syncedAtNanos;
   private volatile boolean stopped;
 
-  /** The entries whose results were returned and whose batch is postponed. Only for turns. */
-  private final List<Committed> postponed = new ArrayList<>();
-
-  private long postponedBytes;
-
-  /** The last entry that was ever postponed, and when the batch that contains it was begun. */
-  private volatile long postponedIndex;
-
-  private volatile long postponedAtNanos;
   private volatile long readAtNanos;
 
   /**
@@ -115,7 +96,6 @@ final class Applier {
    *
    * @param history receives the applied changes
    * @param hybridClock is advanced to the timestamps of applied entries
-   * @param pendingCommands returns the number of local commands that have no result yet
    * @param leads returns whether this replica is the leader
    * @param onFailure runs once if applying fails
    */
@@ -126,7 +106,6 @@ final class Applier {
       ChangeHistory history,
       HybridLogicalClock hybridClock,
       EntryTraces traces,
-      IntSupplier pendingCommands,
       BooleanSupplier leads,
       Consumer<Throwable> onFailure) {
     this.machine = machine;
@@ -141,7 +120,6 @@ final class Applier {
     this.listener = parts.listener();
     this.executions = listener.newExecutionListener();
     this.traces = traces;
-    this.pendingCommands = pendingCommands;
     this.leads = leads;
     this.onFailure = onFailure;
     this.applied = machine.appliedIndex();
@@ -150,7 +128,7 @@ final class Applier {
     this.turns = new SerialTask(turn -> dispatch(turn, parts), this::turn);
     this.syncs = new SerialTask(parts.platform().scheduler()::execute, this::syncTurn);
     this.syncedAtNanos = clock.nanos();
-    this.readAtNanos = syncedAtNanos - MAX_POSTPONED_NANOS;
+    this.readAtNanos = syncedAtNanos;
   }
 
   /** Queues a committed entry. Earlier entries that were never queued are read from the log. */
@@ -274,15 +252,6 @@ final class Applier {
     return applied;
   }
 
-  /**
-   * Returns the index that a read must wait for to see every write that this replica has
-   * acknowledged.
-   */
-  long acknowledged() {
-    return isStalled() ? 0 : postponedIndex;
-  }
-
-  /** Records a read. While there are reads, postponed batches would only make them wait. */
   void recordRead() {
     readAtNanos = clock.nanos();
   }
@@ -298,9 +267,7 @@ final class Applier {
   /** Applies the entries that no caller is waiting for, and starts an engine sync if one is due. */
   void tick(long nowNanos) {
     freezes.expire(nowNanos);
-    boolean isPostponed =
-        postponedIndex > applied && nowNanos - postponedAtNanos < MAX_POSTPONED_NANOS;
-    if (queue.last() > (isPostponed ? postponedIndex : applied)) {
+    if (queue.last() > applied) {
       turns.run();
     }
     if (applied > durable && nowNanos - syncedAtNanos >= options.syncInterval().toNanos()) {
@@ -359,12 +326,11 @@ final class Applier {
           turns.run(); // the task arrived after this turn was dispatched
           return;
         }
-        writePostponed();
         exclusive.remove().run();
       }
       serveFreezes();
       KeyspaceStateMachine target = machine;
-      if (target != null && apply(target, next(applied + postponed.size() + 1))) {
+      if (target != null && apply(target, next(applied + 1))) {
         turns.run();
       }
       serveFreezes();
@@ -384,8 +350,7 @@ final class Applier {
   }
 
   private void serveFreezes() {
-    if (freezes.first(0) <= applied + postponed.size()) {
-      writePostponed();
+    if (freezes.first(0) <= applied) {
       KeyspaceStateMachine target = machine;
       // A batch that has failed may have left records of the expiry index behind.
       if (target != null && !isStalled() && !damage.isParked()) {
@@ -394,28 +359,20 @@ final class Applier {
     }
   }
 
-  private void writePostponed() {
-    KeyspaceStateMachine target = machine;
-    if (target != null) {
-      apply(target, List.of());
-    }
-  }
-
-  /** Applies entries, after any postponed ones, and returns whether more entries are ready. */
+  /** Applies entries, and returns whether more entries are ready. */
   private boolean apply(KeyspaceStateMachine target, List<Committed> batch) {
-    if (batch.isEmpty() && postponed.isEmpty()) {
+    if (batch.isEmpty()) {
       return false;
     }
     long began = clock.nanos();
     List<LogEntry> entries = new ArrayList<>(batch.size());
-    long bytes = postponedBytes;
+    long bytes = 0;
     for (Committed committed : batch) {
       LogEntry entry = decode(committed);
       seals.record(entry);
       entries.add(entry);
       bytes += committed.length();
     }
-    boolean postpones = bytes < MAX_POSTPONED_BYTES && mayPostpone(batch, began);
     List<List<Result>> results;
     List<Span> spans = traces.begin(entries);
     boolean isWriting = false;
@@ -423,10 +380,8 @@ final class Applier {
       target.keepPrevious(history.keepsPrevious());
       // A committed entry must be applied, even if the wait for memory has timed out.
       results = target.execute(entries, MAX_BATCH_BYTES, held::tryGrowTo);
-      if (!postpones) {
-        isWriting = true;
-        target.write();
-      }
+      isWriting = true;
+      target.write();
       EntryTraces.end(spans, null);
     } catch (RuntimeException | Error e) {
       EntryTraces.end(spans, e);
@@ -449,21 +404,15 @@ final class Applier {
       batch = batch.subList(0, results.size());
       entries = entries.subList(0, results.size());
     }
-    if (postpones) {
-      postpone(batch, bytes, began);
-    } else {
-      written(target, bytes);
-    }
+    written(target, bytes);
     for (int i = 0; i < batch.size(); i++) {
       PendingEntry local = batch.get(i).local();
       if (local != null) {
         local.applied(results.get(i));
       }
     }
-    if (!postpones) {
-      waiters.reached(applied);
-    }
-    long lag = queue.last() - applied - postponed.size();
+    waiters.reached(applied);
+    long lag = queue.last() - applied;
     executions.executed(entries, results);
     listener.applied(batch.size(), lag, clock.nanos() - began);
     return lag > 0;
@@ -487,38 +436,7 @@ final class Applier {
     }
   }
 
-  /**
-   * Returns whether the entries have only puts and deletes, more follow, and there are no reads.
-   */
-  private boolean mayPostpone(List<Committed> batch, long now) {
-    int commands = 0;
-    for (Committed entry : batch) {
-      PendingEntry local = entry.local();
-      if (local == null || !local.hasOnlyWrites()) {
-        return false;
-      }
-      commands += local.submissions().size();
-    }
-    return commands > 0
-        && pendingCommands.getAsInt() > commands
-        && !wasReadWithin(MAX_POSTPONED_NANOS)
-        && (postponed.isEmpty() || now - postponedAtNanos < MAX_POSTPONED_NANOS)
-        && waiters.size() == 0
-        && !history.hasWaiters();
-  }
-
-  private void postpone(List<Committed> batch, long bytes, long now) {
-    if (postponed.isEmpty()) {
-      postponedAtNanos = now;
-    }
-    batch.forEach(entry -> postponed.add(new Committed(entry.index(), entry.payload(), null)));
-    postponedBytes = bytes;
-    postponedIndex = applied + postponed.size();
-  }
-
   private void written(KeyspaceStateMachine target, long bytes) {
-    postponed.clear();
-    postponedBytes = 0;
     hybridClock.observe(target.appliedTimestamp());
     applied = target.appliedIndex();
     history.add(target.takeChanges(), StoredChange.endOf(applied));
@@ -531,10 +449,8 @@ final class Applier {
    * Keeps a batch that failed on a full disk for a retry, because entries must never be skipped.
    */
   private void stall(KeyspaceStateMachine failedMachine, List<Committed> batch) {
-    List<Committed> unwritten = new ArrayList<>(postponed);
-    unwritten.addAll(batch);
     if (reopen(failedMachine)) {
-      stalled.stall(unwritten, clock.nanos());
+      stalled.stall(batch, clock.nanos());
     } else {
       batch.forEach(Applier::inDoubt);
     }
@@ -545,8 +461,6 @@ final class Applier {
    * one on the same engine. Returns false if the applier has stopped or has lost its state.
    */
   private boolean reopen(KeyspaceStateMachine failedMachine) {
-    postponed.clear();
-    postponedBytes = 0;
     synchronized (engineLock) {
       if (stopped) {
         return false;

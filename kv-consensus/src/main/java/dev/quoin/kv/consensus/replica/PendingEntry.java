@@ -2,7 +2,6 @@ package dev.quoin.kv.consensus.replica;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.operation.CombinedWrites;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.internal.Burst;
@@ -97,16 +96,6 @@ public final class PendingEntry {
       }
     }
     return traces;
-  }
-
-  /** Returns whether all commands are puts and deletes. */
-  boolean hasOnlyWrites() {
-    for (Submission submission : submissions) {
-      if (!CombinedWrites.hasOnlyWrites(submission.command())) {
-        return false;
-      }
-    }
-    return true;
   }
 
   List<PendingCommand> commands() {

@@ -186,11 +186,6 @@ final class Proposals {
     }
   }
 
-  /** Returns the number of commands that are queued or in flight. */
-  int count() {
-    return count.get();
-  }
-
   /** Returns whether a command other than a put or delete was submitted recently. */
   boolean hadOtherCommandWithin(long nanos) {
     return clock.nanos() - otherCommandNanos < nanos;

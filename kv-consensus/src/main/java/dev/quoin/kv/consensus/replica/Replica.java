@@ -40,9 +40,6 @@ import org.jspecify.annotations.Nullable;
  * the engine and closes it after closing the replica.
  */
 public final class Replica implements AutoCloseable {
-  /** How long a new watch waits for a postponed engine batch. */
-  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
-
   /** How long a new watch waits for prepared transactions. It then starts before their changes. */
   private static final Duration RESOLVE_TIMEOUT = Duration.ofMillis(200);
 
@@ -84,15 +81,8 @@ public final class Replica implements AutoCloseable {
     this.traces = new EntryTraces(parts.platform().tracer());
     this.applier =
         new Applier(
-            machine,
-            parts,
-            waiters,
-            history,
-            hybridClock,
-            traces,
-            proposals::count,
-            () -> leading,
-            this::fail);
+            machine, parts, waiters, history, hybridClock, traces, () -> leading, this::fail);
+
     this.memory = parts.memory();
     memory.add(this);
   }
@@ -247,13 +237,6 @@ public final class Replica implements AutoCloseable {
     return result;
   }
 
-  /**
-   * Returns a future that completes once {@link #read} sees every write that was acknowledged here.
-   */
-  public CompletableFuture<Long> eventual(long deadlineNanos) {
-    return sequential(applier.acknowledged(), deadlineNanos);
-  }
-
   private <T> void complete(CompletableFuture<T> result, Function<KeyspaceStateMachine, T> read) {
     try {
       result.complete(read(read));
@@ -269,15 +252,7 @@ public final class Replica implements AutoCloseable {
 
   /** Returns changes for a watch. See {@link ChangeHistory#read}. */
   public CompletableFuture<Response.Changes.Part> changes(Query.ReadChanges query) {
-    if (query.from() != Query.ReadChanges.NOW) {
-      return history.read(query);
-    }
-    long acknowledged = applier.acknowledged();
-    // A new watch must start after the writes that have returned.
-    return acknowledged > applier.applied()
-        ? sequential(acknowledged, clock.nanos() + WRITE_TIMEOUT.toNanos())
-            .thenCompose(written -> beginWatch(query))
-        : beginWatch(query);
+    return query.from() == Query.ReadChanges.NOW ? beginWatch(query) : history.read(query);
   }
 
   private CompletableFuture<Response.Changes.Part> beginWatch(Query.ReadChanges query) {
