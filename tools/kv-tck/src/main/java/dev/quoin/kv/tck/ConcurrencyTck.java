@@ -185,6 +185,7 @@ abstract class ConcurrencyTck extends StorageSuite {
   private void assertReadsAgree(
       int writes, IntConsumer write, BiFunction<@Nullable Bytes, Integer, Integer> progress) {
     Bytes key = key(0);
+    AtomicInteger written = new AtomicInteger();
     AtomicInteger checked = new AtomicInteger();
     Workers workers = new Workers();
     workers.start(
@@ -194,7 +195,9 @@ abstract class ConcurrencyTck extends StorageSuite {
             ReadKind first = kinds[number / 2 % kinds.length];
             ReadKind second = kinds[number / 2 / kinds.length % kinds.length];
             for (int polls = 1;
-                progress.apply(read(first, key), number - 1) < number && !workers.hasFailed();
+                written.get() < number
+                    && progress.apply(read(first, key), number - 1) < number
+                    && !workers.hasFailed();
                 polls++) {
               if (polls % 200 == 0) {
                 Workers.pauseBriefly();
@@ -210,6 +213,7 @@ abstract class ConcurrencyTck extends StorageSuite {
         () -> {
           for (int number = 1; number <= writes && !workers.hasFailed(); number++) {
             write.accept(number);
+            written.set(number);
             awaitValue(checked, number, workers);
           }
         });
