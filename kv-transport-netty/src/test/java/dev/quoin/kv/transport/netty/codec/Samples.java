@@ -165,7 +165,10 @@ final class Samples {
         "batch",
         new Request.Batch(
             "default", Batch.builder().put(utf8("a"), utf8("1")).delete(utf8("b")).build()));
-    all.put("scan", new Request.Scan("default", Scan.all(), Request.Scan.ALL_PAGES));
+    all.put(
+        "scan",
+        new Request.Scan(
+            "default", Scan.all().pageBytes(Scan.DEFAULT_PAGE_BYTES), Request.Scan.ALL_PAGES));
     all.put(
         "scan-narrow",
         new Request.Scan(
