@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches log entries from the {@link LogSource} of another replica. While this replica copies that
- * one's state, it collects the later entries in an {@link EntrySpool}, so only its disk limits how
- * long the copy may take. Thread-safe. The steps run on the scheduler.
+ * one's state, it collects the later entries in an {@link EntrySpool}, so that the peer's log need
+ * not keep them until the copy ends. Unlike the copy, they are not throttled: the replica can only
+ * catch up if it fetches them faster than the group writes them. Thread-safe. The steps run on the
+ * scheduler.
  */
 final class LogTransfer {
   private static final int PAGE_BYTES = 1 << 20;
@@ -116,12 +118,8 @@ final class LogTransfer {
                 done.complete(false);
                 return CompletableFuture.completedFuture(null);
               }
-              return apply(page).thenRun(() -> step(done, throttle(page), () -> fetch(peer, done)));
+              return apply(page).thenRun(() -> step(done, Duration.ZERO, () -> fetch(peer, done)));
             });
-  }
-
-  private Duration throttle(LogPage page) {
-    return Duration.ofNanos(parts.throttle().take(page.bytes()));
   }
 
   private CompletableFuture<Void> apply(LogPage page) {
@@ -158,11 +156,17 @@ final class LogTransfer {
             .thenAcceptAsync(
                 page -> {
                   if (page.first() != from) {
-                    return; // the peer has had to release them, so another copy will follow
+                    LOG.log(
+                        System.Logger.Level.WARNING,
+                        "group {0}: the log of {1} has reached its limit before this node fetched its entries, so another copy will follow;"
+                            + " if this repeats, free disk space on both nodes or raise quoin.cluster.log-size",
+                        Long.toString(spec.number()),
+                        peer);
+                    return;
                   } else if (!page.commands().isEmpty()) {
                     into.add(page);
                   }
-                  Duration pause = page.isFull(PAGE_BYTES) ? throttle(page) : POLL;
+                  Duration pause = page.isFull(PAGE_BYTES) ? Duration.ZERO : POLL;
                   scheduler.schedule(() -> collect(peer, page.next(), into), pause);
                 },
                 scheduler::execute)

@@ -13,6 +13,7 @@ import dev.quoin.kv.core.state.FrozenState;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -38,10 +39,14 @@ final class DifferenceSource {
   /** The maximum number of open snapshots. The least recently read one is evicted. */
   private static final int MAX_OPEN = 4;
 
+  /** How long a snapshot stays after its last page, in case the response is lost. */
+  private static final long FINISHED_NANOS = Duration.ofSeconds(2).toNanos();
+
   private static final class OpenSnapshot {
     final StorageEngine engine;
     final FrozenState state;
     volatile long usedAtNanos;
+    volatile boolean isFinished;
 
     OpenSnapshot(SnapshotSource.Origin origin, long nowNanos) {
       this.engine = origin.engine();
@@ -92,14 +97,18 @@ final class DifferenceSource {
 
   DifferencePage page(DifferencePage.Location location) {
     OpenSnapshot open = find(location.id());
-    return read(
-        open.state,
-        location,
-        damage -> {
-          if (open.engine.equals(origin.engine())) {
-            origin.damaged(damage);
-          }
-        });
+    DifferencePage page =
+        read(
+            open.state,
+            location,
+            damage -> {
+              if (open.engine.equals(origin.engine())) {
+                origin.damaged(damage);
+              }
+            });
+    List<String> tables = open.state.tables();
+    open.isFinished = page.end() == null && tables.indexOf(location.table()) == tables.size() - 1;
+    return page;
   }
 
   /**
@@ -175,10 +184,16 @@ final class DifferenceSource {
     }
   }
 
-  /** Closes the snapshots that have not been read for {@code keepNanos}. */
+  /**
+   * Closes the snapshots that have not been read for {@code keepNanos}, and sooner those that were
+   * read to their end. Each keeps the old files of the whole engine on disk.
+   */
   void tick(long keepNanos) {
     long now = platform.clock().nanos();
-    closeMatching(state -> now - state.usedAtNanos >= keepNanos);
+    closeMatching(
+        state ->
+            now - state.usedAtNanos
+                >= (state.isFinished ? Math.min(keepNanos, FINISHED_NANOS) : keepNanos));
   }
 
   synchronized boolean isOpen() {

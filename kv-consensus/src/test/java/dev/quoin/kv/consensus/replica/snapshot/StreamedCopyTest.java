@@ -12,6 +12,7 @@ import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -42,6 +43,20 @@ class StreamedCopyTest {
       assertThat(sender.source.hasCheckpoint()).isFalse();
       assertThat(empty.engine.adopt().sessions()).isEqualTo(5);
       assertThat(empty.content()).isEqualTo(sender.content());
+    }
+  }
+
+  @Test
+  void senderReleasesItsOldFilesSoonAfterTheLastPage() {
+    try (SnapshotNode sender = node(TestEngine.MMAP, "a");
+        SnapshotNode empty = node(TestEngine.MMAP, "b")) {
+      sender.apply(1, 60);
+      assertThat(SnapshotNode.transfer(sender, empty, 60)).isCompletedWithValue(60L);
+
+      sender.clock.advance(Duration.ofSeconds(2));
+      sender.source.tick(Duration.ofMinutes(1));
+
+      assertThat(sender.source.isPinning()).isFalse();
     }
   }
 
