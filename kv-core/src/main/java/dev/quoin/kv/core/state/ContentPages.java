@@ -2,6 +2,8 @@ package dev.quoin.kv.core.state;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.TableReader;
@@ -87,6 +89,7 @@ public final class ContentPages implements AutoCloseable {
   private @Nullable Snapshot undigested;
 
   private volatile boolean ready;
+  private volatile boolean isClosed;
 
   /** The keyspaces that are being dropped, which no page includes. */
   private final Set<Integer> hidden = new ConcurrentSkipListSet<>();
@@ -127,7 +130,7 @@ public final class ContentPages implements AutoCloseable {
       return;
     }
     digest.add(digestOf(content, unread), 1);
-    close();
+    releaseSnapshot();
     ready = true;
   }
 
@@ -138,6 +141,9 @@ public final class ContentPages implements AutoCloseable {
           reader,
           new Position(keyspace, Bytes.EMPTY),
           cell -> {
+            if (isClosed) {
+              throw KvException.notApplied(ErrorCode.CLOSED, "the replica is closed");
+            }
             part.add(hash(cell), LastWriteWinsStore.weight(cell));
             return true;
           });
@@ -151,7 +157,7 @@ public final class ContentPages implements AutoCloseable {
 
   /** Resets the digest, so that {@link #computeDigest} computes it again. */
   synchronized void restart() {
-    close();
+    releaseSnapshot();
     ready = false;
     digest.clear();
     unsubtracted.clear();
@@ -357,9 +363,14 @@ public final class ContentPages implements AutoCloseable {
         || (end.keyspace() == cell.keyspace() && end.key().compareTo(cell.key()) <= 0);
   }
 
-  /** Releases the snapshot that {@link #computeDigest} would read. Idempotent. */
+  /** Ends a running {@link #computeDigest}, and releases the snapshot that it reads. Idempotent. */
   @Override
-  public synchronized void close() {
+  public void close() {
+    isClosed = true;
+    releaseSnapshot();
+  }
+
+  private synchronized void releaseSnapshot() {
     Snapshot content = undigested;
     undigested = null;
     if (content != null) {
