@@ -1,6 +1,7 @@
 package dev.quoin.kv.json;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +12,7 @@ import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -23,8 +25,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -34,13 +38,16 @@ import org.jspecify.annotations.Nullable;
  * another name, as {@code isBlocked} has for {@code blocked}.
  *
  * <p>A computed getter cannot be set either, and loses nothing. So a property counts as lost only
- * if the copy returns another value, the original keeps returning the same, and a field that
- * Jackson does not know differs too. The objects of a class are compared as a whole, because the
- * elements of a set cannot always be paired. Thread-safe.
+ * if the copy returns another value, the original keeps returning the same, and the getter's own
+ * field, which Jackson does not know, differs too. The objects of a class are compared as a whole,
+ * because the elements of a set cannot always be paired. Thread-safe.
  */
 final class LostProperties {
   /** Stands for the value of a getter that throws, or of a field that is not accessible. */
   private static final String UNREADABLE = "(unreadable)";
+
+  /** What {@link #comparable} returns for a field that nobody has set. */
+  private static final Set<Object> UNSET = Set.of("null", "false", "0", "0.0", List.of());
 
   /** What Jackson does with the members of a class, without those that the application excludes. */
   private record Shape(
@@ -68,12 +75,24 @@ final class LostProperties {
 
   private void compare(Class<?> type, List<Object> originals, List<Object> copies, Bytes json) {
     Shape shape = shapeOf(type);
-    if (copies.size() < originals.size()
-        || shape.unknownFields.stream().allMatch(field -> haveSame(field, originals, copies))) {
+    if (copies.size() < originals.size() || shape.unsettable.isEmpty()) {
       return;
     }
+    List<AnnotatedField> changed =
+        shape.unknownFields.stream()
+            .filter(field -> !contents(field, originals).equals(contents(field, copies)))
+            .toList();
     shape.unsettable.forEach(
         (name, getter) -> {
+          // Without a settable property, a getter has only unknown fields to compute from.
+          if (changed.stream()
+              .noneMatch(
+                  field ->
+                      shape.settable.isEmpty()
+                          || isNamedAfter(field, name)
+                          || returnsUnsetField(getter, field, originals, copies))) {
+            return;
+          }
           Object before = results(getter, originals);
           // A custom serializer, a filter or a view may have left the property out.
           if (!before.equals(results(getter, copies))
@@ -81,24 +100,44 @@ final class LostProperties {
               && json.toUtf8().contains('"' + name + '"')) {
             throw KvException.notApplied(
                 ErrorCode.INVALID_ARGUMENT,
-                "the property %1$s of %2$s would be lost when it is read back from JSON; add a setter, put @JsonProperty(\"%1$s\") on its field, or exclude it with @JsonIgnore"
+                "the property %1$s of %2$s would be lost when it is read back from JSON; add a setter, put @JsonProperty(\"%1$s\") on its field, or exclude the field with transient or @JsonIgnore"
                     .formatted(name, type.getName()));
           }
         });
   }
 
-  private static boolean haveSame(
-      AnnotatedField field, List<Object> originals, List<Object> copies) {
-    // A lock or a helper without equals differs in every copy, so only its class is compared.
-    Function<Object, Object> value =
-        each ->
-            Optional.ofNullable(read(field, each))
-                .map(held -> isValue(held) ? held : held.getClass());
-    return setOf(originals.stream().map(value)).equals(setOf(copies.stream().map(value)));
+  private static boolean isNamedAfter(AnnotatedField field, String property) {
+    return field.getName().matches("(?i)(is|has|m)?_?" + Pattern.quote(property) + "_?");
   }
 
-  private static boolean isValue(Object held) {
-    return held.hashCode() != System.identityHashCode(held) || held instanceof Enum;
+  /**
+   * A cached result or a flag that setters maintain does not count, because the copy has set it.
+   */
+  private static boolean returnsUnsetField(
+      AnnotatedMember getter, AnnotatedField field, List<Object> originals, List<Object> copies) {
+    return UNSET.containsAll(contents(field, copies))
+        && contents(field, originals).equals(contents(getter, originals));
+  }
+
+  private static Set<Object> contents(AnnotatedMember member, List<Object> objects) {
+    return setOf(objects.stream().map(each -> comparable(read(member, each))));
+  }
+
+  private static Object comparable(@Nullable Object held) {
+    if (held == null
+        || held instanceof Number
+        || held instanceof Boolean
+        || held instanceof AtomicBoolean) {
+      return String.valueOf(held);
+    } else if (held.getClass().isArray()) {
+      return IntStream.range(0, Array.getLength(held))
+          .mapToObj(i -> comparable(Array.get(held, i)))
+          .toList();
+    }
+    // A lock or a helper without equals differs in every copy, so only its class is compared.
+    return held.hashCode() != System.identityHashCode(held) || held instanceof Enum
+        ? held
+        : held.getClass();
   }
 
   private Object results(AnnotatedMember getter, List<Object> objects) {
@@ -203,11 +242,19 @@ final class LostProperties {
       }
     }
     for (AnnotatedField field : written.getClassInfo().fields()) {
-      if (!field.isTransient()
-          && !known.contains(field.getName())
-          && !field.hasAnnotation(JsonIgnore.class)) {
+      if (!known.contains(field.getName()) && !isExcluded(field)) {
         shape.unknownFields.add(field);
       }
     }
+  }
+
+  private static boolean isExcluded(AnnotatedField field) {
+    JsonProperty property = field.getAnnotation(JsonProperty.class);
+    return field.isTransient()
+        || field.hasAnnotation(JsonIgnore.class)
+        || (property != null && property.access() == JsonProperty.Access.WRITE_ONLY)
+        // JPA and Spring Data each have such an annotation.
+        || Arrays.stream(field.getAnnotated().getAnnotations())
+            .anyMatch(each -> each.annotationType().getSimpleName().equals("Transient"));
   }
 }

@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,42 @@ class LostPropertiesTest {
     }
   }
 
+  /** Each getter returns something else in a copy, but none returns data of its own. */
+  static class Derived {
+    public Set<String> tags = new LinkedHashSet<>(List.of("z", "a", "m"));
+
+    @JsonProperty(access = JsonProperty.Access.WRITE_ONLY)
+    @Nullable String password;
+
+    @Nullable Derived parent;
+    @Nullable String cachedLabel;
+    int hash;
+
+    public boolean isPasswordSet() {
+      return password != null;
+    }
+
+    public boolean isRoot() {
+      return parent == null;
+    }
+
+    public String getLabel() {
+      if (cachedLabel == null) {
+        cachedLabel = String.join(",", tags);
+      }
+      return cachedLabel;
+    }
+  }
+
+  static class Latch {
+    public String name = "front";
+    final AtomicBoolean state = new AtomicBoolean();
+
+    public boolean isLocked() {
+      return state.get();
+    }
+  }
+
   record House(Set<Door> doors, Map<String, List<Door>> floors, @JsonIgnore @Nullable Door spare) {}
 
   record Flags(boolean isOn, Set<WithSetter> doors) {
@@ -118,8 +155,11 @@ class LostPropertiesTest {
     Price price = new Price();
     price.cents = 250;
     Door door = locked(new Door());
+    Latch latch = new Latch();
+    latch.state.set(true);
     return List.of(
         door,
+        latch,
         locked(new Inherited()),
         price,
         new House(Set.of(new Door(), door), Map.of(), null),
@@ -129,6 +169,10 @@ class LostPropertiesTest {
   static List<Object> keeping() {
     Computed computed = new Computed();
     computed.isNew = true;
+    Derived derived = new Derived();
+    derived.password = "secret";
+    derived.parent = new Derived();
+    derived.hash = 7;
     return List.of(
         new Door(),
         locked(new WithSetter()),
@@ -136,6 +180,7 @@ class LostPropertiesTest {
         locked(new ReadOnly()),
         locked(new Excluded()),
         computed,
+        derived,
         new House(Set.of(new Door()), Map.of(), locked(new Door())),
         new Flags(true, Set.of(new WithSetter(), locked(new WithSetter()))));
   }
