@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@link Rewrite}, such as HSET, needs the current value, and SET NX and TTL also depend on
  * the current entry. The plan reads those keys first, follows each through the queued commands, and
  * requires the keys to be unchanged at commit. If one has changed, a new plan starts over. If the
- * commands only read, that plan uses a snapshot, which no writer can disturb. Used only on the
- * connection's event loop.
+ * commands only read, that plan uses a single get or a snapshot, which no writer can disturb. Used
+ * only on the connection's event loop.
  */
 public final class TransactionPlan {
   /** A few bytes of commands can each put another copy of a large hash. */
@@ -108,6 +108,35 @@ public final class TransactionPlan {
     }
     Set<Bytes> keys = keysToEvaluate();
     queued.forEach(command -> command.parts().forEach(part -> keys.add(key(part))));
+    return keys.size() == 1 ? readSingleKey(keys.iterator().next()) : readInSnapshot(keys);
+  }
+
+  /**
+   * A local replica returns the expiry with the value, which spares writers the snapshot's pause.
+   */
+  private Step readSingleKey(Bytes key) {
+    return RespCall.exclusive(
+        new Request.Get(keyspace, key, ReadOptions.DEFAULT),
+        Response.class,
+        (response, out) -> {
+          if (!(response instanceof Response.Found found)) {
+            return failure(response);
+          }
+          Entry entry = found.entry();
+          if (entry == null) {
+            states.put(key, KeyState.ABSENT);
+          } else if (found.expiresAtMillis() == Response.Found.UNKNOWN_EXPIRY) {
+            return readInSnapshot(Set.of(key));
+          } else {
+            Response.Lifetime lifetime = new Response.Lifetime(true, found.expiresAtMillis());
+            states.put(key, new KeyState(entry.value(), KeyState.NEVER).with(lifetime));
+          }
+          reads.set(key, state(key).value());
+          return commit();
+        });
+  }
+
+  private Step readInSnapshot(Set<Bytes> keys) {
     List<Request.OpenSnapshot.Part> ranges =
         keys.stream()
             .map(

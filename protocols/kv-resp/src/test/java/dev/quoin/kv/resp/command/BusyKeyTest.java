@@ -60,6 +60,13 @@ final class BusyKeyTest {
     assertThat(store.requests()).last().isInstanceOf(Request.CloseSnapshot.class);
   }
 
+  @Test
+  void readsOfASingleKeyNeedNoSnapshot() {
+    assertThat(ask("SET n 0 EXAT 9000000000|MULTI|GET n|EXPIRETIME n|EXEC|"))
+        .endsWith("*2|$1|4|:9000000000|");
+    assertThat(store.requests()).noneMatch(Request.OpenSnapshot.class::isInstance);
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {"MULTI|SET m 1|TTL n|EXEC", "RENAME n m", "RENAMENX n m", "COPY n m", "MOVE n 1"})
