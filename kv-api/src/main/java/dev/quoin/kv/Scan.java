@@ -81,8 +81,8 @@ public final class Scan {
    * page may be smaller, so a scan is complete only when {@link Page#next} is null. An entry larger
    * than the page size is still returned whole.
    *
-   * <p>If a scan has neither a page size nor a {@linkplain #limit(long) limit}, its streams begin
-   * with a page of 4 KiB, and their pages grow to {@link #DEFAULT_PAGE_BYTES}.
+   * <p>If a scan has neither a page size nor a {@linkplain #limit(long) limit}, a stream that may
+   * end early begins with a page of 4 KiB, and its pages grow to {@link #DEFAULT_PAGE_BYTES}.
    *
    * @throws IllegalArgumentException if {@code bytes} is not positive
    */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -62,6 +63,15 @@ public final class ScanIterator implements Iterator<Entry> {
       position = 0;
     }
     return position < page.size();
+  }
+
+  /** Reads full pages from now on, because the caller takes every entry. */
+  @Override
+  public void forEachRemaining(Consumer<? super Entry> action) {
+    if (grows && next != null) {
+      next = next.pageBytes(Scan.DEFAULT_PAGE_BYTES);
+    }
+    Iterator.super.forEachRemaining(action);
   }
 
   @Override

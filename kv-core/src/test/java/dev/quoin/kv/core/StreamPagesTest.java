@@ -69,6 +69,14 @@ class StreamPagesTest {
   }
 
   @Test
+  void streamThatTakesEveryEntryBeginsWithAFullPage() {
+    var deleted =
+        jobs.stream(Scan.all()).map(entry -> kv.keyspace("jobs").delete(utf8("1000"))).toList();
+
+    assertThat(deleted).hasSize(ENTRIES);
+  }
+
+  @Test
   void limitedScanTakesOneRequest() {
     assertThat(fetched(Scan.all().limit(100), 1)).isEqualTo(100);
   }
