@@ -41,7 +41,7 @@ record LocalRead(
   private static final long LOCK_TIMEOUT_NANOS = Duration.ofMillis(300).toNanos();
 
   /** The same for a {@link CompoundQuery}, whose caller can queue for the locks instead. */
-  private static final long COMPOUND_TIMEOUT_NANOS = Duration.ofMillis(30).toNanos();
+  private static final long COMPOUND_TIMEOUT_NANOS = Duration.ofMillis(5).toNanos();
 
   private static final long ANY_INDEX = KeyspaceStateMachine.NOT_LOCKED - 1;
 
@@ -164,7 +164,7 @@ record LocalRead(
         // Taking a snapshot can outlast entries, whose locks may even have been released again.
         lockedAt = Math.min(lockedAt, checked + 1);
       }
-      if (lockedAt >= result.index() && !reading.isLocked()) {
+      if (lockedAt >= Math.min(result.index(), reading.stateIndex()) && !reading.isLocked()) {
         if (reading.unloggedMillis() != 0 && now != LOG_TIME) {
           throw new UnloggedExpiry(reading.unloggedMillis());
         }

@@ -65,13 +65,14 @@ record StateReader(StorageEngine engine, Tables tables, PreparedTransactions tra
             return OVERTAKEN;
           }
           List<Held> locks = transactions.visible();
-          long stateTime = timeOf(state);
+          AppliedRecord applied = AppliedRecord.read(state, tables.meta());
+          long stateTime = applied.timestamp();
           long[] latest = {0};
           Map<Integer, KeyspaceReader> readers =
               sources.in(state, endMillis -> latest[0] = Math.max(latest[0], endMillis));
           Response response =
               query.executeOn(readers::get, Math.max(now, stateTime), checkDeadline);
-          return reading(query, response, latest[0], stateTime, locks);
+          return reading(query, response, latest[0], stateTime, locks).at(applied.index());
         });
   }
 
@@ -95,7 +96,8 @@ record StateReader(StorageEngine engine, Tables tables, PreparedTransactions tra
             sources.in(snapshot.state(), endMillis -> {}), stateMillis, nowMillis);
     long endMillis = missesExpiry ? nowMillis : stateMillis;
     return reading(
-        query, Response.Done.INSTANCE, hasExpiring ? endMillis : 0, snapshot.time(), locks);
+            query, Response.Done.INSTANCE, hasExpiring ? endMillis : 0, snapshot.time(), locks)
+        .at(AppliedRecord.read(snapshot.state(), tables.meta()).index());
   }
 
   /**
