@@ -45,6 +45,8 @@ final class FaultSearch {
     // Their last rounds overlap with the rest of the recovery.
     loops.end();
     cluster.until("replica placement to settle", cluster::isSettled);
+    // A write that is in doubt must not take effect between the final read and its check.
+    cluster.until("the delayed requests to arrive", cluster.world().clientFaults()::isDrained);
     cluster.run(Duration.ofSeconds(1));
     workloads.forEach(Workload::end);
     cluster.join();

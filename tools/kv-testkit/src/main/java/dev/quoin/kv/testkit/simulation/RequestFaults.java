@@ -104,12 +104,19 @@ final class RequestFaults {
   private void later(Runnable task) {
     double millis =
         StrictMath.pow(plan.maxDelayMillis(), Math.min(1, world.random().nextDouble(1.2)));
+    delay(task, Duration.ofNanos((long) (millis * 1e6)));
+  }
+
+  /**
+   * Delivers a request after a delay, during which this hop is not {@linkplain #isDrained drained}.
+   */
+  void delay(Runnable task, Duration delay) {
     delayed++;
     Runnable arrival =
         () -> {
           delayed--;
           task.run();
         };
-    var unused = world.time().schedule(arrival, Duration.ofNanos((long) (millis * 1e6)));
+    var unused = world.time().schedule(arrival, delay);
   }
 }

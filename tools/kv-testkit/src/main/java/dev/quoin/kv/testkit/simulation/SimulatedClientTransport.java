@@ -145,11 +145,9 @@ final class SimulatedClientTransport implements ClientTransport {
                 return;
               }
               abandon(ErrorCode.UNAVAILABLE);
-              var unused =
-                  world
-                      .time()
-                      .schedule(
-                          () -> deliverLate(timeoutNanos), world.links().retransmissionDelay());
+              world
+                  .clientFaults()
+                  .delay(() -> deliverLate(timeoutNanos), world.links().retransmissionDelay());
             });
       }
 
