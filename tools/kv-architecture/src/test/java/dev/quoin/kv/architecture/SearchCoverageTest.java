@@ -39,6 +39,7 @@ final class SearchCoverageTest {
               "a codec does not reach a store; TupleCodecTest tests it", "Tuple(Codec|Field)\\..*"),
           entry("only applies a codec", "TypedKeyspace\\.(decode|encodeKey)\\(.*"),
           entry("called by TypedReadView", "ReadView\\..*|Transaction\\.page\\(.*"),
+          entry("called by the streams that the search reads", "ScanIterator\\.forEachRemaining.*"),
           entry(
               "a shorthand for a call that the search makes",
               "Kv\\.read\\(Set, Function\\)|(Transaction|TypedReadView)\\.stream\\(.*"),
