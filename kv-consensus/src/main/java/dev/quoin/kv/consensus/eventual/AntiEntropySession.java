@@ -66,7 +66,7 @@ final class AntiEntropySession {
   private final RepairState state;
   private final String id;
   private final PeerState peer;
-  private final Configuration config;
+  private final MembersAtEpoch config;
 
   private final long beganNanos;
   private final long salt;
@@ -219,7 +219,7 @@ final class AntiEntropySession {
             .scheduler()
             .schedule(() -> paced.complete(null), Duration.ofNanos(context.throttle().take(size)));
     Position next = page.next();
-    return new Intake(replica, context.stamps(), context.diskExecutor())
+    return new PeerWriteFilter(replica, context.stamps(), context.diskExecutor())
         .storeFetched(page.cells())
         .whenComplete((hasFit, failure) -> resizePages(failure == null && hasFit))
         .thenCompose(

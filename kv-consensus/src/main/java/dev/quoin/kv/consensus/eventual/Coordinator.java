@@ -62,7 +62,7 @@ public final class Coordinator {
   private final Stamps stamps;
   private final Clock clock;
   private final LongFunction<Executor> diskExecutors;
-  private final Deletions deletions;
+  private final DeleteCoordinator deletions;
 
   /** Creates a coordinator that runs each group's blocking tasks on {@code diskExecutors}. */
   public Coordinator(
@@ -79,7 +79,7 @@ public final class Coordinator {
     this.stamps = stamps;
     this.clock = clock;
     this.diskExecutors = diskExecutors;
-    this.deletions = new Deletions(calls, shards, others, stamps, clock, diskExecutors);
+    this.deletions = new DeleteCoordinator(calls, shards, others, stamps, clock, diskExecutors);
   }
 
   /**
@@ -106,7 +106,7 @@ public final class Coordinator {
       if (write.command() instanceof BatchOperation batch) {
         own.checkSize(batch);
       }
-      Change change = Change.of(write.command(), own.store(), stamps);
+      CommandEffect change = CommandEffect.of(write.command(), own.store(), stamps);
       if (write.mode() == EventualWrite.Mode.STAMPED) {
         checkAge(write.after());
         return writeFast(
@@ -155,12 +155,12 @@ public final class Coordinator {
 
   private CompletableFuture<Applied> writeFast(
       EventualReplica own,
-      Change change,
+      CommandEffect change,
       ValueHeader stamp,
       boolean reportsLoss,
       long deadlineNanos) {
     List<Cell> cells = change.cells().apply(stamp);
-    UnsharedWrites.Push push = own.unshared().add(stamp.index());
+    UnreplicatedWrites.Push push = own.unreplicated().add(stamp.index());
     CompletableFuture<Long> stored = own.store(cells);
     if (stored.isCompletedExceptionally()) {
       push.settle();
@@ -174,7 +174,7 @@ public final class Coordinator {
     return stored
         .exceptionallyCompose(
             failure ->
-                deletions.whereHeld(own, cells, failure, deadlineNanos).thenApply(done -> 0L))
+                deletions.deleteWhereHeld(own, cells, failure, deadlineNanos).thenApply(done -> 0L))
         .thenApply(
             winner ->
                 reportsLoss && winner != 0
@@ -182,24 +182,24 @@ public final class Coordinator {
                     : applied(change, stamp));
   }
 
-  private static Applied applied(Change change, ValueHeader stamp) {
+  private static Applied applied(CommandEffect change, ValueHeader stamp) {
     return new Applied(stamp.index(), change.result().apply(stamp.version()));
   }
 
   private CompletableFuture<Applied> writeStrongly(
-      EventualReplica own, Change change, EventualWrite write, long deadlineNanos) {
-    Configuration config = own.configuration();
+      EventualReplica own, CommandEffect change, EventualWrite write, long deadlineNanos) {
+    MembersAtEpoch config = own.configuration();
     return find(own, config, change.keyspace(), change.keys(), ReadMeter.NONE, deadlineNanos)
         .thenCompose(
             found -> {
               found.values().forEach(this::observe);
               Cell newest = newest(found, change.keys().size()).get(0);
-              Change corrected = change.withExistence(newest != null && isUnexpired(newest));
+              CommandEffect corrected = change.withExistence(newest != null && isUnexpired(newest));
               ValueHeader stamp = stamp(write);
               List<Cell> cells = change.cells().apply(stamp);
               own.checkSize(cells);
               return storeOrDelete(
-                      own, config, cells, Intake.Source.QUORUM, Set.of(), deadlineNanos)
+                      own, config, cells, PeerWriteFilter.Source.QUORUM, Set.of(), deadlineNanos)
                   .thenApply(done -> applied(corrected, stamp))
                   .exceptionallyCompose(
                       failure -> CompletableFuture.failedFuture(asInDoubt(failure)));
@@ -230,7 +230,7 @@ public final class Coordinator {
   /** Calls all live replicas in parallel and returns the responses of the first quorum. */
   private <T> CompletableFuture<Map<String, T>> callQuorum(
       EventualReplica own,
-      Configuration config,
+      MembersAtEpoch config,
       CompletableFuture<T> local,
       Function<String, CompletableFuture<T>> remote) {
     Map<String, CompletableFuture<T>> pending = new HashMap<>();
@@ -247,7 +247,7 @@ public final class Coordinator {
 
   private CompletableFuture<Map<String, List<@Nullable Cell>>> find(
       EventualReplica own,
-      Configuration config,
+      MembersAtEpoch config,
       int keyspace,
       List<Bytes> keys,
       ReadMeter meter,
@@ -263,22 +263,23 @@ public final class Coordinator {
   /** Like {@link #store}, but a deletion also succeeds if the replicas are full. */
   private CompletableFuture<Void> storeOrDelete(
       EventualReplica own,
-      Configuration config,
+      MembersAtEpoch config,
       List<Cell> cells,
-      Intake.Source source,
+      PeerWriteFilter.Source source,
       Set<String> holders,
       long deadlineNanos) {
     return store(own, config, cells, source, holders, deadlineNanos)
         .thenRun(() -> {})
-        .exceptionallyCompose(failure -> deletions.whereHeld(own, cells, failure, deadlineNanos));
+        .exceptionallyCompose(
+            failure -> deletions.deleteWhereHeld(own, cells, failure, deadlineNanos));
   }
 
   /** Stores writes durably on a quorum. {@code holders} are the ids of replicas that have them. */
   private CompletableFuture<Map<String, Boolean>> store(
       EventualReplica own,
-      Configuration config,
+      MembersAtEpoch config,
       List<Cell> cells,
-      Intake.Source source,
+      PeerWriteFilter.Source source,
       Set<String> holders,
       long deadlineNanos) {
     CompletableFuture<Boolean> done = CompletableFuture.completedFuture(true);
@@ -287,7 +288,7 @@ public final class Coordinator {
         config,
         holders.contains(others.self())
             ? done
-            : intake(own).store(cells, source).thenApply(stored -> true),
+            : filter(own).store(cells, source).thenApply(stored -> true),
         node ->
             holders.stream().anyMatch(id -> node.equals(Members.name(id)))
                 ? done
@@ -298,8 +299,8 @@ public final class Coordinator {
                     .thenApply(stored -> true));
   }
 
-  private Intake intake(EventualReplica own) {
-    return new Intake(own, stamps, diskExecutors.apply(own.group()));
+  private PeerWriteFilter filter(EventualReplica own) {
+    return new PeerWriteFilter(own, stamps, diskExecutors.apply(own.group()));
   }
 
   /**
@@ -342,7 +343,7 @@ public final class Coordinator {
               "an eventual pool does not support consistency %s; use LOCAL%s"
                   .formatted(consistency, keys == null ? " for a scan or a count" : " or QUORUM")));
     }
-    Configuration config = own.configuration();
+    MembersAtEpoch config = own.configuration();
     return find(own, config, query.keyspace(), keys, query.meter(), deadlineNanos)
         .thenCompose(
             found -> readRepair(own, config, newest(found, keys.size()), found, deadlineNanos))
@@ -383,7 +384,7 @@ public final class Coordinator {
               CompletableFuture<?> stored =
                   cells.isEmpty()
                       ? CompletableFuture.completedFuture(null)
-                      : intake(own).store(cells, Intake.Source.READ_REPAIR);
+                      : filter(own).store(cells, PeerWriteFilter.Source.READ_REPAIR);
               // The scrub reports an entry that could not be repaired.
               return stored.handle((done, failure) -> new ReadResult(0, toResponse(query, newest)));
             });
@@ -415,7 +416,7 @@ public final class Coordinator {
   /** Returns the newest writes, after a read repair if no quorum has them yet. */
   private CompletableFuture<List<@Nullable Cell>> readRepair(
       EventualReplica own,
-      Configuration config,
+      MembersAtEpoch config,
       List<@Nullable Cell> newest,
       Map<String, List<@Nullable Cell>> found,
       long deadlineNanos) {
@@ -425,12 +426,17 @@ public final class Coordinator {
       return CompletableFuture.completedFuture(newest);
     }
     return storeOrDelete(
-            own, config, present(newest), Intake.Source.READ_REPAIR, holders, deadlineNanos)
+            own,
+            config,
+            present(newest),
+            PeerWriteFilter.Source.READ_REPAIR,
+            holders,
+            deadlineNanos)
         .thenApply(done -> newest)
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(
-                    Intake.isNoSpace(failure)
+                    PeerWriteFilter.isNoSpace(failure)
                         ? KvException.notApplied(
                             ErrorCode.NO_SPACE,
                             "a quorum read must first copy the newest value to a full replica; make room, or read with LOCAL",

@@ -38,14 +38,14 @@ public final class EventualCalls {
   private static final int MAX_KNOWN_BYTES = 1 << 20;
 
   // A constant's position in these lists is its number in messages.
-  private static final List<Intake.Source> SOURCES =
+  private static final List<PeerWriteFilter.Source> SOURCES =
       List.of(
-          Intake.Source.QUORUM,
-          Intake.Source.DELETION,
-          Intake.Source.HANDOFF,
-          Intake.Source.UNSHARED,
-          Intake.Source.REBUILD,
-          Intake.Source.READ_REPAIR);
+          PeerWriteFilter.Source.QUORUM,
+          PeerWriteFilter.Source.DELETION,
+          PeerWriteFilter.Source.HANDOFF,
+          PeerWriteFilter.Source.UNREPLICATED,
+          PeerWriteFilter.Source.REBUILD,
+          PeerWriteFilter.Source.READ_REPAIR);
   private static final List<Scope> SCOPES = List.of(Scope.ALL, Scope.HELD_KEYS, Scope.DELETIONS);
 
   /**
@@ -112,7 +112,7 @@ public final class EventualCalls {
       long group,
       long epoch,
       List<Cell> cells,
-      Intake.Source source,
+      PeerWriteFilter.Source source,
       long deadlineNanos) {
     BinaryWriter request = request(group, epoch);
     CellCodec.write(cells, request);
@@ -266,16 +266,17 @@ public final class EventualCalls {
         (replica, in, from) -> {
           List<Cell> cells = CellCodec.read(in);
           stamps.observe(cells);
-          Intake.Source source =
+          PeerWriteFilter.Source source =
               in.remaining() > 0
                   ? constant(in, "source", SOURCES)
                   : replica.configuration().members().all().stream()
                           .map(Members::name)
                           .anyMatch(from::equals)
-                      ? Intake.Source.QUORUM
-                      : Intake.Source.HANDOFF;
-          boolean isHandedOver = source == Intake.Source.HANDOFF || source == Intake.Source.REBUILD;
-          return new Intake(replica, stamps, diskExecutors.apply(replica.group()))
+                      ? PeerWriteFilter.Source.QUORUM
+                      : PeerWriteFilter.Source.HANDOFF;
+          boolean isHandedOver =
+              source == PeerWriteFilter.Source.HANDOFF || source == PeerWriteFilter.Source.REBUILD;
+          return new PeerWriteFilter(replica, stamps, diskExecutors.apply(replica.group()))
               .store(cells, source, isHandedOver ? repair.completeUntil(replica) : 0)
               .thenApply(done -> Bytes.EMPTY);
         });
@@ -371,7 +372,8 @@ public final class EventualCalls {
       List<Cell> cells = CellCodec.read(in);
       stamps.observe(cells);
       if (replica != null
-          && new Intake(replica, stamps, diskExecutors.apply(replica.group())).storePushed(cells)) {
+          && new PeerWriteFilter(replica, stamps, diskExecutors.apply(replica.group()))
+              .storePushed(cells)) {
         accepted.add(replica.group());
       }
     }

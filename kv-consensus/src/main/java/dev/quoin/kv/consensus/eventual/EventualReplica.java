@@ -64,8 +64,8 @@ public final class EventualReplica implements AutoCloseable {
   private final GroupLog log;
   private final ReplicaDirectory files;
   private final Stamps stamps;
-  private final Upkeep upkeep;
-  private final UnsharedWrites unshared;
+  private final ReplicaMaintenance maintenance;
+  private final UnreplicatedWrites unreplicated;
   private final StorageEngine engine;
   private final LastWriteWinsStore store;
   private final boolean canReadInline;
@@ -92,7 +92,7 @@ public final class EventualReplica implements AutoCloseable {
   volatile long synced;
 
   private volatile IntPredicate dropped = keyspace -> false;
-  private volatile Configuration configuration = Configuration.NONE;
+  private volatile MembersAtEpoch configuration = MembersAtEpoch.NONE;
   private volatile boolean lacksRoom;
 
   private volatile boolean isRefilling;
@@ -111,7 +111,7 @@ public final class EventualReplica implements AutoCloseable {
     this.parts = parts;
     this.stamps = stamps;
     this.files = files;
-    this.unshared = new UnsharedWrites(stamps);
+    this.unreplicated = new UnreplicatedWrites(stamps);
     this.firstRevision = parts.platform().random().nextLong() >>> 2;
     this.pending = new PendingWrites(parts.heap(), parts.memory().merging());
     this.engine = engine;
@@ -125,7 +125,7 @@ public final class EventualReplica implements AutoCloseable {
     this.synced = log.state().snapshot().index();
     this.lastReplayed = log.lastIndex();
     this.isRefilling = !files.predecessors().isEmpty();
-    this.upkeep = new Upkeep(this, store, parts, stamps, scans);
+    this.maintenance = new ReplicaMaintenance(this, store, parts, stamps, scans);
   }
 
   /**
@@ -166,7 +166,8 @@ public final class EventualReplica implements AutoCloseable {
     lacksRoom = !tryToMerge();
     stamps.observe(Math.max(store.latest(), store.purgedUntil()));
     // Without a record, older writes count as shared, so that they cannot undo a delete.
-    unshared.addLost(store.sharedUntil() == 0 ? UnsharedWrites.NONE : store.sharedUntil());
+    unreplicated.addLost(
+        store.replicatedUntil() == 0 ? UnreplicatedWrites.NONE : store.replicatedUntil());
   }
 
   private void replay() {
@@ -184,7 +185,7 @@ public final class EventualReplica implements AutoCloseable {
       cells.stream()
           .map(cell -> ValueHeader.trusted(cell.stored()))
           .filter(header -> stamps.mayBeOwnFast(header) && header.index() >= recent)
-          .forEach(header -> unshared.addLost(header.index()));
+          .forEach(header -> unreplicated.addLost(header.index()));
       store.merge(cells.stream().filter(cell -> !dropped.test(cell.keyspace())).toList());
     }
   }
@@ -227,7 +228,7 @@ public final class EventualReplica implements AutoCloseable {
     return store;
   }
 
-  Configuration configuration() {
+  MembersAtEpoch configuration() {
     return configuration;
   }
 
@@ -251,12 +252,12 @@ public final class EventualReplica implements AutoCloseable {
     return 1 + firstRevision + store.revision();
   }
 
-  UnsharedWrites unshared() {
-    return unshared;
+  UnreplicatedWrites unreplicated() {
+    return unreplicated;
   }
 
   PurgeHorizon horizon() {
-    return upkeep.horizon;
+    return maintenance.horizon;
   }
 
   /**
@@ -475,7 +476,7 @@ public final class EventualReplica implements AutoCloseable {
     try {
       lacksRoom = !tryToMerge();
       // Dropping a keyspace or deleting expired entries may be what makes room.
-      if (upkeep.run(merged, dropped, lacksRoom)) {
+      if (maintenance.run(merged, dropped, lacksRoom)) {
         merging.run();
       }
     } catch (KvException e) {
@@ -566,12 +567,12 @@ public final class EventualReplica implements AutoCloseable {
    * omits damaged entries, so anti-entropy fetches them again.
    */
   public void rebuildDigest() {
-    upkeep.isDigestSuspect = true;
+    maintenance.isDigestSuspect = true;
   }
 
   /** Triggers the periodic work if it is due. Should be called on each tick of the node. */
   public void tick() {
-    if (lacksRoom || upkeep.isDue()) {
+    if (lacksRoom || maintenance.isDue()) {
       merging.run();
     }
   }

@@ -36,31 +36,31 @@ record HandoffTarget(String id, long group, long epoch) {
   /**
    * Stores writes durably on the member.
    *
-   * @param sharedUntil the hybrid time before which some peer had all writes, or 0 if unknown
+   * @param replicatedUntil the hybrid time before which some peer had all writes, or 0 if unknown
    * @param source the source of the writes from before that time
    */
   CompletableFuture<Void> send(
       List<Cell> cells,
-      long sharedUntil,
-      Intake.Source source,
+      long replicatedUntil,
+      PeerWriteFilter.Source source,
       EventualCalls calls,
       Stamps stamps,
       Clock clock) {
-    List<Cell> shared = new ArrayList<>();
-    List<Cell> unshared = new ArrayList<>();
+    List<Cell> replicated = new ArrayList<>();
+    List<Cell> unreplicated = new ArrayList<>();
     for (Cell cell : cells) {
       ValueHeader header = ValueHeader.trusted(cell.stored());
-      boolean isUnshared =
-          sharedUntil != 0 && header.index() >= sharedUntil && stamps.mayBeOwnFast(header);
-      (isUnshared ? unshared : shared).add(cell);
+      boolean isUnreplicated =
+          replicatedUntil != 0 && header.index() >= replicatedUntil && stamps.mayBeOwnFast(header);
+      (isUnreplicated ? unreplicated : replicated).add(cell);
     }
     long deadline = clock.nanos() + TIMEOUT.toNanos();
-    return send(unshared, Intake.Source.UNSHARED, calls, deadline)
-        .thenCompose(done -> send(shared, source, calls, deadline));
+    return send(unreplicated, PeerWriteFilter.Source.UNREPLICATED, calls, deadline)
+        .thenCompose(done -> send(replicated, source, calls, deadline));
   }
 
   private CompletableFuture<Void> send(
-      List<Cell> cells, Intake.Source source, EventualCalls calls, long deadlineNanos) {
+      List<Cell> cells, PeerWriteFilter.Source source, EventualCalls calls, long deadlineNanos) {
     return cells.isEmpty()
         ? CompletableFuture.completedFuture(null)
         : calls.store(Members.name(id), group, epoch, cells, source, deadlineNanos);

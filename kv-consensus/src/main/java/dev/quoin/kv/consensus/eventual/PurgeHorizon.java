@@ -24,7 +24,7 @@ final class PurgeHorizon {
 
     long advance(long syncedUntil) {
       if (syncedUntil > mark) {
-        Timing timing = stamps.timing();
+        TombstoneTiming timing = stamps.timing();
         settled = confirmedOnce;
         confirmedOnce = unconfirmed;
         unconfirmed = stamps.ago(timing.maxAge().plus(timing.maxSkew()));

@@ -28,7 +28,7 @@ final class ReadableCells {
   private final ObjLongConsumer<List<Cell>> pages;
   private final List<Cell> page = new ArrayList<>();
   private long pageBytes;
-  private long sharedUntil;
+  private long replicatedUntil;
 
   /** The hybrid time of the latest cell in a table whose name is lost. */
   private long latestUnnamed;
@@ -53,9 +53,9 @@ final class ReadableCells {
   }
 
   /** Returns whether writes that no peer has may be among those that were not passed on. */
-  boolean mayHaveLostUnshared() {
-    return (losses > 0 && sharedUntil != UnsharedWrites.NONE)
-        || (latestUnnamed != 0 && latestUnnamed >= sharedUntil);
+  boolean mayHaveLostUnreplicated() {
+    return (losses > 0 && replicatedUntil != UnreplicatedWrites.NONE)
+        || (latestUnnamed != 0 && latestUnnamed >= replicatedUntil);
   }
 
   /**
@@ -81,7 +81,7 @@ final class ReadableCells {
 
   private void examine(Bytes key, Bytes stored) {
     if (key.equals(ClockRecord.KEY)) {
-      sharedUntil = ClockRecord.decode(stored).sharedUntil();
+      replicatedUntil = ClockRecord.decode(stored).replicatedUntil();
     } else {
       latestUnnamed =
           Math.max(latestUnnamed, ValueHeader.decode(UNNAMED_TABLE, key, stored).index());
@@ -95,7 +95,7 @@ final class ReadableCells {
 
   private void flush() {
     // An outdated value must not pass for a write that only this replica has.
-    pages.accept(List.copyOf(page), hasStale ? 0 : sharedUntil);
+    pages.accept(List.copyOf(page), hasStale ? 0 : replicatedUntil);
     page.clear();
     pageBytes = 0;
   }

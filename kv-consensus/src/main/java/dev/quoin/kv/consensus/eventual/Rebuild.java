@@ -278,7 +278,8 @@ public final class Rebuild {
 
   /** Returns whether the target now has all that can be saved. */
   private boolean handOver(Path directory, String target) {
-    ReadableCells cells = new ReadableCells((page, sharedUntil) -> send(page, sharedUntil, target));
+    ReadableCells cells =
+        new ReadableCells((page, replicatedUntil) -> send(page, replicatedUntil, target));
     StorageEngine engine;
     boolean isSalvaged = true;
     try {
@@ -301,14 +302,15 @@ public final class Rebuild {
     try (StorageEngine opened = engine) {
       cells.read(opened, isSalvaged);
     }
-    return !cells.mayHaveLostUnshared();
+    return !cells.mayHaveLostUnreplicated();
   }
 
-  private void send(List<Cell> cells, long sharedUntil, String target) {
+  private void send(List<Cell> cells, long replicatedUntil, String target) {
     CatalogState state = catalog;
     List<Cell> kept = cells.stream().filter(cell -> !state.isDropped(cell.keyspace())).toList();
     boolean isMember = spec.self().equals(state.member(group, context.others().self()));
-    Intake.Source source = isMember ? Intake.Source.REBUILD : Intake.Source.HANDOFF;
+    PeerWriteFilter.Source source =
+        isMember ? PeerWriteFilter.Source.REBUILD : PeerWriteFilter.Source.HANDOFF;
     pause(Duration.ofNanos(context.parts().throttle().take((int) PendingWrites.bytes(kept))));
     for (int attempt = 1; ; attempt++) {
       try {
@@ -316,7 +318,7 @@ public final class Rebuild {
             new HandoffTarget(target, group, catalog.epoch())
                 .send(
                     kept,
-                    sharedUntil,
+                    replicatedUntil,
                     source,
                     context.calls(),
                     context.stamps(),

@@ -115,8 +115,11 @@ public final class Repair {
   }
 
   /** Returns the latest hybrid time up to which some peer has all of a local replica's writes. */
-  public long sharedUntil(long group) {
-    return state(group).peers.values().stream().mapToLong(peer -> peer.sharedUntil).max().orElse(0);
+  public long replicatedUntil(long group) {
+    return state(group).peers.values().stream()
+        .mapToLong(peer -> peer.replicatedUntil)
+        .max()
+        .orElse(0);
   }
 
   private RepairState state(long group) {
@@ -215,10 +218,10 @@ public final class Repair {
         .forEach(
             (id, peer) -> {
               if (node.equals(Members.name(id))) {
-                peer.sharedUntil = Math.max(peer.sharedUntil, progress.fetchedUntil());
-                peer.deletesSharedUntil =
-                    Math.max(peer.deletesSharedUntil, progress.deletedUntil());
-                replica.unshared().synced(progress.fetchedUntil());
+                peer.replicatedUntil = Math.max(peer.replicatedUntil, progress.fetchedUntil());
+                peer.deletesReplicatedUntil =
+                    Math.max(peer.deletesReplicatedUntil, progress.deletedUntil());
+                replica.unreplicated().synced(progress.fetchedUntil());
               }
             });
   }
@@ -254,7 +257,7 @@ public final class Repair {
           .horizon()
           .confirm(
               state.peers.values().stream()
-                  .mapToLong(peer -> peer.deletesSharedUntil)
+                  .mapToLong(peer -> peer.deletesReplicatedUntil)
                   .min()
                   .orElse(stamps.now()),
               () -> others.mayAwaitHandoff(replica.group()));

@@ -61,10 +61,10 @@ final class RepairState {
     volatile long awaitedEpoch;
 
     /** The hybrid time up to which the peer has all of the local replica's writes. */
-    volatile long sharedUntil;
+    volatile long replicatedUntil;
 
     /** The hybrid time up to which the peer holds no entry that the local replica has deleted. */
-    volatile long deletesSharedUntil;
+    volatile long deletesReplicatedUntil;
 
     PeerState(long now) {
       this.nextNanos = now;

@@ -33,7 +33,7 @@ public final class ReplicaHandoff {
   /**
    * Creates a handoff, which {@link #isDone} starts.
    *
-   * @param sharedUntil the hybrid time up to which some member already has all of the replica's
+   * @param replicatedUntil the hybrid time up to which some member already has all of the replica's
    *     writes
    */
   public ReplicaHandoff(
@@ -41,7 +41,7 @@ public final class ReplicaHandoff {
       PeerDirectory others,
       Stamps stamps,
       EventualReplica replica,
-      long sharedUntil,
+      long replicatedUntil,
       Platform platform) {
     this.calls = calls;
     this.others = others;
@@ -49,7 +49,7 @@ public final class ReplicaHandoff {
     this.replica = replica;
     // A write may arrive long after its sender stamped it, so start earlier by the maximum age.
     long maxAge = HybridLogicalClock.at(stamps.timing().maxAge().toMillis());
-    this.since = Math.max(0, sharedUntil - maxAge);
+    this.since = Math.max(0, replicatedUntil - maxAge);
     this.platform = platform;
     this.retryNanos = platform.clock().nanos();
   }
@@ -75,7 +75,7 @@ public final class ReplicaHandoff {
     if (from == null) {
       return CompletableFuture.completedFuture(null);
     }
-    long sharedUntil = replica.unshared().oldest();
+    long replicatedUntil = replica.unreplicated().oldest();
     return CompletableFuture.supplyAsync(
             () -> Repair.read(replica, pages -> pages.since(since, from, HandoffTarget.PAGE_BYTES)),
             platform.scheduler()::execute)
@@ -84,8 +84,8 @@ public final class ReplicaHandoff {
                 target
                     .send(
                         page.cells(),
-                        sharedUntil,
-                        Intake.Source.HANDOFF,
+                        replicatedUntil,
+                        PeerWriteFilter.Source.HANDOFF,
                         calls,
                         stamps,
                         platform.clock())

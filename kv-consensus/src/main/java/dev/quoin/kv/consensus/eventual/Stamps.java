@@ -21,10 +21,10 @@ public final class Stamps {
   private final HybridLogicalClock clock;
   private final Clock time;
   private final int node;
-  private final Timing timing;
+  private final TombstoneTiming timing;
 
   /** Creates a node's clock. The hash of its name breaks ties between writes with the same time. */
-  public Stamps(Clock clock, String name, Timing timing) {
+  public Stamps(Clock clock, String name, TombstoneTiming timing) {
     this.timing = timing;
     this.time = clock;
     this.clock = new HybridLogicalClock(clock, 0);
@@ -81,7 +81,7 @@ public final class Stamps {
     return Math.min(limit, ago(timing.grace()));
   }
 
-  public Timing timing() {
+  public TombstoneTiming timing() {
     return timing;
   }
 

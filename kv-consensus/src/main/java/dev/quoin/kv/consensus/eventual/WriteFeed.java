@@ -29,7 +29,7 @@ public final class WriteFeed {
   private static final long MESSAGE_BYTES = 512 << 10;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private record Write(long group, List<Cell> cells, long bytes, UnsharedWrites.Push push) {}
+  private record Write(long group, List<Cell> cells, long bytes, UnreplicatedWrites.Push push) {}
 
   private final class PeerQueue {
     final String id;
@@ -99,7 +99,7 @@ public final class WriteFeed {
     this.clock = clock;
   }
 
-  void push(String id, long group, List<Cell> cells, UnsharedWrites.Push push) {
+  void push(String id, long group, List<Cell> cells, UnreplicatedWrites.Push push) {
     PeerQueue peer = queues.computeIfAbsent(id, PeerQueue::new);
     long size = PendingWrites.bytes(cells);
     long maxQueuedBytes =

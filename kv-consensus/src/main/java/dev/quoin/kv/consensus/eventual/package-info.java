@@ -6,7 +6,7 @@
  * {@link dev.quoin.kv.consensus.eventual.Coordinator} executes client requests, and {@link
  * dev.quoin.kv.consensus.eventual.Repair} fetches the writes that a replica has missed. {@link
  * dev.quoin.kv.consensus.eventual.Rebuild} replaces a damaged one, and {@code PurgeHorizon} and
- * {@code Intake} keep deleted keys from returning.
+ * {@code PeerWriteFilter} keep deleted keys from returning.
  */
 @NullMarked
 package dev.quoin.kv.consensus.eventual;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class BatchSizeTest {
   private static final Stamps STAMPS =
-      new Stamps(Platform.system().clock(), "n1", new Timing(Duration.ofHours(1)));
+      new Stamps(Platform.system().clock(), "n1", new TombstoneTiming(Duration.ofHours(1)));
 
   @Test
   void sizeIsThatOfTheCells() {
@@ -35,7 +35,9 @@ class BatchSizeTest {
       }
       BatchOperation batch = new BatchOperation(1 + random.nextInt(300), writes.build().writes());
       List<Cell> cells =
-          Change.batch(batch, STAMPS).cells().apply(new ValueHeader(1, 0, 1, ValueHeader.NEVER));
+          CommandEffect.batch(batch, STAMPS)
+              .cells()
+              .apply(new ValueHeader(1, 0, 1, ValueHeader.NEVER));
 
       BatchSize size = BatchSize.atLeast(batch);
 

@@ -10,7 +10,11 @@ import java.nio.ByteBuffer;
  * can become outdated.
  */
 public record ClockRecord(
-    long latest, long position, long purgedUntil, long sharedUntil, boolean isOfEarlierRelease) {
+    long latest,
+    long position,
+    long purgedUntil,
+    long replicatedUntil,
+    boolean isOfEarlierRelease) {
   /** The record's key in the table {@link MetaRecord#TABLE}. */
   public static final Bytes KEY = Bytes.utf8("clock");
 
@@ -28,7 +32,7 @@ public record ClockRecord(
 
   Bytes encode() {
     ByteBuffer fields = ByteBuffer.allocate(4 * Long.BYTES);
-    fields.putLong(latest).putLong(position).putLong(purgedUntil).putLong(sharedUntil);
+    fields.putLong(latest).putLong(position).putLong(purgedUntil).putLong(replicatedUntil);
     return MetaRecord.seal(KEY, fields);
   }
 }

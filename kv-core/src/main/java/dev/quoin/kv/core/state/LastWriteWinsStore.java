@@ -80,7 +80,7 @@ public final class LastWriteWinsStore {
   private volatile long latest;
   private long position;
   private final AtomicLong purgedUntil = new AtomicLong();
-  private volatile long sharedUntil;
+  private volatile long replicatedUntil;
   private final AtomicLong purgedTombstones = new AtomicLong();
   private final boolean isOfEarlierRelease;
 
@@ -95,7 +95,7 @@ public final class LastWriteWinsStore {
     this.latest = record.latest();
     this.position = record.position();
     this.purgedUntil.set(record.purgedUntil());
-    this.sharedUntil = record.sharedUntil();
+    this.replicatedUntil = record.replicatedUntil();
     this.isOfEarlierRelease = record.isOfEarlierRelease();
     this.pages = new ContentPages(engine, digest);
     this.ranges = new RangeTombstones(pages);
@@ -145,13 +145,13 @@ public final class LastWriteWinsStore {
   }
 
   /** Returns the hybrid time before which another replica has every write, or 0 if unknown. */
-  public long sharedUntil() {
-    return sharedUntil;
+  public long replicatedUntil() {
+    return replicatedUntil;
   }
 
-  /** Sets {@link #sharedUntil}. The next {@link #mark} stores it. */
-  public void recordShared(long hybridTime) {
-    sharedUntil = hybridTime;
+  /** Sets {@link #replicatedUntil}. The next {@link #mark} stores it. */
+  public void recordReplicated(long hybridTime) {
+    replicatedUntil = hybridTime;
   }
 
   /** Returns whether the store was last marked by a release that recorded neither of the two. */
@@ -625,6 +625,6 @@ public final class LastWriteWinsStore {
   }
 
   private Bytes clockRecord(long reached) {
-    return new ClockRecord(latest, reached, purgedUntil(), sharedUntil(), false).encode();
+    return new ClockRecord(latest, reached, purgedUntil(), replicatedUntil(), false).encode();
   }
 }

@@ -215,14 +215,14 @@ class LastWriteWinsStoreTest {
   @Test
   void purgedAndSharedTimesSurviveARestartAndSoDoTombstonesToPurge() {
     one.merge(List.of(removal("a", SECOND), removal("b", HOUR)));
-    one.recordShared(2 * SECOND);
+    one.recordReplicated(2 * SECOND);
     one.purge(HOUR, true);
 
     reopenOne();
 
     assertThat(one.isOfEarlierRelease()).isFalse();
     assertThat(one.purgedUntil()).isEqualTo(SECOND + 1);
-    assertThat(one.sharedUntil()).isEqualTo(2 * SECOND);
+    assertThat(one.replicatedUntil()).isEqualTo(2 * SECOND);
     assertThat(one.contains(KEYSPACE, utf8("b"))).isTrue();
     one.purge(2 * HOUR, true);
     assertThat(one.contains(KEYSPACE, utf8("b"))).isFalse();
@@ -241,7 +241,7 @@ class LastWriteWinsStoreTest {
     reopenOne();
 
     assertThat(one.isOfEarlierRelease()).isTrue();
-    assertThat(List.of(one.latest(), one.position(), one.sharedUntil()))
+    assertThat(List.of(one.latest(), one.position(), one.replicatedUntil()))
         .containsExactly(HOUR, 7L, 0L);
   }
 

@@ -16,7 +16,7 @@ import dev.quoin.kv.consensus.eventual.Repair;
 import dev.quoin.kv.consensus.eventual.RepairListener;
 import dev.quoin.kv.consensus.eventual.ReplicaHandoff;
 import dev.quoin.kv.consensus.eventual.Stamps;
-import dev.quoin.kv.consensus.eventual.Timing;
+import dev.quoin.kv.consensus.eventual.TombstoneTiming;
 import dev.quoin.kv.consensus.eventual.WriteFeed;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupSpec;
@@ -91,7 +91,7 @@ public final class EventualGroups {
     ReadThreads readThreads = new ReadThreads(threads);
     LongFunction<Executor> reading =
         group -> shares.computeIfAbsent(group, first -> readThreads.newShare());
-    this.stamps = new Stamps(platform.clock(), node, new Timing(grace));
+    this.stamps = new Stamps(platform.clock(), node, new TombstoneTiming(grace));
 
     this.calls = new EventualCalls(context.peers(), replicas::get, reading);
     this.feed = new WriteFeed(calls, ring, platform.clock(), parts.heap());
@@ -205,7 +205,7 @@ public final class EventualGroups {
             group,
             number ->
                 new ReplicaHandoff(
-                    calls, ring, stamps, replica, repair.sharedUntil(group), parts.platform()))
+                    calls, ring, stamps, replica, repair.replicatedUntil(group), parts.platform()))
         .isDone(state);
   }
 

@@ -30,7 +30,7 @@ import java.util.function.Function;
  * @param cells builds the writes for a stamp
  * @param result builds the caller's result for a version
  */
-record Change(
+record CommandEffect(
     int keyspace,
     List<Bytes> keys,
     Function<ValueHeader, List<Cell>> cells,
@@ -41,11 +41,11 @@ record Change(
    * @throws KvException UNSUPPORTED if the command depends on the previous value, on which the
    *     replicas may disagree
    */
-  static Change of(Command command, LastWriteWinsStore store, Stamps stamps) {
+  static CommandEffect of(Command command, LastWriteWinsStore store, Stamps stamps) {
     if (command instanceof PutOperation put
         && put.condition() instanceof Condition.Always
         && put.lifespan() != Lifespan.KEPT) {
-      return new Change(
+      return new CommandEffect(
           put.keyspace(),
           List.of(put.key()),
           stamp -> {
@@ -81,26 +81,26 @@ record Change(
   }
 
   /** Returns this change with the result of a single-key delete corrected by a quorum read. */
-  Change withExistence(boolean exists) {
+  CommandEffect withExistence(boolean exists) {
     return result.apply(new Version(0, 0)) instanceof Result.Deleted
         ? removal(keyspace, keys.get(0), exists)
         : this;
   }
 
-  private static Change removal(int keyspace, Bytes key, boolean exists) {
-    return new Change(
+  private static CommandEffect removal(int keyspace, Bytes key, boolean exists) {
+    return new CommandEffect(
         keyspace,
         List.of(key),
         stamp -> List.of(Cell.removal(keyspace, key, stamp)),
         version -> new Result.Deleted(exists ? 1 : 0, false));
   }
 
-  static Change batch(BatchOperation batch, Stamps stamps) {
+  static CommandEffect batch(BatchOperation batch, Stamps stamps) {
     int keyspace = batch.keyspace();
     // All writes of a batch have the same version, so keep only the last write of each key.
     Map<Bytes, dev.quoin.kv.Batch.Write> last = new LinkedHashMap<>();
     batch.writes().forEach(write -> last.put(write.key(), write));
-    return new Change(
+    return new CommandEffect(
         keyspace,
         List.copyOf(last.keySet()),
         stamp -> {

@@ -9,11 +9,12 @@ import java.util.List;
  * @param since the first epoch known to have these members; requests from earlier epochs are
  *     rejected, because they might count an obsolete majority
  */
-record Configuration(Members members, long epoch, long since) {
-  static final Configuration NONE = new Configuration(new Members(List.of(), List.of()), 0, 0);
+record MembersAtEpoch(Members members, long epoch, long since) {
+  static final MembersAtEpoch NONE = new MembersAtEpoch(new Members(List.of(), List.of()), 0, 0);
 
-  Configuration next(CatalogState state, long group) {
+  MembersAtEpoch next(CatalogState state, long group) {
     Members others = Members.of(state, group);
-    return new Configuration(others, state.epoch(), others.equals(members) ? since : state.epoch());
+    return new MembersAtEpoch(
+        others, state.epoch(), others.equals(members) ? since : state.epoch());
   }
 }

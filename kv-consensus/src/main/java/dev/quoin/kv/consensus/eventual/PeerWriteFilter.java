@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  *
  * @param diskExecutor runs the lookups, which may block
  */
-record Intake(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
+record PeerWriteFilter(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
   /** Why a replica sends writes. */
   enum Source {
     /** A strong write, of which the receiver must store all or nothing. */
@@ -33,7 +33,7 @@ record Intake(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
     HANDOFF,
 
     /** Like {@link #HANDOFF}, for fast writes that no other replica has ever confirmed. */
-    UNSHARED,
+    UNREPLICATED,
 
     /** The writes of a damaged member. Its salvage may return some that were deleted. */
     REBUILD,
@@ -42,7 +42,7 @@ record Intake(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
     READ_REPAIR
   }
 
-  private static final System.Logger LOG = System.getLogger(Intake.class.getName());
+  private static final System.Logger LOG = System.getLogger(PeerWriteFilter.class.getName());
 
   /** Stores the writes of a quorum or a deletion durably. */
   CompletableFuture<?> store(List<Cell> cells, Source source) {
@@ -77,10 +77,10 @@ record Intake(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
     int dropped = 0;
     for (Cell cell : cells) {
       // Storing a superseded write would race with the purge of its tombstone.
-      if (replica.store().has(cell) || hasOutlivedItsUse(cell)) {
+      if (replica.store().has(cell) || isObsoleteTombstone(cell)) {
         continue;
       }
-      if (source == Source.UNSHARED || cell.isDeletion() || !isOutlived(cell)) {
+      if (source == Source.UNREPLICATED || cell.isDeletion() || !mayHaveBeenDeleted(cell)) {
         needed.add(cell);
       } else if (isHandedOver && time(cell) < completeUntil) {
         dropped++;
@@ -107,14 +107,14 @@ record Intake(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
    * Returns whether a cell is a tombstone that deletes nothing here, and is as old as purged ones.
    * The replicas purge at different times, and must not hand such tombstones back and forth.
    */
-  private boolean hasOutlivedItsUse(Cell cell) {
-    return cell.isTombstone() && isOutlived(cell);
+  private boolean isObsoleteTombstone(Cell cell) {
+    return cell.isTombstone() && mayHaveBeenDeleted(cell);
   }
 
   /**
    * Returns whether a key has no cell, and a tombstone later than this one may have been purged.
    */
-  private boolean isOutlived(Cell cell) {
+  private boolean mayHaveBeenDeleted(Cell cell) {
     LastWriteWinsStore store = replica.store();
     return !store.contains(cell.keyspace(), cell.key()) && time(cell) < store.purgedUntil();
   }
@@ -137,7 +137,7 @@ record Intake(EventualReplica replica, Stamps stamps, Executor diskExecutor) {
    */
   CompletableFuture<Boolean> storeFetched(List<Cell> cells) {
     return onDisk(
-        () -> storeWhatFits(cells.stream().filter(cell -> !hasOutlivedItsUse(cell)).toList()));
+        () -> storeWhatFits(cells.stream().filter(cell -> !isObsoleteTombstone(cell)).toList()));
   }
 
   private CompletableFuture<Boolean> storeWhatFits(List<Cell> cells) {

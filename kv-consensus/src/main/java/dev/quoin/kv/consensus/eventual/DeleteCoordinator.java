@@ -19,7 +19,7 @@ import java.util.function.LongFunction;
  * Executes the deletions that one replica cannot decide alone, because other replicas may hold keys
  * that it lacks. Thread-safe and non-blocking.
  */
-record Deletions(
+record DeleteCoordinator(
     EventualCalls calls,
     ShardCalls shards,
     PeerDirectory others,
@@ -30,10 +30,10 @@ record Deletions(
    * Continues a write that has failed. If it only deletes, and there was no room for tombstones of
    * keys that a replica lacks, then every member deletes just the keys that it holds.
    */
-  CompletableFuture<Void> whereHeld(
+  CompletableFuture<Void> deleteWhereHeld(
       EventualReplica own, List<Cell> cells, Throwable failure, long deadlineNanos) {
-    Configuration config = own.configuration();
-    if (!Intake.isNoSpace(failure)
+    MembersAtEpoch config = own.configuration();
+    if (!PeerWriteFilter.isNoSpace(failure)
         || !cells.stream().allMatch(Cell::isDeletion)
         || !config.members().all().stream().allMatch(others::isLive)) {
       return CompletableFuture.failedFuture(failure);
@@ -42,14 +42,14 @@ record Deletions(
     for (String id : config.members().all()) {
       all.add(
           id.equals(others.self())
-              ? new Intake(own, stamps, diskExecutors.apply(own.group()))
-                  .store(cells, Intake.Source.DELETION)
+              ? new PeerWriteFilter(own, stamps, diskExecutors.apply(own.group()))
+                  .store(cells, PeerWriteFilter.Source.DELETION)
               : calls.store(
                   Members.name(id),
                   own.group(),
                   config.epoch(),
                   cells,
-                  Intake.Source.DELETION,
+                  PeerWriteFilter.Source.DELETION,
                   deadlineNanos));
     }
     return allOf(all)
@@ -69,7 +69,7 @@ record Deletions(
   }
 
   /**
-   * Executes a {@link RangeStep}.
+   * Executes a {@link RangeDeleteStep}.
    *
    * @param time a hybrid time after the caller's earlier writes, and before its later ones
    * @param checkNotLate throws if the step must no longer be applied
@@ -80,7 +80,7 @@ record Deletions(
       long time,
       Runnable checkNotLate,
       long deadlineNanos) {
-    return new RangeStep(this, own, operation, time, checkNotLate, deadlineNanos)
+    return new RangeDeleteStep(this, own, operation, time, checkNotLate, deadlineNanos)
         .list(operation.range());
   }
 }

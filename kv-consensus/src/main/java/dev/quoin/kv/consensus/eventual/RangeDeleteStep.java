@@ -29,7 +29,7 @@ import java.util.concurrent.Executor;
  * One step of a range deletion. It deletes the first keys that any reachable replica has. If a
  * replica could not list its keys, the last step also stores a {@link RangeTombstone}.
  */
-final class RangeStep {
+final class RangeDeleteStep {
   /** How long a range deletion waits for another replica before it does without. */
   private static final Duration PEER_TIMEOUT = Duration.ofMillis(500);
 
@@ -42,9 +42,9 @@ final class RangeStep {
   /** The greatest ordinal, with which a range deletion supersedes the writes of its own instant. */
   private static final int LAST_ORDINAL = -1;
 
-  private final Deletions context;
+  private final DeleteCoordinator context;
   private final EventualReplica own;
-  private final Configuration config;
+  private final MembersAtEpoch config;
   private final DeleteRangeOperation operation;
   private final ValueHeader stamp;
   private final Runnable checkNotLate;
@@ -52,8 +52,8 @@ final class RangeStep {
   private final List<String> peers = new ArrayList<>();
   private volatile boolean missesReplica;
 
-  RangeStep(
-      Deletions context,
+  RangeDeleteStep(
+      DeleteCoordinator context,
       EventualReplica own,
       DeleteRangeOperation operation,
       long time,
@@ -97,7 +97,7 @@ final class RangeStep {
               .read(node, own.group(), query, Consistency.LOCAL, 0, peerDeadline())
               .handle((read, failure) -> failure == null ? read.response() : missed()));
     }
-    return Deletions.allOf(pages)
+    return DeleteCoordinator.allOf(pages)
         .thenComposeAsync(
             done -> delete(rest, pages.stream().map(page -> (Response.Page) page.join()).toList()),
             disk);
@@ -190,8 +190,10 @@ final class RangeStep {
   private CompletableFuture<Void> store(List<Cell> cells) {
     return own.store(cells)
         .thenCompose(
-            stored -> Deletions.allOf(peers.stream().map(node -> offer(node, cells)).toList()))
-        .exceptionallyCompose(failure -> context.whereHeld(own, cells, failure, deadlineNanos));
+            stored ->
+                DeleteCoordinator.allOf(peers.stream().map(node -> offer(node, cells)).toList()))
+        .exceptionallyCompose(
+            failure -> context.deleteWhereHeld(own, cells, failure, deadlineNanos));
   }
 
   /** Anti-entropy delivers what fails here. */
@@ -199,12 +201,17 @@ final class RangeStep {
     EventualCalls calls = context.calls();
     long deadline = peerDeadline();
     return calls
-        .store(node, own.group(), config.epoch(), cells, Intake.Source.QUORUM, deadline)
+        .store(node, own.group(), config.epoch(), cells, PeerWriteFilter.Source.QUORUM, deadline)
         .exceptionallyCompose(
             failure ->
-                Intake.isNoSpace(failure)
+                PeerWriteFilter.isNoSpace(failure)
                     ? calls.store(
-                        node, own.group(), config.epoch(), cells, Intake.Source.DELETION, deadline)
+                        node,
+                        own.group(),
+                        config.epoch(),
+                        cells,
+                        PeerWriteFilter.Source.DELETION,
+                        deadline)
                     : CompletableFuture.failedFuture(failure))
         .handle((done, failure) -> failure == null);
   }

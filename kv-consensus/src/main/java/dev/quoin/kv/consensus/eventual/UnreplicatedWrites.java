@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * Tracks the oldest fast write that a replica has accepted and no peer is known to have. If the
  * replica is replaced, only writes from then on may be handed over after a purge. Thread-safe.
  */
-final class UnsharedWrites {
+final class UnreplicatedWrites {
   /** The result of {@link #oldest} if every write is shared. */
   static final long NONE = Long.MAX_VALUE;
 
@@ -44,7 +44,7 @@ final class UnsharedWrites {
   @GuardedBy("this")
   private long lastLostAt;
 
-  UnsharedWrites(Stamps stamps) {
+  UnreplicatedWrites(Stamps stamps) {
     this.stamps = stamps;
   }
 

@@ -16,7 +16,7 @@ import java.util.function.IntPredicate;
  * merges, on the threads that all shards share. Computing the digest and dropping a keyspace read
  * whole tables, so they run in the background as one <em>scan</em>, while the merges continue.
  */
-final class Upkeep {
+final class ReplicaMaintenance {
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
@@ -32,12 +32,12 @@ final class Upkeep {
   private long scanCheckedNanos;
   private long syncedNanos;
   private long markedPurged;
-  private long markedShared;
+  private long markedReplicated;
   private volatile boolean isSyncing;
   private volatile boolean isScanning;
   private volatile long maintainedNanos;
 
-  Upkeep(
+  ReplicaMaintenance(
       EventualReplica replica,
       LastWriteWinsStore store,
       GroupParts parts,
@@ -52,7 +52,7 @@ final class Upkeep {
     this.syncedNanos = parts.platform().clock().nanos();
     this.scanCheckedNanos = syncedNanos - INTERVAL.toNanos();
     this.markedPurged = store.purgedUntil();
-    this.markedShared = store.sharedUntil();
+    this.markedReplicated = store.replicatedUntil();
   }
 
   boolean isDue() {
@@ -80,12 +80,12 @@ final class Upkeep {
     if (isDue && !isSyncing) {
       syncedNanos = now;
       long purged = store.purgedUntil();
-      long shared = replica.unshared().oldest();
-      if (index > replica.synced || purged != markedPurged || shared != markedShared) {
-        store.recordShared(shared);
+      long replicated = replica.unreplicated().oldest();
+      if (index > replica.synced || purged != markedPurged || replicated != markedReplicated) {
+        store.recordReplicated(replicated);
         store.mark(index);
         markedPurged = purged;
-        markedShared = shared;
+        markedReplicated = replicated;
         isSyncing = true;
         parts.platform().scheduler().execute(() -> sync(index));
       }

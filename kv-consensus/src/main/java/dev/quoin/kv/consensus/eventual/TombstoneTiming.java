@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param grace how long a node that has room keeps tombstones
  */
-public record Timing(Duration grace) {
+public record TombstoneTiming(Duration grace) {
   /** Returns the maximum age of a client's stamp. Tombstones are always kept for longer. */
   public Duration maxAge() {
     return scaled(Duration.ofMinutes(5), 2);
