@@ -104,7 +104,7 @@ final class AppliedWaiters {
 
   /** Fails all current and future waiters. */
   void stop(KvException why) {
-    KvException refusal = Failures.notApplied(why);
+    KvException refusal = ReplicaErrors.notApplied(why);
     synchronized (this) {
       stopped = refusal;
     }

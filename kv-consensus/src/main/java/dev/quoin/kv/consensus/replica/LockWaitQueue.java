@@ -263,7 +263,7 @@ final class LockWaitQueue {
       queue.removeAll(failed);
       isEmpty = queue.isEmpty();
     }
-    failed.forEach(each -> each.result.completeExceptionally(Failures.lockConflict()));
+    failed.forEach(each -> each.result.completeExceptionally(ReplicaErrors.lockConflict()));
   }
 
   /**

@@ -76,7 +76,7 @@ final class PendingCommand {
 
   void applied(long index, Result result) {
     if (result instanceof Result.Locked) {
-      failed(Failures.lockConflict());
+      failed(ReplicaErrors.lockConflict());
     } else if (KeyspaceStateMachine.NOT_SERVING.equals(result)) {
       failed(KeyspaceStateMachine.NOT_SERVING.toException());
     } else if (ENDED.compareAndSet(this, 0, 1)) {

@@ -41,12 +41,12 @@ public final class PendingEntry {
 
   /** Fails all commands as NOT_APPLIED, because the entry was not appended and never will be. */
   public void rejected(KvException why) {
-    end(null, Failures.notApplied(why));
+    end(null, ReplicaErrors.notApplied(why));
   }
 
   /** Fails all commands as IN_DOUBT, because the entry may or may not commit. */
   public void inDoubt(KvException why) {
-    end(null, Failures.inDoubt(why));
+    end(null, ReplicaErrors.inDoubt(why));
   }
 
   /** Records the index at which the entry committed, which allows the next proposal. */
@@ -73,7 +73,7 @@ public final class PendingEntry {
     } else {
       end(
           null,
-          Failures.inDoubt(
+          ReplicaErrors.inDoubt(
               ErrorCode.UNAVAILABLE,
               "the outcome of the write is unknown because the replica's state was reloaded or"
                   + " replaced by a snapshot"));
@@ -107,7 +107,7 @@ public final class PendingEntry {
     for (PendingCommand command : commands) {
       if (command.isLateAt(nowNanos)) {
         command.failed(
-            Failures.inDoubt(
+            ReplicaErrors.inDoubt(
                 ErrorCode.DEADLINE_EXCEEDED,
                 "the deadline passed while the write was being replicated"));
       }

@@ -349,7 +349,7 @@ final class Proposals {
   private void dropAll(KvException why) {
     for (PendingCommand command : waiting) {
       release(List.of(command));
-      command.failed(Failures.notApplied(why));
+      command.failed(ReplicaErrors.notApplied(why));
     }
     waiting.clear();
     for (PendingEntry entry : proposed) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class ReadBatcher {
   private record Read(long deadlineNanos, CompletableFuture<Long> ready) {
     void fail(KvException why) {
-      ready.completeExceptionally(Failures.notApplied(why));
+      ready.completeExceptionally(ReplicaErrors.notApplied(why));
     }
   }
 

@@ -478,7 +478,7 @@ public final class Replica implements AutoCloseable {
   /** Returns the failure for a read of locked keys, and proposes any deferred lock releases. */
   public KvException lockConflict() {
     proposals.flush();
-    return Failures.lockConflict();
+    return ReplicaErrors.lockConflict();
   }
 
   private void applyNow() {

@@ -130,7 +130,7 @@ final class Committer {
       environment.env().sync(true);
     } catch (RuntimeException e) {
       // After any failed sync, even on a full disk, the state of the file is unknown.
-      KvException failure = Failures.of("sync", Outcome.IN_DOUBT, e);
+      KvException failure = LmdbErrors.of("sync", Outcome.IN_DOUBT, e);
       throw disableWrites(
           KvException.inDoubt(ErrorCode.IO_ERROR, String.valueOf(failure.getMessage()), e));
     }
@@ -163,7 +163,7 @@ final class Committer {
     } catch (KvException e) {
       request.fail(e);
     } catch (RuntimeException e) {
-      request.fail(Failures.of("write", Outcome.IN_DOUBT, e));
+      request.fail(LmdbErrors.of("write", Outcome.IN_DOUBT, e));
     }
   }
 
@@ -239,7 +239,7 @@ final class Committer {
     } catch (Env.MapFullException e) {
       throw e;
     } catch (RuntimeException e) {
-      throw Failures.of("write", Outcome.NOT_APPLIED, e);
+      throw LmdbErrors.of("write", Outcome.NOT_APPLIED, e);
     } finally {
       environment.leave(ticket);
     }
@@ -278,7 +278,7 @@ final class Committer {
       } catch (Env.MapFullException | KvException e) {
         throw e;
       } catch (RuntimeException e) {
-        throw Failures.of("write", Outcome.NOT_APPLIED, e);
+        throw LmdbErrors.of("write", Outcome.NOT_APPLIED, e);
       }
       commits.setPlain(commits.getPlain() + 1);
       writes.setPlain(writes.getPlain() + written);
@@ -312,11 +312,11 @@ final class Committer {
       throw e;
     } catch (RuntimeException e) {
       // LMDB reports a short write on a full disk as EIO.
-      if (Failures.isErrno(e, Errno.EIO) && space.isNearlyFull()) {
+      if (LmdbErrors.isErrno(e, Errno.EIO) && space.isNearlyFull()) {
         throw KvException.notApplied(
             ErrorCode.NO_SPACE, "cannot commit because the disk is full", e);
       }
-      KvException failure = Failures.of("commit", Outcome.NOT_APPLIED, e);
+      KvException failure = LmdbErrors.of("commit", Outcome.NOT_APPLIED, e);
       if (failure.code() == ErrorCode.IO_ERROR) {
         throw disableWrites(
             KvException.inDoubt(ErrorCode.IO_ERROR, String.valueOf(failure.getMessage()), e));

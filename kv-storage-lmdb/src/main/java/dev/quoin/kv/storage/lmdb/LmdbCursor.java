@@ -167,7 +167,7 @@ final class LmdbCursor implements Cursor {
           atEnd = true;
         }
       } catch (RuntimeException e) {
-        throw Failures.read("scan table " + table.name(), e);
+        throw LmdbErrors.read("scan table " + table.name(), e);
       } catch (Error e) {
         // Discard the partial chunk, so that the next call resumes after the last complete one.
         count = 0;

@@ -250,7 +250,7 @@ public final class LmdbEngine implements StorageEngine, NeighbourReader {
     try {
       return reader.get(table, key, neighbours);
     } catch (RuntimeException e) {
-      throw Failures.read("read from table " + table.name(), e);
+      throw LmdbErrors.read("read from table " + table.name(), e);
     } finally {
       readers.giveBack(reader);
     }

@@ -101,7 +101,7 @@ final class Store {
       throw KvException.notApplied(
           DiskFullException.codeOf(e), "cannot open " + options.directory + ": " + e, e);
     } catch (RuntimeException e) {
-      throw reportIfDamaged(options.listener, Failures.read("open " + options.directory, e));
+      throw reportIfDamaged(options.listener, LmdbErrors.read("open " + options.directory, e));
     } finally {
       if (!opened) {
         if (environment != null) {
@@ -309,7 +309,7 @@ final class Store {
           try {
             return statistics(reader);
           } catch (RuntimeException e) {
-            throw Failures.read("read the statistics", e);
+            throw LmdbErrors.read("read the statistics", e);
           } finally {
             readers.giveBack(reader);
           }

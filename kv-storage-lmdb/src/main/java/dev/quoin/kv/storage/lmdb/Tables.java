@@ -141,7 +141,7 @@ final class Tables {
       } catch (Dbi.DbFullException e) {
         throw tooManyTables();
       } catch (RuntimeException e) {
-        throw Failures.of(action, Outcome.IN_DOUBT, e);
+        throw LmdbErrors.of(action, Outcome.IN_DOUBT, e);
       }
     }
   }

@@ -70,7 +70,7 @@ final class View {
         table.checkNotDropped();
         return table.isVisibleTo(transaction) ? reader.get(table, key, neighbours) : null;
       } catch (RuntimeException e) {
-        throw Failures.read("read from table " + table.name(), e);
+        throw LmdbErrors.read("read from table " + table.name(), e);
       } finally {
         lock.unlock();
       }

@@ -7,7 +7,7 @@ import dev.quoin.kv.spi.internal.disk.EngineDisk;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.SpaceReserve;
 import dev.quoin.kv.storage.mmap.index.IndexFile;
-import dev.quoin.kv.storage.mmap.segment.Failures;
+import dev.quoin.kv.storage.mmap.segment.IoErrors;
 import dev.quoin.kv.storage.mmap.segment.SegmentLog;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import java.io.IOException;
@@ -91,7 +91,7 @@ final class DiskSpaceGuard {
         }
       }
     } catch (IOException e) {
-      throw Failures.notApplied("cannot measure the free disk space", e);
+      throw IoErrors.notApplied("cannot measure the free disk space", e);
     }
   }
 
@@ -128,7 +128,7 @@ final class DiskSpaceGuard {
                   + " writes resume once space is freed");
         }
       } catch (IOException e) {
-        throw Failures.notApplied("cannot refill the disk space reserve", e);
+        throw IoErrors.notApplied("cannot refill the disk space reserve", e);
       }
     }
   }

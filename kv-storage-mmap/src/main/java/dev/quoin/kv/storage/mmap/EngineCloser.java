@@ -3,7 +3,7 @@ package dev.quoin.kv.storage.mmap;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.runtime.MapFaults;
-import dev.quoin.kv.storage.mmap.segment.Failures;
+import dev.quoin.kv.storage.mmap.segment.IoErrors;
 import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class EngineCloser {
       }
     } catch (IOException e) {
       throw KvException.inDoubt(
-          Failures.code(e), "cannot close the engine at " + parts.directory().path() + ": " + e, e);
+          IoErrors.code(e), "cannot close the engine at " + parts.directory().path() + ": " + e, e);
     } catch (InternalError e) {
       throw MapFaults.unreadable(parts.directory().path().toString(), Outcome.IN_DOUBT, e);
     } finally {

@@ -26,7 +26,7 @@ import dev.quoin.kv.storage.mmap.index.TailReplay;
 import dev.quoin.kv.storage.mmap.index.View;
 import dev.quoin.kv.storage.mmap.segment.CutTails;
 import dev.quoin.kv.storage.mmap.segment.DamageReports;
-import dev.quoin.kv.storage.mmap.segment.Failures;
+import dev.quoin.kv.storage.mmap.segment.IoErrors;
 import dev.quoin.kv.storage.mmap.segment.LogSyncer;
 import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.ManifestFile;
@@ -138,7 +138,7 @@ final class EngineOpener {
       opened = true;
       return engine;
     } catch (IOException e) {
-      throw Failures.notApplied("cannot open the engine at " + options.directory(), e);
+      throw IoErrors.notApplied("cannot open the engine at " + options.directory(), e);
     } catch (InternalError e) {
       throw MapFaults.unreadable(options.directory().toString(), Outcome.NOT_APPLIED, e);
     } finally {

@@ -25,7 +25,7 @@ import dev.quoin.kv.storage.mmap.index.TableCatalog;
 import dev.quoin.kv.storage.mmap.index.TreeVersion;
 import dev.quoin.kv.storage.mmap.index.TreeWalk;
 import dev.quoin.kv.storage.mmap.segment.Address;
-import dev.quoin.kv.storage.mmap.segment.Failures;
+import dev.quoin.kv.storage.mmap.segment.IoErrors;
 import dev.quoin.kv.storage.mmap.segment.OpenViews;
 import dev.quoin.kv.storage.mmap.segment.RecordFormat;
 import dev.quoin.kv.storage.mmap.segment.Segment;
@@ -179,7 +179,7 @@ public final class MmapEngine implements StorageEngine {
       checkWritable();
       new TableDrop(parts).drop(tables.checked(table));
     } catch (IOException e) {
-      throw Failures.notApplied("cannot drop table " + table.name(), e);
+      throw IoErrors.notApplied("cannot drop table " + table.name(), e);
     } catch (InternalError e) {
       throw unreadable(e);
     } finally {
@@ -338,7 +338,7 @@ public final class MmapEngine implements StorageEngine {
       checkWritable();
       new CheckpointWriter(parts).write(target);
     } catch (IOException e) {
-      throw Failures.notApplied("cannot write a checkpoint to " + target, e);
+      throw IoErrors.notApplied("cannot write a checkpoint to " + target, e);
     } catch (InternalError e) {
       throw unreadable(e);
     } finally {
@@ -355,7 +355,7 @@ public final class MmapEngine implements StorageEngine {
       gate.checkOpen();
       parts.log().checkWritable();
     } catch (IOException e) {
-      throw Failures.notApplied("cannot compact " + parts.directory().path(), e);
+      throw IoErrors.notApplied("cannot compact " + parts.directory().path(), e);
     } catch (InternalError e) {
       throw unreadable(e);
     }
@@ -371,7 +371,7 @@ public final class MmapEngine implements StorageEngine {
         reportStale.run();
       }
     } catch (IOException e) {
-      throw Failures.notApplied("cannot read " + parts.directory().path(), e);
+      throw IoErrors.notApplied("cannot read " + parts.directory().path(), e);
     } catch (InternalError e) {
       throw unreadable(e);
     } finally {

@@ -10,7 +10,7 @@ import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.storage.mmap.index.IndexBudget;
-import dev.quoin.kv.storage.mmap.segment.Failures;
+import dev.quoin.kv.storage.mmap.segment.IoErrors;
 import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.SalvagedFiles;
 import java.io.IOException;
@@ -89,7 +89,7 @@ public final class MmapEngineFactory implements StorageEngineFactory {
     try {
       return files.exists(directory) && !SalvagedFiles.segmentIds(files, directory).isEmpty();
     } catch (IOException e) {
-      throw Failures.notApplied("cannot list " + directory, e);
+      throw IoErrors.notApplied("cannot list " + directory, e);
     }
   }
 

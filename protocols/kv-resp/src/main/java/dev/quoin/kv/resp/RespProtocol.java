@@ -8,8 +8,8 @@ import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespVersion;
 import dev.quoin.kv.resp.codec.RespWriter;
-import dev.quoin.kv.resp.command.CollectedKeys;
 import dev.quoin.kv.resp.command.KeyCounts;
+import dev.quoin.kv.resp.command.KeysCommandBudget;
 import dev.quoin.kv.resp.command.RespCommands;
 import dev.quoin.kv.resp.command.RespDialect;
 import dev.quoin.kv.resp.command.RespSession;
@@ -38,7 +38,7 @@ public final class RespProtocol implements WireProtocol {
   private final Platform platform;
   private final ScanCursors cursors;
   private final KeyCounts counts;
-  private final CollectedKeys collected;
+  private final KeysCommandBudget collected;
   private final Rewrites rewrites = new Rewrites();
   private final Duration timeout;
   private final AtomicLong connections = new AtomicLong();
@@ -51,7 +51,7 @@ public final class RespProtocol implements WireProtocol {
     this.platform = platform;
     this.cursors = new ScanCursors(platform.clock());
     this.counts = new KeyCounts(platform, timeout);
-    this.collected = new CollectedKeys(platform.clock(), timeout, heap);
+    this.collected = new KeysCommandBudget(platform.clock(), timeout, heap);
     this.timeout = timeout;
   }
 

@@ -26,7 +26,7 @@ record Location(String bucket, String prefix, String region, URI base) {
   static Location parse(String text, Environment environment) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {
-      throw Failures.invalid(
+      throw S3Errors.invalid(
           "backup location",
           redacted(text),
           "s3://bucket or s3://bucket/prefix, with a bucket name of 3 to 63 lower-case letters,"
@@ -37,7 +37,7 @@ record Location(String bucket, String prefix, String region, URI base) {
     // Servers and proxies disagree on whether to normalize such paths.
     if (!path.isEmpty()
         && Stream.of(path.split("/", -1)).anyMatch(Set.of("", ".", "..")::contains)) {
-      throw Failures.invalid("backup location", text, "a prefix without empty, . or .. segments");
+      throw S3Errors.invalid("backup location", text, "a prefix without empty, . or .. segments");
     }
     String region = region(environment);
     return new Location(
@@ -51,7 +51,7 @@ record Location(String bucket, String prefix, String region, URI base) {
       return "us-east-1";
     }
     if (!region.matches("[A-Za-z0-9]+(-[A-Za-z0-9]+)*")) {
-      throw Failures.invalid(variable, region, "a region such as eu-central-1");
+      throw S3Errors.invalid(variable, region, "a region such as eu-central-1");
     }
     return region;
   }
@@ -67,7 +67,7 @@ record Location(String bucket, String prefix, String region, URI base) {
     }
     URI url = url(endpoint);
     if (url == null) {
-      throw Failures.invalid(
+      throw S3Errors.invalid(
           variable, redacted(endpoint), "https://host[:port] or http://host[:port]");
     }
     // The HTTP client omits a default port from the Host header, which is signed.

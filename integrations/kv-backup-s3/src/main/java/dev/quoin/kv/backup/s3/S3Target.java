@@ -47,7 +47,7 @@ final class S3Target implements BackupTarget {
           ErrorCode.TOO_LARGE,
           path + ": " + content.length() + " bytes (expected: at most 64 MiB)");
     }
-    Failures failures = failures("write", path, true);
+    S3Errors failures = failures("write", path, true);
     // Buckets with Object Lock require this checksum.
     String md5 = Base64.getEncoder().encodeToString(Signer.digest("MD5", content));
     HttpResponse<byte[]> response =
@@ -64,7 +64,7 @@ final class S3Target implements BackupTarget {
   @Override
   public @Nullable Bytes read(String folder, String name) {
     String path = path(folder, name);
-    Failures failures = failures("read", path, false);
+    S3Errors failures = failures("read", path, false);
     HttpResponse<byte[]> response = send("GET", location.object(path), failures);
     if (response.statusCode() == 200) {
       return UnsafeBytes.wrap(response.body());
@@ -77,7 +77,7 @@ final class S3Target implements BackupTarget {
 
   @Override
   public SortedMap<String, Long> list(String folder) {
-    Failures failures = failures("list", checked("folder", folder), false);
+    S3Errors failures = failures("list", checked("folder", folder), false);
     SortedMap<String, Long> files = new TreeMap<>();
     Set<String> tokens = new HashSet<>();
     String token = "";
@@ -99,7 +99,7 @@ final class S3Target implements BackupTarget {
     throw failures.malformed("a listing that does not advance", "a new continuation token");
   }
 
-  private static Map<String, Long> filesOf(Xml page, String prefix, Failures failures) {
+  private static Map<String, Long> filesOf(Xml page, String prefix, S3Errors failures) {
     Map<String, Long> files = new HashMap<>();
     for (Xml object : page.all("Contents")) {
       String key = object.text("Key");
@@ -120,7 +120,7 @@ final class S3Target implements BackupTarget {
   @Override
   public void delete(String folder, String name) {
     String path = path(folder, name);
-    Failures failures = failures("delete", path, true);
+    S3Errors failures = failures("delete", path, true);
     HttpResponse<byte[]> response = send("DELETE", location.object(path), failures);
     if (response.statusCode() / 100 != 2 && !isMissingKey(response)) {
       throw failures.refused(response);
@@ -147,12 +147,12 @@ final class S3Target implements BackupTarget {
     return location.toString();
   }
 
-  private HttpResponse<byte[]> send(String method, URI url, Failures failures) {
+  private HttpResponse<byte[]> send(String method, URI url, S3Errors failures) {
     return send(method, url, Map.of(), Bytes.EMPTY, failures);
   }
 
   private HttpResponse<byte[]> send(
-      String method, URI url, Map<String, String> headers, Bytes body, Failures failures) {
+      String method, URI url, Map<String, String> headers, Bytes body, S3Errors failures) {
     HttpClient open = client;
     if (open == null) {
       throw KvException.notApplied(ErrorCode.CLOSED, this + " is closed");
@@ -168,8 +168,8 @@ final class S3Target implements BackupTarget {
     return transfer.run(open, request.build(), () -> client == null);
   }
 
-  private Failures failures(String operation, String path, boolean mutates) {
-    return new Failures(operation + " " + location + "/" + path, location, mutates);
+  private S3Errors failures(String operation, String path, boolean mutates) {
+    return new S3Errors(operation + " " + location + "/" + path, location, mutates);
   }
 
   /** Checks for NoSuchKey, since a missing bucket or a proxy can also cause a 404. */
@@ -184,7 +184,7 @@ final class S3Target implements BackupTarget {
 
   private static String checked(String what, String name) {
     if (!NAME.matcher(name).matches()) {
-      throw Failures.invalid(what, name, "a name made of A-Z a-z 0-9 . _ -");
+      throw S3Errors.invalid(what, name, "a name made of A-Z a-z 0-9 . _ -");
     }
     return name;
   }

@@ -57,7 +57,7 @@ public final class S3TargetFactory implements BackupTargetFactory {
       return sdk();
     }
     if (!kind.isEmpty()) {
-      throw Failures.invalid(SOURCE, kind, "sdk, or no value to use AWS_ACCESS_KEY_ID");
+      throw S3Errors.invalid(SOURCE, kind, "sdk, or no value to use AWS_ACCESS_KEY_ID");
     }
     variables.checkCredentials();
     return variables;

@@ -36,13 +36,13 @@ final class Transfer implements Flow.Subscriber<List<ByteBuffer>> {
   private static final int CHECK_MILLIS = 50;
 
   private final Clock clock;
-  private final Failures failures;
+  private final S3Errors failures;
   private final long startNanos;
   private final ByteArrayOutputStream received = new ByteArrayOutputStream();
   private volatile long progressNanos;
   private volatile boolean tooLarge;
 
-  Transfer(Clock clock, Failures failures) {
+  Transfer(Clock clock, S3Errors failures) {
     this.clock = clock;
     this.failures = failures;
     this.startNanos = clock.nanos();

@@ -57,7 +57,7 @@ final class Backlog {
 
   private final Platform platform = Platform.system();
   private final Target target;
-  private final Failures failures;
+  private final SuppressedFailures failures;
 
   /** Includes the changes in flight. */
   private final Map<Bytes, Change> changes = new LinkedHashMap<>();
@@ -70,7 +70,7 @@ final class Backlog {
   /** Whether the background task is running or scheduled. If not, there is nothing to apply. */
   private volatile boolean isActive;
 
-  Backlog(Target target, Failures failures) {
+  Backlog(Target target, SuppressedFailures failures) {
     this.target = target;
     this.failures = failures;
   }

@@ -78,10 +78,10 @@ final class CacheEntries {
   private final Keyspace keyspace;
   private final Bytes prefix;
   private final Expiry expiry;
-  private final Failures failures;
+  private final SuppressedFailures failures;
   private final Backlog backlog;
 
-  CacheEntries(Store store, Bytes prefix, Expiry expiry, Failures failures) {
+  CacheEntries(Store store, Bytes prefix, Expiry expiry, SuppressedFailures failures) {
     this.store = store;
     this.keyspace = store.limited();
     this.prefix = prefix;

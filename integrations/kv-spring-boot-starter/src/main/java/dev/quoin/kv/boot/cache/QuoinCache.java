@@ -39,7 +39,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
   private final Codec<Object> codec;
   private final @Nullable Transactions transactions;
   private final Bytes prefix;
-  private final Failures failures;
+  private final SuppressedFailures failures;
   private final CacheEntries entries;
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
@@ -69,7 +69,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     this.codec = codec;
     this.transactions = isTransactionAware ? new Transactions() : null;
     this.prefix = KeyRange.after(ObjectKeys.of(name));
-    this.failures = new Failures(name);
+    this.failures = new SuppressedFailures(name);
     this.entries = new CacheEntries(store, prefix, expiry, failures);
   }
 

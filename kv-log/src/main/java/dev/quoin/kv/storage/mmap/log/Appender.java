@@ -21,7 +21,7 @@ final class Appender {
 
   private final LogDirectory directory;
   private final LiveFiles live;
-  private final Failures failures;
+  private final LogErrors failures;
   private final StorageListener listener;
   private final Clock clock;
   private final LongSupplier watermark;
@@ -48,7 +48,7 @@ final class Appender {
   Appender(
       LogDirectory directory,
       LiveFiles live,
-      Failures failures,
+      LogErrors failures,
       MmapLogOptions options,
       Recovery.Recovered recovered,
       LongSupplier watermark) {

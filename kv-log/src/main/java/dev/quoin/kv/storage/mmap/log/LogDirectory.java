@@ -110,10 +110,10 @@ final class LogDirectory {
     try {
       FileHeader header = readHeader(opened);
       if (header == null || header.sequence() != sequence) {
-        throw Failures.damaged(file, 0, "invalid file header");
+        throw LogErrors.damaged(file, 0, "invalid file header");
       }
       if (opened.size() != header.capacity()) {
-        throw Failures.damaged(
+        throw LogErrors.damaged(
             file,
             header.base() + opened.size(),
             "the file has %s bytes, but its header says %s"

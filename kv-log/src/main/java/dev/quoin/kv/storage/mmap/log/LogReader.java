@@ -132,7 +132,7 @@ final class LogReader {
 
   private KvException damaged(LogFile file, long position) {
     listener.damaged(file.path() + " at position " + position);
-    return Failures.damaged(file.path(), position, "an appended record is missing or corrupt");
+    return LogErrors.damaged(file.path(), position, "an appended record is missing or corrupt");
   }
 
   private static KvException dropped(long position) {

@@ -47,7 +47,7 @@ public final class MmapLog implements PhysicalLog {
   private final MmapLogOptions options;
   private final EngineDirectory directoryLock;
   private final CloseGate gate;
-  private final Failures failures;
+  private final LogErrors failures;
   private final LogDirectory directory;
   private final LiveFiles live;
   private final GroupSync syncs;
@@ -66,7 +66,7 @@ public final class MmapLog implements PhysicalLog {
     this.directoryLock = directoryLock;
     this.directory = directory;
     this.gate = new CloseGate("log at " + options.directory());
-    this.failures = new Failures(options.directory());
+    this.failures = new LogErrors(options.directory());
     files.onFailure(failures::latchSync);
     this.live = new LiveFiles(recovered.files());
     Watermark watermark = new Watermark(recovered.end());
@@ -104,7 +104,7 @@ public final class MmapLog implements PhysicalLog {
       opened = true;
       return log;
     } catch (IOException e) {
-      throw Failures.translate(
+      throw LogErrors.translate(
           e, Outcome.NOT_APPLIED, "cannot open the log at " + options.directory());
     } catch (InternalError e) {
       throw MapFaults.unreadable("log " + options.directory(), Outcome.NOT_APPLIED, e);
@@ -255,7 +255,7 @@ public final class MmapLog implements PhysicalLog {
       live.removeFirst(count);
       directory.retire(now.subList(0, count));
     } catch (IOException e) {
-      throw Failures.translate(
+      throw LogErrors.translate(
           e, Outcome.IN_DOUBT, "cannot drop the log records before position " + position);
     }
   }
@@ -290,7 +290,7 @@ public final class MmapLog implements PhysicalLog {
     try {
       return directory.bytes();
     } catch (IOException e) {
-      throw Failures.translate(
+      throw LogErrors.translate(
           e, Outcome.NOT_APPLIED, "cannot compute the disk usage of " + options.directory());
     } finally {
       gate.leave(ticket);
@@ -315,7 +315,7 @@ public final class MmapLog implements PhysicalLog {
         }
       }
     } catch (IOException e) {
-      throw Failures.translate(
+      throw LogErrors.translate(
           e, Outcome.IN_DOUBT, "cannot close the log at " + options.directory());
     }
   }
@@ -323,7 +323,7 @@ public final class MmapLog implements PhysicalLog {
   /** Syncs every file that has been appended to since the previous sync. */
   private static final class LiveFilesSync implements GroupSync.Device {
     private final LiveFiles live;
-    private final Failures failures;
+    private final LogErrors failures;
     private final Appender appender;
     private final Watermark watermark;
     private final StorageListener listener;
@@ -332,7 +332,7 @@ public final class MmapLog implements PhysicalLog {
 
     LiveFilesSync(
         LiveFiles live,
-        Failures failures,
+        LogErrors failures,
         Appender appender,
         Watermark watermark,
         MmapLogOptions options) {

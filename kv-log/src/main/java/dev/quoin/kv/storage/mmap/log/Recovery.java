@@ -141,6 +141,6 @@ final class Recovery {
 
   private RuntimeException damaged(LogFile file, long position, String why) {
     listener.damaged(file.path() + " at position " + position);
-    return Failures.damaged(file.path(), position, why);
+    return LogErrors.damaged(file.path(), position, why);
   }
 }

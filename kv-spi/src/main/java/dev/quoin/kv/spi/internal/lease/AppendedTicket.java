@@ -73,7 +73,7 @@ final class AppendedTicket extends OwnedTicket {
       if (joined != null) {
         return joined;
       }
-      Claim turn;
+      TicketHandle turn;
       try {
         turn = entrance.awaitTurn("", deadline);
       } catch (KvException e) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * a counter that remains after the queue empties. That number is the fencing token. Clients of
  * earlier releases use the same entries.
  */
-final class CountedTicket implements Claim {
+final class CountedTicket implements TicketHandle {
   private record Enqueued(long number, Ticket ticket, long sentNanos) {}
 
   private final TicketQueue queue;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Its fencing token comes from the store's clock, so an empty queue leaves no entries behind and
  * tokens keep increasing after a restore.
  */
-abstract sealed class OwnedTicket implements Claim permits AppendedTicket, SequencedTicket {
+abstract sealed class OwnedTicket implements TicketHandle permits AppendedTicket, SequencedTicket {
   final TicketQueue queue;
   final ShardLease shard;
   private final Bytes key;

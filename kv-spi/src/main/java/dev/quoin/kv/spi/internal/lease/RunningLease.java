@@ -61,10 +61,10 @@ public final class RunningLease implements Lease {
   private final Duration time;
   private final Cleanups cleanups;
   private final Map<Object, Renewable> renewables = new ConcurrentHashMap<>();
-  private final Map<Claim, Watch> waiters = new ConcurrentHashMap<>();
+  private final Map<TicketHandle, Watch> waiters = new ConcurrentHashMap<>();
 
   /** The description of the queue of each open hold, to explain a timeout. */
-  private final Map<Claim, String> holds = new ConcurrentHashMap<>();
+  private final Map<TicketHandle, String> holds = new ConcurrentHashMap<>();
 
   /** Why the lease ended, or null while it is active. */
   private final AtomicReference<@Nullable KvException> end = new AtomicReference<>();
@@ -140,12 +140,12 @@ public final class RunningLease implements Lease {
     return new WaitDeadline(platform, pause, timeout, grace, holds::containsValue);
   }
 
-  void holdOpened(Claim claim, String description) {
-    holds.put(claim, description);
+  void holdOpened(TicketHandle handle, String description) {
+    holds.put(handle, description);
   }
 
-  void holdClosed(Claim claim) {
-    holds.remove(claim);
+  void holdClosed(TicketHandle handle) {
+    holds.remove(handle);
   }
 
   Duration renewalTimeout() {
@@ -385,12 +385,12 @@ public final class RunningLease implements Lease {
   }
 
   /** Registers the watch that a waiter blocks on, so that {@link #wake} can close it. */
-  void waitsOn(Claim claim, Watch watch) {
-    waiters.put(claim, watch);
+  void waitsOn(TicketHandle handle, Watch watch) {
+    waiters.put(handle, watch);
   }
 
-  void wake(Claim claim) {
-    Watch watch = waiters.remove(claim);
+  void wake(TicketHandle handle) {
+    Watch watch = waiters.remove(handle);
     if (watch != null) {
       watch.close();
     }

@@ -205,7 +205,7 @@ final class TicketQueue {
     return read(Scan.range(range).reversed().limit(limit).keysOnly(), deadline);
   }
 
-  /** Implements {@link Claim#readAhead} for a ticket whose place is its key. */
+  /** Implements {@link TicketHandle#readAhead} for a ticket whose place is its key. */
   List<Entry> readUpTo(Bytes key, WaitDeadline deadline) {
     KeyRange range = KeyRange.of(prefix, KeyRange.after(key));
     List<Entry> found = readLast(range, permits + WaitDeadline.MAX_WAITERS_AHEAD + 1, deadline);
@@ -226,9 +226,9 @@ final class TicketQueue {
   Optional<Hold> tryAcquire(Duration timeout) {
     WaitDeadline deadline = lease.newDeadline(Duration.ZERO, timeout);
     lease.checkValid();
-    Claim claim = enqueue("", false, deadline);
-    return claim != null && awaitPermit(claim, false, deadline)
-        ? Optional.of(open(claim))
+    TicketHandle handle = enqueue("", false, deadline);
+    return handle != null && awaitPermit(handle, false, deadline)
+        ? Optional.of(open(handle))
         : Optional.empty();
   }
 
@@ -242,34 +242,34 @@ final class TicketQueue {
   }
 
   /** Joins the queue, and returns the ticket once it is a holder. */
-  Claim awaitTurn(String text, WaitDeadline deadline) {
+  TicketHandle awaitTurn(String text, WaitDeadline deadline) {
     while (true) {
       lease.checkValid();
-      Claim claim =
+      TicketHandle handle =
           deadline.retry(description, () -> Objects.requireNonNull(enqueue(text, true, deadline)));
-      if (awaitPermit(claim, true, deadline)) {
-        return claim;
+      if (awaitPermit(handle, true, deadline)) {
+        return handle;
       }
     }
   }
 
-  private Hold open(Claim claim) {
+  private Hold open(TicketHandle handle) {
     try {
       if (permits == 1) { // a lease may hold several permits of a semaphore
-        lease.holdOpened(claim, description);
+        lease.holdOpened(handle, description);
       }
-      return new TicketHold(lease, claim, keyspace.timeout());
+      return new TicketHold(lease, handle, keyspace.timeout());
     } catch (RuntimeException | Error e) {
-      leave(claim);
+      leave(handle);
       throw e;
     }
   }
 
-  private static void leave(Claim claim) {
-    RunningLease.undo(() -> claim.release(Cleanups.BRIEF_WAIT));
+  private static void leave(TicketHandle handle) {
+    RunningLease.undo(() -> handle.release(Cleanups.BRIEF_WAIT));
   }
 
-  private @Nullable Claim enqueue(String text, boolean waits, WaitDeadline deadline) {
+  private @Nullable TicketHandle enqueue(String text, boolean waits, WaitDeadline deadline) {
     Ticket ticket =
         new Ticket(false, "%016x".formatted(lease.platform().random().nextLong()), text);
     StoreLeases store = lease.store();
@@ -278,7 +278,7 @@ final class TicketQueue {
         if (waits && !isCounted && !needsAppending && (isEntrance || !store.queuesSpanShards())) {
           return SequencedTicket.enqueue(this, store, ticket, deadline);
         }
-        Claim appended = AppendedTicket.enqueue(this, store, ticket, waits, deadline);
+        TicketHandle appended = AppendedTicket.enqueue(this, store, ticket, waits, deadline);
         if (appended != null && appended.isHeld() && !needsAppending) {
           // Without contention, the other kind of ticket is cheaper.
           store.setQueuesSpanShards(false);
@@ -294,20 +294,20 @@ final class TicketQueue {
   }
 
   /** Waits until the ticket is a holder. Returns false if it has left the queue instead. */
-  private boolean awaitPermit(Claim claim, boolean waits, WaitDeadline deadline) {
+  private boolean awaitPermit(TicketHandle handle, boolean waits, WaitDeadline deadline) {
     try {
-      for (int polls = 0; !claim.isHeld(); polls++) {
+      for (int polls = 0; !handle.isHeld(); polls++) {
         lease.checkValid();
         RemovalWatch.Wait wait =
-            claim instanceof OwnedTicket owned ? owned.shard.removals().prepare(owned) : null;
-        List<Entry> ahead = deadline.retry(description, () -> claim.readAhead(deadline));
-        if (ahead.isEmpty() || !claim.isTracked() || (!waits && ahead.size() > permits)) {
-          leave(claim);
+            handle instanceof OwnedTicket owned ? owned.shard.removals().prepare(owned) : null;
+        List<Entry> ahead = deadline.retry(description, () -> handle.readAhead(deadline));
+        if (ahead.isEmpty() || !handle.isTracked() || (!waits && ahead.size() > permits)) {
+          leave(handle);
           return false;
         }
         int ticketsAhead = ahead.size() - 1;
         if (ticketsAhead < permits) {
-          deadline.retry(description, () -> confirm(claim, ahead, deadline));
+          deadline.retry(description, () -> confirm(handle, ahead, deadline));
         } else if (wait != null) {
           // No permit is free while these remain, so each release wakes only a few waiters.
           List<Entry> nearest = ahead.subList(1, permits + 1);
@@ -319,31 +319,32 @@ final class TicketQueue {
       lease.checkValid();
       return true;
     } catch (RuntimeException | Error e) {
-      leave(claim);
+      leave(handle);
       throw e;
     }
   }
 
-  private static boolean confirm(Claim claim, List<Entry> ahead, WaitDeadline deadline) {
-    claim.confirm(ahead, deadline);
-    return claim.isHeld();
+  private static boolean confirm(TicketHandle handle, List<Entry> ahead, WaitDeadline deadline) {
+    handle.confirm(ahead, deadline);
+    return handle.isHeld();
   }
 
-  private record TicketHold(RunningLease lease, Claim claim, Duration timeout) implements Hold {
+  private record TicketHold(RunningLease lease, TicketHandle handle, Duration timeout)
+      implements Hold {
     @Override
     public long token() {
-      return claim.token();
+      return handle.token();
     }
 
     @Override
     public boolean isValid() {
-      return claim.isTracked() && lease.isValid();
+      return handle.isTracked() && lease.isValid();
     }
 
     @Override
     public void close() {
-      lease.holdClosed(claim);
-      claim.release(timeout);
+      lease.holdClosed(handle);
+      handle.release(timeout);
     }
   }
 }

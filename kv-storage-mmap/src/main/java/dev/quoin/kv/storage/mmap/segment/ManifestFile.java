@@ -120,7 +120,7 @@ public final class ManifestFile {
     try {
       return update(change);
     } catch (IOException e) {
-      ErrorCode code = Failures.code(e);
+      ErrorCode code = IoErrors.code(e);
       throw uncertain
           ? KvException.inDoubt(code, "cannot replace " + path + ": " + e, e)
           : KvException.notApplied(code, "cannot replace " + path + ": " + e, e);

@@ -175,7 +175,7 @@ public final class SegmentLog {
         return KvException.inDoubt(ErrorCode.IO_ERROR, what + ": " + e, e);
       }
     }
-    return Failures.notApplied(what, e);
+    return IoErrors.notApplied(what, e);
   }
 
   private boolean isBlank(int at) {
@@ -222,7 +222,7 @@ public final class SegmentLog {
     try {
       next = roller.next(capacity, lastSequence);
     } catch (IOException e) {
-      throw Failures.notApplied("cannot create a new segment", e);
+      throw IoErrors.notApplied("cannot create a new segment", e);
     }
     append(control(RecordFormat.END, next.id, 0));
     try {

@@ -5,8 +5,8 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.tls.TlsFailure;
 import dev.quoin.kv.spi.transport.Endpoint;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.mapping.ProtoService;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.net.ConnectException;
@@ -28,7 +28,7 @@ final class ConnectFailure {
   private ConnectFailure() {}
 
   static KvException of(Endpoint endpoint, Status status, @Nullable Metadata trailers) {
-    KvException reported = Failures.read(trailers);
+    KvException reported = StatusMapping.read(trailers);
     if (reported != null) {
       return reported;
     }
@@ -52,7 +52,7 @@ final class ConnectFailure {
           endpoint
               + " does not speak gRPC; use the node's gRPC port, or the netty transport for its"
               + " native port: "
-              + Failures.describe(status),
+              + StatusMapping.describe(status),
           cause);
     }
     return switch (status.getCode()) {
@@ -66,12 +66,12 @@ final class ConnectFailure {
       case UNKNOWN, INTERNAL ->
           refused(
               ErrorCode.UNSUPPORTED,
-              endpoint + " does not speak gRPC: " + Failures.describe(status),
+              endpoint + " does not speak gRPC: " + StatusMapping.describe(status),
               cause);
       case RESOURCE_EXHAUSTED ->
           refused(
               ErrorCode.OVERLOADED,
-              endpoint + " is not accepting more connections: " + Failures.describe(status),
+              endpoint + " is not accepting more connections: " + StatusMapping.describe(status),
               cause);
       default -> unavailable(endpoint, status);
     };
@@ -95,7 +95,7 @@ final class ConnectFailure {
               + " this is its gRPC port",
           cause);
     }
-    return refused(ErrorCode.UNAVAILABLE, endpoint + ": " + Failures.describe(status), cause);
+    return refused(ErrorCode.UNAVAILABLE, endpoint + ": " + StatusMapping.describe(status), cause);
   }
 
   private static KvException refused(ErrorCode code, String message, @Nullable Throwable cause) {

@@ -4,8 +4,8 @@ import com.google.protobuf.Message;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.transport.AnswerListener;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -128,7 +128,7 @@ final class GrpcCall<Q extends Message, A extends Message> extends PendingCall<A
 
   private void closed(Status status, Metadata trailers) {
     endSending();
-    KvException reported = Failures.read(trailers);
+    KvException reported = StatusMapping.read(trailers);
     if (cancelled) {
       fail(cancellation(reported));
     } else if (status.isOk()) {

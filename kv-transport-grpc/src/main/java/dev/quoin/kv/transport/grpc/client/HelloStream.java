@@ -6,8 +6,8 @@ import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.transport.grpc.mapping.Authorization;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethods;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import dev.quoin.kv.transport.grpc.v1.HelloRequest;
 import dev.quoin.kv.transport.grpc.v1.HelloResponse;
 import io.grpc.CallOptions;
@@ -89,7 +89,7 @@ final class HelloStream extends ClientCall.Listener<HelloResponse> {
       known.broke(
           KvException.notApplied(
               ErrorCode.UNAVAILABLE,
-              "lost the connection to " + endpoint + ": " + Failures.describe(status)));
+              "lost the connection to " + endpoint + ": " + StatusMapping.describe(status)));
     }
   }
 

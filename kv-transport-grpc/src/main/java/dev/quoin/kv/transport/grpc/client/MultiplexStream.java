@@ -4,8 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.transport.grpc.channel.LoopTask;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.mapping.Multiplex;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import dev.quoin.kv.transport.grpc.v1.CallPart;
 import dev.quoin.kv.transport.grpc.v1.CallParts;
 import io.grpc.CallOptions;
@@ -253,7 +253,7 @@ final class MultiplexStream {
                   ? KvException.notApplied(
                       ErrorCode.UNAVAILABLE,
                       "the Multiplex stream was refused; further calls will use the unary methods")
-                  : Failures.read(trailers));
+                  : StatusMapping.read(trailers));
       List<MultiplexedCall<?>> unanswered = new ArrayList<>();
       synchronized (MultiplexStream.this) {
         unanswered.addAll(sent.values());

@@ -8,9 +8,9 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.transport.AnswerListener;
 import dev.quoin.kv.transport.grpc.mapping.Contexts;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.mapping.Multiplex;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import dev.quoin.kv.transport.grpc.v1.CallPart;
 import io.grpc.Status;
 import java.util.Set;
@@ -127,7 +127,7 @@ final class MultiplexedCall<A extends Message> extends PendingCall<A> {
           failure(
               isLost
                   ? Status.UNAVAILABLE
-                      .withDescription("the stream has ended: " + Failures.describe(status))
+                      .withDescription("the stream has ended: " + StatusMapping.describe(status))
                       .withCause(status.getCause())
                   : status));
     } else {

@@ -8,8 +8,8 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.AnswerListener;
 import dev.quoin.kv.spi.transport.Call;
 import dev.quoin.kv.transport.grpc.channel.Deadlines;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -135,11 +135,11 @@ abstract class PendingCall<A extends Message> implements Call, Deadlines.Timed {
     }
     // Any other reset without details means that the node or a proxy has gone away.
     ErrorCode meaning =
-        code == Status.Code.CANCELLED ? ErrorCode.UNAVAILABLE : Failures.codeOf(status);
+        code == Status.Code.CANCELLED ? ErrorCode.UNAVAILABLE : StatusMapping.codeOf(status);
     return new KvException(
         meaning,
         outcome(),
-        connection.endpoint() + ": " + Failures.describe(status),
+        connection.endpoint() + ": " + StatusMapping.describe(status),
         status.getCause());
   }
 

@@ -37,7 +37,7 @@ public final class Multiplex {
   /** Returns the part that fails a call. */
   public static CallPart failure(long id, KvException failure) {
     Response.Failed failed =
-        new Response.Failed(failure.code(), failure.outcome(), Failures.message(failure));
+        new Response.Failed(failure.code(), failure.outcome(), StatusMapping.message(failure));
     return CallPart.newBuilder().setId(id).setFailure(Responses.failure(failed)).build();
   }
 

@@ -5,8 +5,8 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.PeerHandler;
 import dev.quoin.kv.transport.grpc.channel.RootContext;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.mapping.ProtoService;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import dev.quoin.kv.transport.grpc.mapping.Values;
 import dev.quoin.kv.transport.grpc.server.CallMemory;
 import dev.quoin.kv.transport.grpc.server.HelloHandler;
@@ -82,7 +82,7 @@ public final class LinkHandler implements ServerCallHandler<PeerMessage, LinkRes
       String requested = greeting.getClusterId();
       if (!clusterId.isEmpty() && !requested.equals(clusterId)) {
         closed = true;
-        Failures.close(call, HelloHandler.wrongCluster(requested, clusterId));
+        StatusMapping.close(call, HelloHandler.wrongCluster(requested, clusterId));
         return;
       }
       SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
@@ -93,7 +93,7 @@ public final class LinkHandler implements ServerCallHandler<PeerMessage, LinkRes
         }
       } catch (KvException e) {
         closed = true;
-        Failures.close(call, e);
+        StatusMapping.close(call, e);
         return;
       }
       node = greeting.getNode();
@@ -117,7 +117,7 @@ public final class LinkHandler implements ServerCallHandler<PeerMessage, LinkRes
 
     private void refuse(String why) {
       closed = true;
-      Failures.close(call, KvException.notApplied(ErrorCode.INVALID_ARGUMENT, why));
+      StatusMapping.close(call, KvException.notApplied(ErrorCode.INVALID_ARGUMENT, why));
     }
 
     @Override

@@ -2,7 +2,7 @@ package dev.quoin.kv.transport.grpc.peer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import dev.quoin.kv.transport.grpc.v1.Greeting;
 import dev.quoin.kv.transport.grpc.v1.LinkResponse;
 import dev.quoin.kv.transport.grpc.v1.PeerMessage;
@@ -109,11 +109,11 @@ final class LinkStream extends ClientCall.Listener<LinkResponse> {
     Throwable cause = status.getCause();
     boolean wasRefused =
         cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
-    KvException refusal = Failures.read(trailers);
+    KvException refusal = StatusMapping.read(trailers);
     if (refusal != null && !refusal.code().isRetryable()) {
       link.rejected(String.valueOf(refusal.getMessage()));
     }
-    link.ended(this, Failures.describe(status), wasRefused);
+    link.ended(this, StatusMapping.describe(status), wasRefused);
   }
 
   void close() {

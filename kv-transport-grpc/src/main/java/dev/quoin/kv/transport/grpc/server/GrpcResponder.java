@@ -8,8 +8,8 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.RequestHandler;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -93,7 +93,7 @@ final class GrpcResponder<R extends Request, A extends Message> extends CallResp
     if (headersSent) {
       call.close(Status.OK, new Metadata());
     } else {
-      Failures.close(
+      StatusMapping.close(
           call,
           KvException.notApplied(
               ErrorCode.INVALID_ARGUMENT,
@@ -107,7 +107,7 @@ final class GrpcResponder<R extends Request, A extends Message> extends CallResp
   public synchronized void fail(KvException failure) {
     if (!ended) {
       ended = true;
-      Failures.close(call, failure);
+      StatusMapping.close(call, failure);
     }
   }
 

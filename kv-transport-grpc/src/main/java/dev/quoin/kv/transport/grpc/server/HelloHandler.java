@@ -4,8 +4,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.RequestHandler;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.mapping.HelloFeatures;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import dev.quoin.kv.transport.grpc.v1.HelloRequest;
 import dev.quoin.kv.transport.grpc.v1.HelloResponse;
 import io.grpc.Metadata;
@@ -87,7 +87,7 @@ public final class HelloHandler implements ServerCallHandler<HelloRequest, Hello
     private synchronized void refuse(KvException why) {
       if (!ended) {
         ended = true;
-        Failures.close(call, why);
+        StatusMapping.close(call, why);
       }
     }
 

@@ -4,7 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.transport.grpc.GrpcOptions;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import dev.quoin.kv.transport.grpc.v1.CallParts;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -31,7 +31,7 @@ final class MultiplexHandler implements ServerCallHandler<CallParts, CallParts> 
     CallMemory memory = CallMemory.current();
     ConnectionGuard connection = ConnectionGate.guardOf(call.getAttributes());
     if (connection == null || !memory.reserve(0)) {
-      Failures.close(
+      StatusMapping.close(
           call,
           connection == null
               ? KvException.notApplied(ErrorCode.UNAVAILABLE, "the connection is closing")

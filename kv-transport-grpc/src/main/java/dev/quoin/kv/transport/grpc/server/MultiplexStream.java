@@ -14,9 +14,9 @@ import dev.quoin.kv.transport.grpc.channel.Deadlines;
 import dev.quoin.kv.transport.grpc.channel.LoopTask;
 import dev.quoin.kv.transport.grpc.channel.RootContext;
 import dev.quoin.kv.transport.grpc.mapping.Contexts;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.mapping.Multiplex;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import dev.quoin.kv.transport.grpc.v1.CallPart;
 import dev.quoin.kv.transport.grpc.v1.CallParts;
 import io.grpc.Metadata;
@@ -264,7 +264,7 @@ final class MultiplexStream extends ServerCall.Listener<CallParts> {
       stream.close(Status.OK, new Metadata());
     } else if (inFlight.isDraining()) {
       closed = true;
-      Failures.close(stream, InFlightCalls.shuttingDown());
+      StatusMapping.close(stream, InFlightCalls.shuttingDown());
     }
   }
 
@@ -274,7 +274,7 @@ final class MultiplexStream extends ServerCall.Listener<CallParts> {
       return;
     }
     closed = true;
-    Failures.close(
+    StatusMapping.close(
         stream,
         new KvException(
             why.code(), Outcomes.ifUnknown(!calls.isEmpty()), String.valueOf(why.getMessage())));

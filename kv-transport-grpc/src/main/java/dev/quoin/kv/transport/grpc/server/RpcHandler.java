@@ -8,8 +8,8 @@ import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.transport.grpc.GrpcOptions;
 import dev.quoin.kv.transport.grpc.mapping.Contexts;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
@@ -47,7 +47,7 @@ final class RpcHandler<R extends Request, Q extends Message, A extends Message>
             ? CallMemory.overBudget()
             : !inFlight.begin() ? InFlightCalls.shuttingDown() : null;
     if (refusal != null) {
-      Failures.close(call, refusal);
+      StatusMapping.close(call, refusal);
       return new ServerCall.Listener<>() {};
     }
     Deadline deadline = Context.current().getDeadline();
@@ -156,7 +156,7 @@ final class RpcHandler<R extends Request, Q extends Message, A extends Message>
     private void refuse(KvException failure) {
       if (!closed) {
         closed = true;
-        Failures.close(call, failure);
+        StatusMapping.close(call, failure);
       }
     }
 

@@ -11,7 +11,7 @@ import dev.quoin.kv.spi.transport.Responder;
 import dev.quoin.kv.spi.watch.WatchStream;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import dev.quoin.kv.transport.grpc.channel.RootContext;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import dev.quoin.kv.transport.grpc.mapping.Watches;
 import dev.quoin.kv.transport.grpc.v1.WatchRequest;
 import dev.quoin.kv.transport.grpc.v1.WatchResponse;
@@ -128,7 +128,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Respo
     watches.ended(this);
     if (!ended) {
       ended = true;
-      Failures.close(call, failure);
+      StatusMapping.close(call, failure);
     }
   }
 

@@ -23,10 +23,10 @@ import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.transport.grpc.Calls;
 import dev.quoin.kv.transport.grpc.GrpcOptions;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.mapping.Multiplex;
 import dev.quoin.kv.transport.grpc.mapping.ProtoService;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethods;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import dev.quoin.kv.transport.grpc.v1.CallPart;
 import dev.quoin.kv.transport.grpc.v1.CallParts;
 import dev.quoin.kv.transport.grpc.v1.HelloResponse;
@@ -274,7 +274,7 @@ final class MultiplexClientTest {
       next(messages);
       CompletableFuture<Response> read = Calls.start(connection, PING);
       next(messages);
-      Failures.close(stream, new KvException(ErrorCode.OVERLOADED, outcome, "no memory"));
+      StatusMapping.close(stream, new KvException(ErrorCode.OVERLOADED, outcome, "no memory"));
       assertFails(write, ErrorCode.OVERLOADED, outcome);
       assertFails(read, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
     }

@@ -26,7 +26,7 @@ final class StatusTableTest {
             .filter(line -> line.startsWith("| `" + code + "` |"))
             .findFirst()
             .orElseThrow(() -> new AssertionError("no row for " + code));
-    assertThat(row).contains("| `" + Failures.statusOf(code).getCode() + "` |");
+    assertThat(row).contains("| `" + StatusMapping.statusOf(code).getCode() + "` |");
     assertThat(row).contains(code.isRetryable() ? "| yes |" : "| no |");
   }
 
@@ -40,26 +40,26 @@ final class StatusTableTest {
   @ParameterizedTest
   @EnumSource(Status.Code.class)
   void everyGrpcStatusWithoutDetailsMapsToAnErrorCode(Status.Code code) {
-    assertThat(Failures.codeOf(Status.fromCode(code))).isNotNull();
-    assertThat(Failures.read(new Metadata())).isNull();
+    assertThat(StatusMapping.codeOf(Status.fromCode(code))).isNotNull();
+    assertThat(StatusMapping.read(new Metadata())).isNull();
   }
 
   @Test
   void unrecognizedGrpcErrorDetailsDecodeAsAnInternalErrorWithAnUncertainOutcome() {
     Metadata trailers = new Metadata();
     trailers.put(
-        Failures.DETAILS,
+        StatusMapping.DETAILS,
         com.google.rpc.Status.newBuilder()
             .setMessage("from the future")
             .addDetails(
                 com.google.protobuf.Any.pack(
                     com.google.rpc.ErrorInfo.newBuilder()
-                        .setDomain(Failures.DOMAIN)
+                        .setDomain(StatusMapping.DOMAIN)
                         .setReason("SOMETHING_NEW")
-                        .putMetadata(Failures.OUTCOME, "PERHAPS")
+                        .putMetadata(StatusMapping.OUTCOME, "PERHAPS")
                         .build()))
             .build());
-    KvException read = Failures.read(trailers);
+    KvException read = StatusMapping.read(trailers);
     assertThat(read).hasMessage("from the future");
     assertThat(read.code()).isEqualTo(ErrorCode.INTERNAL);
     assertThat(read.outcome()).isEqualTo(Outcome.IN_DOUBT);
@@ -74,14 +74,14 @@ final class StatusTableTest {
             .setValue(com.google.protobuf.ByteString.copyFromUtf8("\u0001\u0001"))
             .build();
     trailers.put(
-        Failures.DETAILS,
+        StatusMapping.DETAILS,
         com.google.rpc.Status.newBuilder()
             .addDetails(broken)
             .addDetails(
                 com.google.protobuf.Any.pack(
                     com.google.rpc.ErrorInfo.newBuilder().setDomain("example.com").build()))
             .build());
-    assertThat(Failures.read(trailers)).isNull();
+    assertThat(StatusMapping.read(trailers)).isNull();
   }
 
   private static List<String> documentation() throws Exception {
@@ -92,7 +92,8 @@ final class StatusTableTest {
   void streamThatEndsBeforeItsRequestIsWrittenCountsAsALostConnection() {
     Throwable closed = Http2Exception.streamError(3, Http2Error.STREAM_CLOSED, "closed");
 
-    assertThat(Failures.codeOf(Status.INTERNAL.withCause(closed))).isEqualTo(ErrorCode.UNAVAILABLE);
-    assertThat(Failures.codeOf(Status.INTERNAL)).isEqualTo(ErrorCode.INTERNAL);
+    assertThat(StatusMapping.codeOf(Status.INTERNAL.withCause(closed)))
+        .isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(StatusMapping.codeOf(Status.INTERNAL)).isEqualTo(ErrorCode.INTERNAL);
   }
 }

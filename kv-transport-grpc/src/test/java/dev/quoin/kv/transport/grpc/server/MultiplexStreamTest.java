@@ -26,8 +26,8 @@ import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.transport.grpc.ForeignClient;
 import dev.quoin.kv.transport.grpc.GrpcOptions;
 import dev.quoin.kv.transport.grpc.mapping.Authorization;
-import dev.quoin.kv.transport.grpc.mapping.Failures;
 import dev.quoin.kv.transport.grpc.mapping.Multiplex;
+import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import dev.quoin.kv.transport.grpc.v1.CallPart;
 import dev.quoin.kv.transport.grpc.v1.CallParts;
 import dev.quoin.kv.transport.grpc.v1.CountRequest;
@@ -130,7 +130,7 @@ final class MultiplexStreamTest {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      KvException reported = Failures.read(trailers);
+      KvException reported = StatusMapping.read(trailers);
       if (status.isOk() || reported != null) {
         end.complete(Optional.ofNullable(reported));
       } else {

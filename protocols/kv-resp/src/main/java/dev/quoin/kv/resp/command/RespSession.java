@@ -26,7 +26,7 @@ public final class RespSession implements Subscriber {
   final Clock clock;
   final ScanCursors cursors;
   final KeyCounts counts;
-  final CollectedKeys collected;
+  final KeysCommandBudget collected;
   final Rewrites rewrites;
 
   /** The keyspace in which MSET last needed a transaction. */
@@ -45,7 +45,7 @@ public final class RespSession implements Subscriber {
       ConnectionContext connection,
       ScanCursors cursors,
       KeyCounts counts,
-      CollectedKeys collected,
+      KeysCommandBudget collected,
       Rewrites rewrites,
       Subscriptions subscriptions) {
     this.id = id;

@@ -46,7 +46,7 @@ final class LineFormat extends Formatter {
   }
 
   private static String text(LogRecord record, String logger, String message) {
-    Component component = Sources.of(logger);
+    Component component = LoggerComponents.of(logger);
     String prefix =
         "%s %-5s %s: "
             .formatted(
@@ -79,7 +79,7 @@ final class LineFormat extends Formatter {
       json.writeStartObject();
       json.writeStringField("time", TIME.format(record.getInstant()));
       json.writeStringField("level", level(record.getLevel()));
-      json.writeStringField("component", Sources.of(logger).label());
+      json.writeStringField("component", LoggerComponents.of(logger).label());
       json.writeStringField("logger", logger);
       json.writeStringField("message", message);
       if (record.getThrown() != null) {

@@ -49,7 +49,7 @@ public final class ServerLog implements AutoCloseable {
       }
       return log;
     }
-    Sources.BY_LOGGER.forEach(
+    LoggerComponents.BY_LOGGER.forEach(
         (name, component) -> log.setLevel(name, config.levelOf(component, usual)));
     log.setLevel(
         SHUTDOWN_LOGGER, config.levelOf(LoggingConfig.Component.NODE, System.Logger.Level.INFO));

@@ -8,11 +8,11 @@ import dev.quoin.kv.tck.reference.VirtualTime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class CollectedKeysTest {
+class KeysCommandBudgetTest {
   @Test
   void commandsShareOneLimitUntilTheyEndOrStopRenewing() {
     VirtualTime time = new VirtualTime(1);
-    CollectedKeys keys = new CollectedKeys(time, Duration.ofSeconds(10), HeapShare.WHOLE);
+    KeysCommandBudget keys = new KeysCommandBudget(time, Duration.ofSeconds(10), HeapShare.WHOLE);
     long limit = Math.max(keys.maxBytesPerCommand(), Share.COLLECTED_KEYS.ofHeap());
     assertThat(keys.hold(1, limit)).isTrue();
     assertThat(keys.hold(2, 1)).isFalse();

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Limits the keys that the KEYS commands of a listener hold together. Thread-safe. */
-public final class CollectedKeys {
+public final class KeysCommandBudget {
   private record Held(long bytes, long untilNanos) {}
 
   private final HeapShare heap;
@@ -20,7 +20,7 @@ public final class CollectedKeys {
   @GuardedBy("this")
   private final Map<Long, Held> shares = new HashMap<>();
 
-  public CollectedKeys(Clock clock, Duration pageTimeout, HeapShare heap) {
+  public KeysCommandBudget(Clock clock, Duration pageTimeout, HeapShare heap) {
     this.heap = heap;
     this.clock = clock;
     this.pageTimeout = pageTimeout;

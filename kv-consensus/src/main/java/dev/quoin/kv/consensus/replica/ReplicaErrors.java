@@ -5,8 +5,8 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 
 /** Creates the exceptions that are reported to waiting callers. */
-final class Failures {
-  private Failures() {}
+final class ReplicaErrors {
+  private ReplicaErrors() {}
 
   static KvException notApplied(KvException why) {
     return new KvException(why.code(), Outcome.NOT_APPLIED, String.valueOf(why.getMessage()), why);

@@ -10,8 +10,8 @@ import org.lmdbjava.LmdbNativeException;
 import org.lmdbjava.Txn;
 
 /** Translates LMDB exceptions into {@link KvException}s. */
-final class Failures {
-  private Failures() {}
+final class LmdbErrors {
+  private LmdbErrors() {}
 
   /** Translates the failure of {@code action}, a verb phrase. A KvException is returned as is. */
   static KvException of(String action, Outcome outcome, RuntimeException error) {

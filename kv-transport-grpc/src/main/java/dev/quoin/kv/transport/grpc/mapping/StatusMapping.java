@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * status details let Quoin's client restore the exact error. {@code docs/reference/grpc.md} lists
  * the mapping.
  */
-public final class Failures {
+public final class StatusMapping {
   /** The {@code domain} of Quoin's {@code google.rpc.ErrorInfo}. */
   static final String DOMAIN = "quoin.dev";
 
@@ -42,7 +42,7 @@ public final class Failures {
 
   private static final Duration RETRY_DELAY = Duration.newBuilder().setNanos(50_000_000).build();
 
-  private Failures() {}
+  private StatusMapping() {}
 
   public static void close(ServerCall<?, ?> call, KvException failure) {
     String message = message(failure);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param location the bucket and endpoint of the request
  * @param mutates whether the request modifies the bucket
  */
-record Failures(String action, Location location, boolean mutates) {
+record S3Errors(String action, Location location, boolean mutates) {
   private static final int MAX_QUOTE_LENGTH = 300;
   private static final String CHECK_ENDPOINT = "check that AWS_ENDPOINT_URL points to an S3 server";
   private static final String CHECK_NETWORK = "check the server and the network";

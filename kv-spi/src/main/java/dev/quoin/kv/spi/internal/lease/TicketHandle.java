@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** A ticket in a {@link TicketQueue} that this process keeps alive with a lease. Thread-safe. */
-interface Claim {
+interface TicketHandle {
   Bytes key();
 
   /** Returns the fencing token for this ticket. */

@@ -6,8 +6,8 @@ import dev.quoin.kv.spi.runtime.DiskFullException;
 import java.io.IOException;
 
 /** Translates I/O exceptions to {@link KvException}s. */
-public final class Failures {
-  private Failures() {}
+public final class IoErrors {
+  private IoErrors() {}
 
   public static ErrorCode code(IOException e) {
     return DiskFullException.codeOf(e);

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts and logs the failures that a cache does not throw. Thread-safe. */
-final class Failures {
+final class SuppressedFailures {
   private static final Logger LOG = System.getLogger(QuoinCache.class.getName());
   private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -17,7 +17,7 @@ final class Failures {
   private final LongAdder count = new LongAdder();
   private final Map<String, Long> warnedNanos = new ConcurrentHashMap<>();
 
-  Failures(String cache) {
+  SuppressedFailures(String cache) {
     this.cache = cache;
   }
 

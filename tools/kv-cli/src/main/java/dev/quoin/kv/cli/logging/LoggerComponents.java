@@ -6,7 +6,7 @@ import dev.quoin.kv.server.config.LoggingConfig.Component;
 import java.util.Map;
 
 /** Maps the names of loggers to components. */
-final class Sources {
+final class LoggerComponents {
   /** A logger belongs to the component of its nearest ancestor here. */
   static final Map<String, Component> BY_LOGGER =
       Map.ofEntries(
@@ -26,7 +26,7 @@ final class Sources {
           entry("dev.quoin.kv.http", Component.NETWORK),
           entry("dev.quoin.kv.resp", Component.NETWORK));
 
-  private Sources() {}
+  private LoggerComponents() {}
 
   static Component of(String logger) {
     Component known = BY_LOGGER.get(logger);

@@ -13,11 +13,11 @@ import java.nio.file.Path;
  * log rejects appends and syncs until it is reopened. A full disk is not latched: the rejected
  * record is not in the log, and later appends may succeed.
  */
-final class Failures {
+final class LogErrors {
   private final FailureLatch latch;
   private final String log;
 
-  Failures(Path directory) {
+  LogErrors(Path directory) {
     this.log = "log " + directory;
     this.latch = new FailureLatch(log);
   }
