@@ -105,11 +105,14 @@ final class ClusterBackend implements NodeBackend {
   }
 
   private static ClusterParts parts(Components parts, PeerTransport peers) {
-    return ClusterParts.of(parts.consensus().get(), parts.log().get(), parts.engine().get(), peers)
+    return ClusterParts.builder(
+            parts.consensus().get(), parts.log().get(), parts.engine().get(), peers)
         .platform(parts.platform())
-        .engine(parts.config().store().settings(), parts.storageListener())
+        .engineSettings(parts.config().store().settings())
+        .storage(parts.storageListener())
         .listener(parts.clusterListener())
-        .currentFounders(new CachedValue<>(parts.extra().currentFounders())::get);
+        .currentFounders(new CachedValue<>(parts.extra().currentFounders())::get)
+        .build();
   }
 
   private static ClusterOptions options(

@@ -15,8 +15,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The dependencies of a cluster node. Immutable. For example: {@code ClusterParts.of(consensus,
- * log, engine, peers).platform(other)}.
+ * The dependencies of a cluster node. Immutable.
  *
  * @param consensus runs the replicated groups
  * @param log opens the log that the node's replicas share
@@ -48,137 +47,107 @@ public record ClusterParts(
     engineSettings = LocatedSettings.copyOf(engineSettings);
   }
 
-  /** Returns parts with the system platform, default engine settings and no listeners. */
-  public static ClusterParts of(
+  /** Returns a builder with the system platform, default engine settings and no listeners. */
+  public static Builder builder(
       ConsensusFactory consensus,
       PhysicalLogFactory log,
       StorageEngineFactory engine,
       PeerTransport peers) {
-    return new ClusterParts(
-        Platform.system(),
-        consensus,
-        log,
-        engine,
-        Map.of(),
-        StorageListener.logging(),
-        peers,
-        ClusterListener.NONE,
-        0,
-        () -> ExecutionListener.NONE,
-        DEFAULT_TOMBSTONE_GRACE,
-        Map::of);
+    return new Builder(consensus, log, engine, peers);
   }
 
-  public ClusterParts platform(Platform other) {
-    return new ClusterParts(
-        other,
-        consensus,
-        log,
-        engine,
-        engineSettings,
-        storage,
-        peers,
-        listener,
-        memoryBytes,
-        executions,
-        tombstoneGrace,
-        currentFounders);
+  public Builder toBuilder() {
+    return builder(consensus, log, engine, peers)
+        .platform(platform)
+        .engineSettings(engineSettings)
+        .storage(storage)
+        .listener(listener)
+        .memoryBytes(memoryBytes)
+        .executions(executions)
+        .tombstoneGrace(tombstoneGrace)
+        .currentFounders(currentFounders);
   }
 
-  /** Returns a copy with other engine settings and another storage listener. */
-  public ClusterParts engine(Map<String, String> settings, StorageListener other) {
-    return new ClusterParts(
-        platform,
-        consensus,
-        log,
-        engine,
-        settings,
-        other,
-        peers,
-        listener,
-        memoryBytes,
-        executions,
-        tombstoneGrace,
-        currentFounders);
-  }
+  /** Collects the optional parts. Not thread-safe. */
+  public static final class Builder {
+    private final ConsensusFactory consensus;
+    private final PhysicalLogFactory log;
+    private final StorageEngineFactory engine;
+    private final PeerTransport peers;
+    private Platform platform = Platform.system();
+    private Map<String, String> engineSettings = Map.of();
+    private StorageListener storage = StorageListener.logging();
+    private ClusterListener listener = ClusterListener.NONE;
+    private long memoryBytes;
+    private Supplier<ExecutionListener> executions = () -> ExecutionListener.NONE;
+    private Duration tombstoneGrace = DEFAULT_TOMBSTONE_GRACE;
+    private Supplier<Map<String, Endpoint>> currentFounders = Map::of;
 
-  public ClusterParts listener(ClusterListener other) {
-    return new ClusterParts(
-        platform,
-        consensus,
-        log,
-        engine,
-        engineSettings,
-        storage,
-        peers,
-        other,
-        memoryBytes,
-        executions,
-        tombstoneGrace,
-        currentFounders);
-  }
+    private Builder(
+        ConsensusFactory consensus,
+        PhysicalLogFactory log,
+        StorageEngineFactory engine,
+        PeerTransport peers) {
+      this.consensus = consensus;
+      this.log = log;
+      this.engine = engine;
+      this.peers = peers;
+    }
 
-  public ClusterParts memoryBytes(long other) {
-    return new ClusterParts(
-        platform,
-        consensus,
-        log,
-        engine,
-        engineSettings,
-        storage,
-        peers,
-        listener,
-        other,
-        executions,
-        tombstoneGrace,
-        currentFounders);
-  }
+    public Builder platform(Platform platform) {
+      this.platform = platform;
+      return this;
+    }
 
-  public ClusterParts executions(Supplier<ExecutionListener> other) {
-    return new ClusterParts(
-        platform,
-        consensus,
-        log,
-        engine,
-        engineSettings,
-        storage,
-        peers,
-        listener,
-        memoryBytes,
-        other,
-        tombstoneGrace,
-        currentFounders);
-  }
+    public Builder engineSettings(Map<String, String> engineSettings) {
+      this.engineSettings = engineSettings;
+      return this;
+    }
 
-  public ClusterParts tombstoneGrace(Duration other) {
-    return new ClusterParts(
-        platform,
-        consensus,
-        log,
-        engine,
-        engineSettings,
-        storage,
-        peers,
-        listener,
-        memoryBytes,
-        executions,
-        other,
-        currentFounders);
-  }
+    public Builder storage(StorageListener storage) {
+      this.storage = storage;
+      return this;
+    }
 
-  public ClusterParts currentFounders(Supplier<Map<String, Endpoint>> other) {
-    return new ClusterParts(
-        platform,
-        consensus,
-        log,
-        engine,
-        engineSettings,
-        storage,
-        peers,
-        listener,
-        memoryBytes,
-        executions,
-        tombstoneGrace,
-        other);
+    public Builder listener(ClusterListener listener) {
+      this.listener = listener;
+      return this;
+    }
+
+    public Builder memoryBytes(long memoryBytes) {
+      this.memoryBytes = memoryBytes;
+      return this;
+    }
+
+    public Builder executions(Supplier<ExecutionListener> executions) {
+      this.executions = executions;
+      return this;
+    }
+
+    public Builder tombstoneGrace(Duration tombstoneGrace) {
+      this.tombstoneGrace = tombstoneGrace;
+      return this;
+    }
+
+    public Builder currentFounders(Supplier<Map<String, Endpoint>> currentFounders) {
+      this.currentFounders = currentFounders;
+      return this;
+    }
+
+    public ClusterParts build() {
+      return new ClusterParts(
+          platform,
+          consensus,
+          log,
+          engine,
+          engineSettings,
+          storage,
+          peers,
+          listener,
+          memoryBytes,
+          executions,
+          tombstoneGrace,
+          currentFounders);
+    }
   }
 }

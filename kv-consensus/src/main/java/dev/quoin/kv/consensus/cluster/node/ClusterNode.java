@@ -96,7 +96,7 @@ public final class ClusterNode implements Cluster {
   private ClusterNode(ClusterOptions options, ClusterParts given) {
     this.options = options;
     this.clock = new ClusterClock(options.node(), given.platform().clock(), options.maxClockSkew());
-    ClusterParts parts = given.platform(given.platform().withClock(clock));
+    ClusterParts parts = given.toBuilder().platform(given.platform().withClock(clock)).build();
     this.platform = parts.platform();
     this.view = new CatalogView(platform.clock());
     this.pace = new Pace(platform.clock());

@@ -65,8 +65,10 @@ class HungDiskTest {
       ClusterParts usual = cluster.parts();
       cluster.start(
           cluster.options("n" + i),
-          ClusterParts.of(usual.consensus(), usual.log(), hanging(usual.engine()), usual.peers())
-              .platform(Platform.system().withFiles(disk)));
+          ClusterParts.builder(
+                  usual.consensus(), usual.log(), hanging(usual.engine()), usual.peers())
+              .platform(Platform.system().withFiles(disk))
+              .build());
     }
     cluster.awaitLeaders();
     cluster.putAll("n1", "first");

@@ -84,8 +84,9 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public ClusterParts parts() {
-    return ClusterParts.of(
-        new MicroRaftFactory(), LOG, new ReferenceEngineFactory(), network.peer());
+    return ClusterParts.builder(
+            new MicroRaftFactory(), LOG, new ReferenceEngineFactory(), network.peer())
+        .build();
   }
 
   public Cluster start(String node) {

@@ -155,7 +155,8 @@ class StoreImportTest {
               }
             });
         try {
-          ClusterParts parts = cluster.parts().platform(Platform.system().withFiles(files));
+          ClusterParts parts =
+              cluster.parts().toBuilder().platform(Platform.system().withFiles(files)).build();
           ClusterNode.create(cluster.options("n1"), parts, store);
           done = true;
         } catch (KvException e) {

@@ -223,10 +223,11 @@ final class SimulatedNode {
             limits.snapshotEvery(),
             layout.parentRetention(),
             cluster ->
-                cluster
+                cluster.toBuilder()
                     .memoryBytes(memoryBytes)
                     .tombstoneGrace(limits.tombstoneGrace())
-                    .executions(world::newExecutionListener),
+                    .executions(world::newExecutionListener)
+                    .build(),
             SimulatedLogins::hash);
     Node node = NodeAssembly.start(builder, tuning);
     running =
