@@ -104,11 +104,6 @@ public final class LenientCursor implements Cursor {
     return value;
   }
 
-  /** Returns the stored value, which is empty if the engine rejects it. */
-  public Bytes valueOrEmpty() {
-    return damage == null ? value : Bytes.EMPTY;
-  }
-
   /** Returns the length of the stored value, or 0 if it was not read. */
   public int storedBytes() {
     return value.length();
