@@ -47,7 +47,11 @@ final class AntiEntropySession {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** The revisions of both replicas at a session that fetched all of a scope. */
+  /**
+   * The revisions of both replicas after a complete session in which one of them was full. Their
+   * digests may still differ, but another session would fetch nothing until a revision or the scope
+   * changes.
+   */
   record Standstill(long localRevision, long remoteRevision, Scope scope, boolean wasWhole) {}
 
   static final int MAX_PAGE_BYTES = 1 << 20;
@@ -225,7 +229,8 @@ final class AntiEntropySession {
         .thenCompose(
             hasFit -> {
               isWhole &= hasFit;
-              // Unless the replica is full now, the next pages would be fetched in vain too.
+              // If the page has filled the replica, the next one is requested with a narrower
+              // scope. Otherwise it would be rejected like this one, so the session ends.
               return hasFit || replica.isFull()
                   ? paced
                   : CompletableFuture.<Void>failedFuture(

@@ -304,7 +304,9 @@ public final class Coordinator {
   }
 
   /**
-   * A link to a live node that refuses a large write at once is full, which a transport cannot say.
+   * Reports a full link as OVERLOADED. A transport fails with UNAVAILABLE both if the peer is down
+   * and if its send queue is full. This peer is live, so the immediate rejection of a large write
+   * means the latter.
    */
   private static <T> CompletableFuture<T> orOverloaded(
       CompletableFuture<T> call, List<Cell> cells) {

@@ -27,8 +27,11 @@ record DeleteCoordinator(
     Clock clock,
     LongFunction<Executor> diskExecutors) {
   /**
-   * Continues a write that has failed. If it only deletes, and there was no room for tombstones of
-   * keys that a replica lacks, then every member deletes just the keys that it holds.
+   * Retries a delete that has failed for lack of space, and passes any other failure on.
+   *
+   * <p>A tombstone for a key that a replica lacks takes memory, which a full replica cannot spare.
+   * Its purpose is to supersede the copies on other replicas. So if all members are live, each of
+   * them instead deletes just the keys that it holds.
    */
   CompletableFuture<Void> deleteWhereHeld(
       EventualReplica own, List<Cell> cells, Throwable failure, long deadlineNanos) {

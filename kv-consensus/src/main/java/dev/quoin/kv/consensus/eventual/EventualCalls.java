@@ -309,7 +309,8 @@ public final class EventualCalls {
             ? new Progress(total, fetchedUntil, in.number(), in.number())
             : new Progress(total, fetchedUntil, fetchedUntil, 0);
     repair.recordPeerProgress(replica, from, peer);
-    // The time and the revision must not cover a write that the sums lack.
+    // The requester takes equal sums as proof that it has all writes up to this time and revision.
+    // Both are therefore read before the sums.
     long time = stamps.now();
     long revision = replica.revision();
     long[] sums = replica.store().pages().sums();

@@ -80,7 +80,10 @@ public final class EventualReplica implements AutoCloseable {
   /** The last entry that the log had at the opening. */
   private final long lastReplayed;
 
-  /** Makes the revisions of different processes differ. */
+  /**
+   * A random start for {@link #revision}. The store counts from zero whenever it opens, and a peer
+   * must not mistake a new revision for one that it saw before a restart.
+   */
   private final long firstRevision;
 
   /** Accessed only by the merge task, as is the next field. */
@@ -154,7 +157,8 @@ public final class EventualReplica implements AutoCloseable {
 
   private void start() {
     if (isRefilling && store.position() == 0) {
-      // The entries that the log has released come from the other replicas.
+      // This empty engine replaces a damaged one, so it lacks the entries that the log has already
+      // dropped. Anti-entropy fetches those, and the check below must not report them as lost.
       store.mark(log.state().applied());
       engine.sync();
     }
@@ -165,20 +169,22 @@ public final class EventualReplica implements AutoCloseable {
     }
     lacksRoom = !tryToMerge();
     stamps.observe(Math.max(store.latest(), store.purgedUntil()));
-    // Without a record, older writes count as shared, so that they cannot undo a delete.
+    // A store of an earlier release has not recorded which writes are unreplicated. Assume that
+    // none are, because such writes could undo deletes in a handoff.
     unreplicated.addLost(
         store.replicatedUntil() == 0 ? UnreplicatedWrites.NONE : store.replicatedUntil());
   }
 
   private void replay() {
-    // Older writes came from a peer, because no replica accepts them from a client.
+    // A crash may have lost the pushes of the replayed writes, so they count as unreplicated. Those
+    // beyond the maximum age do not: they cannot have come from a client, so a peer has them.
     long recent = store.latest() - HybridLogicalClock.at(stamps.timing().maxAge().toMillis());
     for (; merged < lastReplayed; merged++) {
       List<Cell> cells;
       try {
         cells = CellCodec.decode(log.entry(merged + 1).data());
       } catch (KvException e) {
-        // Unlike its engines, a node needs its log.
+        // A damaged engine can be rebuilt, but all replicas share the log, so the node stops.
         fail(e);
         throw e;
       }
@@ -240,8 +246,8 @@ public final class EventualReplica implements AutoCloseable {
   }
 
   /**
-   * Returns whether the replica has left its group. Its node may be joining again, but the members
-   * must not take this replica's writes for that of a member.
+   * Returns whether the replica has left its group. That remains so if its node joins the group
+   * again: purges have not waited for this replica, so its writes must go through a handoff.
    */
   public boolean isObsolete() {
     return isObsolete;
@@ -271,7 +277,9 @@ public final class EventualReplica implements AutoCloseable {
     return store(cells, Priority.DATA);
   }
 
-  /** Like the other method, for writes whose new data may use the headroom. */
+  /**
+   * Like {@link #store(List)}, with a priority that may let the writes exceed the node's budget.
+   */
   CompletableFuture<Long> store(List<Cell> cells, Priority priority) {
     try {
       checkSize(cells);
@@ -348,8 +356,8 @@ public final class EventualReplica implements AutoCloseable {
   }
 
   /**
-   * Returns the priority of the writes that peers already hold. A new replica may use the headroom,
-   * because full peers have used some of theirs.
+   * Returns the priority of the writes that peers already hold. Full peers may be above their
+   * budget, so a replica that joins them may exceed its own, or it could never finish its copy.
    */
   Priority catchUpPriority() {
     return isJoining() ? Priority.ESSENTIAL : Priority.DATA;
@@ -406,7 +414,7 @@ public final class EventualReplica implements AutoCloseable {
     }
   }
 
-  /** Returns whether damage keeps the replica from storing any write. */
+  /** Returns whether the replica is so damaged that it can store no writes. */
   boolean isParked() {
     return damage.isParked();
   }

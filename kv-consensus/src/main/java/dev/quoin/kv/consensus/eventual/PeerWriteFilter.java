@@ -15,8 +15,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Decides which of the writes that come from another replica are stored. It keeps out those whose
- * tombstones may have been purged, and those for which a full replica has no room. Thread-safe.
+ * Stores the writes that come from another replica, except those that could bring back a deleted
+ * key and those for which there is no room. Thread-safe.
+ *
+ * <p>The hard case is a write that is older than the purged tombstones, for a key that has no cell
+ * here. Either this replica has missed the write, or the key was deleted and its tombstone purged.
+ * The {@link Source} of the write, and how far this replica has caught up, decide which is assumed.
  *
  * @param diskExecutor runs the lookups, which may block
  */
@@ -52,8 +56,8 @@ record PeerWriteFilter(EventualReplica replica, Stamps stamps, Executor diskExec
   /**
    * Stores writes durably.
    *
-   * @param completeUntil the hybrid time before which a write that the replica lacks is not one
-   *     that it has missed
+   * @param completeUntil the hybrid time up to which this replica has fetched all writes from a
+   *     majority. If it lacks an older write that is handed over, the key counts as deleted
    */
   CompletableFuture<?> store(List<Cell> cells, Source source, long completeUntil) {
     if (source == Source.DELETION) {
@@ -76,7 +80,8 @@ record PeerWriteFilter(EventualReplica replica, Stamps stamps, Executor diskExec
     List<Cell> needed = new ArrayList<>();
     int dropped = 0;
     for (Cell cell : cells) {
-      // Storing a superseded write would race with the purge of its tombstone.
+      // If a tombstone here supersedes the write, skip the write now. The tombstone could be purged
+      // before the write is merged, and the key would return.
       if (replica.store().has(cell) || isObsoleteTombstone(cell)) {
         continue;
       }
@@ -85,7 +90,8 @@ record PeerWriteFilter(EventualReplica replica, Stamps stamps, Executor diskExec
       } else if (isHandedOver && time(cell) < completeUntil) {
         dropped++;
       } else if (source == Source.REBUILD || (source == Source.READ_REPAIR && replica.isFull())) {
-        // A purge waits for every member, so this replica has more likely missed the write.
+        // The sender is a member, and no tombstone is purged while a member holds the value. So
+        // this replica has more likely missed the write than forgotten its deletion.
         needed.add(cell);
       } else {
         throw KvException.notApplied(
@@ -112,7 +118,8 @@ record PeerWriteFilter(EventualReplica replica, Stamps stamps, Executor diskExec
   }
 
   /**
-   * Returns whether a key has no cell, and a tombstone later than this one may have been purged.
+   * Returns whether a write may have been deleted without a trace: its key has no cell here, and
+   * later tombstones have been purged.
    */
   private boolean mayHaveBeenDeleted(Cell cell) {
     LastWriteWinsStore store = replica.store();
@@ -132,8 +139,9 @@ record PeerWriteFilter(EventualReplica replica, Stamps stamps, Executor diskExec
   }
 
   /**
-   * Stores what fits of the writes that a member holds, and returns whether all did. None of them
-   * can have outlived its tombstone, because a purge waits for every member.
+   * Stores what fits of the writes that anti-entropy has fetched, and returns whether all did. Even
+   * old values are safe: they come from a member, and no tombstone is purged while a member holds
+   * the value that it deletes.
    */
   CompletableFuture<Boolean> storeFetched(List<Cell> cells) {
     return onDisk(

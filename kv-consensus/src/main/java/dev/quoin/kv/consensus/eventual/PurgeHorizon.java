@@ -6,16 +6,25 @@ import java.util.function.BooleanSupplier;
 /**
  * Decides which tombstones a replica may purge. {@link #advance} must not be called concurrently.
  *
- * <p>No member may still hold or accept a write that the tombstone supersedes. So it must be older
- * than any stamp that a replica accepts, and every peer must since have synced twice: after the
- * first round, a replica may have got the entry back from one that had not seen the deletion.
+ * <p>Once a tombstone is gone, any older write of its key would bring the key back. So no member
+ * may still accept or hold such a write. The tombstone must be older than any stamp that a replica
+ * accepts, and every peer must then complete two rounds of anti-entropy with this replica.
+ *
+ * <p>One round is not enough, because digests omit tombstones. Suppose that A has the tombstone, B
+ * has nothing, and C has the old value. B finds its digest equal to A's, and then fetches the value
+ * from C, before C fetches the tombstone. Both have now synced with A, but B holds the value until
+ * the second round.
  *
  * <p>While the node has room, tombstones stay for longer: for the grace period, and until every
  * replica that has left the group has handed over its writes. Only the tombstones can tell which of
  * those were deleted meanwhile.
  */
 final class PurgeHorizon {
-  /** Turns the present into a limit for purges, once the peers have synced past it twice. */
+  /**
+   * Moves candidates for the horizon through two rounds: from {@code unconfirmed} to {@code
+   * confirmedOnce} to {@code settled}. A round ends when every peer has synced past {@code mark},
+   * the time at which it began.
+   */
   private final class Rounds {
     private long mark;
     private long unconfirmed;

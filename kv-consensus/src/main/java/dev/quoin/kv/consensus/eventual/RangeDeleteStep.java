@@ -173,7 +173,10 @@ final class RangeDeleteStep {
     }
   }
 
-  /** Returns a tombstone with the deletion's stamp, or just above a write that is later. */
+  /**
+   * Returns a tombstone that supersedes a listed write. It has the deletion's stamp, unless the
+   * write is later, as from a clock that is ahead. It is then stamped just above the write.
+   */
   private Cell tombstone(Bytes key, Version listed) {
     if (listed.compareTo(stamp.version()) < 0) {
       return Cell.removal(operation.keyspace(), key, stamp);
@@ -196,7 +199,10 @@ final class RangeDeleteStep {
             failure -> context.deleteWhereHeld(own, cells, failure, deadlineNanos));
   }
 
-  /** Anti-entropy delivers what fails here. */
+  /**
+   * Sends tombstones to a peer, and returns whether it stored them. A failure does not fail the
+   * deletion, because the peer fetches them later by anti-entropy.
+   */
   private CompletableFuture<Boolean> offer(String node, List<Cell> cells) {
     EventualCalls calls = context.calls();
     long deadline = peerDeadline();

@@ -36,7 +36,10 @@ final class ReadableCells {
   private long losses;
   private boolean hasStale;
 
-  /** {@code pages} receives the cells, and the time before which they were shared or 0. */
+  /**
+   * Creates a reader that passes each page of cells to {@code pages}, with the hybrid time before
+   * which a peer had all writes, or 0 if that is unknown.
+   */
   ReadableCells(ObjLongConsumer<List<Cell>> pages) {
     this.pages = pages;
   }
@@ -52,7 +55,7 @@ final class ReadableCells {
     }
   }
 
-  /** Returns whether writes that no peer has may be among those that were not passed on. */
+  /** Returns whether the unreadable parts of the engine may hold the only copy of a write. */
   boolean mayHaveLostUnreplicated() {
     return (losses > 0 && replicatedUntil != UnreplicatedWrites.NONE)
         || (latestUnnamed != 0 && latestUnnamed >= replicatedUntil);
@@ -94,7 +97,8 @@ final class ReadableCells {
   }
 
   private void flush() {
-    // An outdated value must not pass for a write that only this replica has.
+    // If the latest write of a key is lost, a salvage can return an earlier one. The receiver
+    // stores unreplicated writes even after a purge, so then no write is marked as such.
     pages.accept(List.copyOf(page), hasStale ? 0 : replicatedUntil);
     page.clear();
     pageBytes = 0;

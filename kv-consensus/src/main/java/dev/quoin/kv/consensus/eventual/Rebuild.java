@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>It closes, and sends every readable write to that member, because it may be the only one to
  *       have some fast writes.
  *   <li>An empty engine takes its place, replays the log and catches up by anti-entropy. It counts
- *       in no quorum read until it has synced with so many members that they meet every majority.
+ *       in no quorum read until it has synced with enough members to overlap every majority.
  *   <li>The damaged files are deleted.
  * </ol>
  *
@@ -171,7 +171,10 @@ public final class Rebuild {
     return context.others().health(id, group) == ReplicaHealth.HEALTHY;
   }
 
-  /** Returns whether every majority includes one of the other members that a test accepts. */
+  /**
+   * Returns whether the other members that pass a test overlap every majority. Together they then
+   * have every acknowledged strong write. With three replicas, both others must pass.
+   */
   private boolean meetEveryMajority(Members members, Predicate<String> test) {
     Predicate<String> counts = id -> !id.equals(context.others().self()) && test.test(id);
     return List.of(members.before(), members.after()).stream()
@@ -188,7 +191,8 @@ public final class Rebuild {
                 System.Logger.Level.INFO, "the replica of eventual group {0} is rebuilt", group);
           });
     } else if (members.before().equals(List.of(context.others().self()))) {
-      // The operator has given the other members up. The files stay, as those of any sole replica.
+      // A shard recovery has removed all other members, so there is nothing to refill from. The
+      // damaged files stay, because they may hold the only copy of some writes.
       replica.endRefilling();
     } else if (!hasMadeRoom && replica.isFull() && servesWithoutThisReplica(members)) {
       hasMadeRoom = true;
@@ -253,7 +257,7 @@ public final class Rebuild {
       damage = null;
       hasMadeRoom = false;
       awaitsRoom = true;
-      // The successor may turn out to be damaged too.
+      // A bad disk may damage the new engine too, so delay the next rebuild even after a success.
       backOff();
     } finally {
       if (!context.isClosed().get()) {

@@ -189,7 +189,10 @@ public final class Repair {
         : 0;
   }
 
-  /** Returns whether a peer had all the writes that it has ever acknowledged when last synced. */
+  /**
+   * Returns false if a peer was being rebuilt during the last complete session with it. It may then
+   * have lacked writes that it had acknowledged, so a move cannot count that session.
+   */
   public boolean wasWhole(long group, String id) {
     PeerState peer = state(group).peers.get(id);
     return peer != null && !peer.wasRefilling;
@@ -210,7 +213,8 @@ public final class Repair {
   /** Records how much of a local replica's writes a peer has. */
   void recordPeerProgress(EventualReplica replica, String node, EventualCalls.Progress progress) {
     if (progress.deletedUntil() > stamps.now()) {
-      // The times are from before a restart of this node, whose clock was ahead.
+      // The peer echoes times of this node's clock. One in the future dates from before a restart
+      // with a clock that was set back, and would confirm writes that the peer has never seen.
       return;
     }
     state(replica.group())

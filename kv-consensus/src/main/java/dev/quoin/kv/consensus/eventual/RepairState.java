@@ -33,10 +33,13 @@ final class RepairState {
     /** The state after which a session with a full replica can find nothing new, or null. */
     AntiEntropySession.@Nullable Standstill standstill;
 
-    /** When the last session began that fetched all that the local replica had room for, or 0. */
+    /**
+     * Like {@link #syncedNanos}, but also counts sessions in which the local replica was full, and
+     * fetched only what it had room for.
+     */
     volatile long coveredNanos;
 
-    /** The peer's hybrid time at that session. */
+    /** The peer's hybrid time up to which the local replica has applied all of its deletions. */
     volatile long deletedUntil;
 
     /** Whether the peer lacked writes of its damaged predecessor in the last complete session. */

@@ -134,7 +134,8 @@ final class ReplicaMaintenance {
       boolean isNearlyFull = replica.isFull() || (own != null && !own.allows(Priority.BACKGROUND));
       boolean isLow = isNearlyFull || (own != null && (own.memory().isLow() || own.disk().isLow()));
       long before = horizon.advance(store.lateDeletions(), isLow, isNearlyFull);
-      // A write that waits for room may be older than a tombstone, which must then supersede it.
+      // While the engine is full, logged writes wait to be merged. One of them may be older than a
+      // tombstone and would bring its key back, so nothing is purged until they are merged.
       return (!lacksRoom && store.purge(before, isNearlyFull)) || hasMore;
     } catch (KvException e) {
       if (e.outcome() != Outcome.NOT_APPLIED || !replica.record(e)) {

@@ -37,15 +37,21 @@ public final class Stamps {
     return new ValueHeader(time, isStrong ? node | 1 : node & ~1, time, ValueHeader.NEVER);
   }
 
-  /** Returns whether this node may have accepted a write as a fast one. */
+  /**
+   * Returns whether this node may have accepted a write as a fast one. A sender's stamp has the
+   * ordinal 0 and names no node, so every such write counts.
+   */
   boolean mayBeOwnFast(ValueHeader header) {
     return header.ordinal() == 0 || header.ordinal() == (node & ~1);
   }
 
   /**
-   * Returns a stamp with the expiry of a write. The wall clock judges it, so it also starts the
-   * time to live while stamps run ahead, which one wrong clock can cause for hours. Otherwise the
-   * stamp does, so that all copies of a write are identical.
+   * Returns a stamp with the expiry of a write.
+   *
+   * <p>A time to live normally starts at the stamp, so that two replicas that receive the same
+   * write compute the same expiry. But after one wrong clock, stamps can run hours ahead of the
+   * wall clock, by which entries expire. The entry would live that much longer, so its time then
+   * starts at the wall clock.
    */
   ValueHeader withLifespan(ValueHeader stamp, long lifespan) {
     if (lifespan == ValueHeader.NEVER) {
@@ -73,7 +79,8 @@ public final class Stamps {
   }
 
   /**
-   * Returns the time before which a replica may have purged tombstones without recording that.
+   * Estimates the time before which a replica of an earlier release has purged tombstones. Those
+   * releases keep them for the grace period, and do not record their purges.
    *
    * @param limit a hybrid time after all its writes, in case this node's clock is ahead
    */

@@ -7,14 +7,21 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Tracks the oldest fast write that a replica has accepted and no peer is known to have. If the
- * replica is replaced, only writes from then on may be handed over after a purge. Thread-safe.
+ * Tracks the oldest fast write that a replica has accepted and no peer is known to have.
+ * Thread-safe.
+ *
+ * <p>A replaced replica may return after its peers have purged their tombstones. Its old writes
+ * could then bring back deleted keys, so the peers drop them. They make an exception for its fast
+ * writes from {@link #oldest} on, of which it may have the only copy.
  */
 final class UnreplicatedWrites {
-  /** The result of {@link #oldest} if every write is shared. */
+  /** The result of {@link #oldest} if every write has reached a peer. */
   static final long NONE = Long.MAX_VALUE;
 
-  /** After this long, a push counts as lost, and only anti-entropy shares its write. */
+  /**
+   * A push that no peer has accepted after this long counts as lost. Its write then stays
+   * unreplicated until a peer completes an anti-entropy session.
+   */
   private static final long PUSH_TIME = HybridLogicalClock.at(3_000);
 
   /** A write that is being pushed to the peers. */
@@ -55,7 +62,7 @@ final class UnreplicatedWrites {
     return push;
   }
 
-  /** Records that stored writes from a hybrid time on may be at no peer. */
+  /** Records that the stored writes from {@code stamp} on may have reached no peer. */
   synchronized void addLost(long stamp) {
     oldestLost = Math.min(oldestLost, stamp);
     lastLostAt = Math.max(lastLostAt, stamps.now());

@@ -1,6 +1,7 @@
 /**
  * Leaderless, Dynamo-style shards: every replica accepts writes, and the last write of a key wins.
- * {@code docs/guides/consistency.md} describes the guarantees and costs.
+ * {@code docs/guides/consistency.md} describes the guarantees and costs, and {@code
+ * docs/internals/eventual.md} the design.
  *
  * <p>Start at {@link dev.quoin.kv.consensus.eventual.EventualReplica}, which stores the writes.
  * {@link dev.quoin.kv.consensus.eventual.Coordinator} executes client requests, and {@link

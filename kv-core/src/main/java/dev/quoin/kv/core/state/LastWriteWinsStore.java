@@ -154,7 +154,10 @@ public final class LastWriteWinsStore {
     replicatedUntil = hybridTime;
   }
 
-  /** Returns whether the store was last marked by a release that recorded neither of the two. */
+  /**
+   * Returns whether the store was last marked by a release that recorded neither {@link
+   * #purgedUntil} nor {@link #replicatedUntil}.
+   */
   public boolean isOfEarlierRelease() {
     return isOfEarlierRelease;
   }

@@ -5,15 +5,20 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The deletions that have reached a replica long after their time, as in a handoff. The other
- * replicas may not have them yet, so they are purged only after the deletions that were due next
- * when they arrived. Other tombstones do not wait for them. Not thread-safe.
+ * Protects tombstones that arrive with an old timestamp from being purged at once. Not thread-safe.
+ *
+ * <p>A replica purges the tombstones before a time that its peers have confirmed. But a
+ * confirmation covers only the tombstones that the replica had then. If the peers have confirmed
+ * 12:00, and a handoff now delivers a delete from 09:00, they may still hold that key. This class
+ * remembers the times of such deletions until the peers have confirmed a later limit, which was
+ * chosen after the arrival. Other tombstones are purged as usual meanwhile.
  */
 public final class LateDeletions {
   private static final int MAX_SPANS = 1_024;
 
   /**
-   * The hybrid times from a first one up to {@code last}, which wait until {@code due} is settled.
+   * A range of late deletions, from its key in the map up to {@code last}. They stay until the
+   * peers have confirmed a time after {@code due}.
    */
   private record Span(long last, long due) {}
 

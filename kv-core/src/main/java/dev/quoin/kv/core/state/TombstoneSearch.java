@@ -54,7 +54,8 @@ final class TombstoneSearch {
               && !late.holds(Cell.endOf(header))) {
             found.add(cell);
           } else if (Cell.isRemoval(header)) {
-            // A late one calls for another pass only when the limit has moved.
+            // A late deletion stays although it is older than the limit. Recording its own time
+            // would start the next pass at once, so it counts as being at the limit.
             add(Math.max(before, Cell.endOf(header)));
           }
         });

@@ -52,7 +52,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicas of eventual shards on this node, and the services they share. Thread-safe. */
 public final class EventualGroups {
-  /** A drop concerns all shards of a pool at once, which must leave CPU time for requests. */
+  /**
+   * Dropping a keyspace makes all replicas of its pool read a table at once. This limit leaves CPU
+   * time for requests.
+   */
   private static final int SCANNING_THREADS = 2;
 
   private final GroupParts parts;
