@@ -99,7 +99,10 @@ public final class LeaseIndex {
     return record == null ? 1 : State.of(record.value()).endMillis();
   }
 
-  /** Executes an operation. An ended lease is no error: a prepared transaction has to commit. */
+  /**
+   * Executes an operation. If the lease has ended, the result is 0 instead of a failure, because
+   * the operation may be a step of a prepared transaction, which must be able to commit.
+   */
   static Result execute(LeaseOperation command, WriteView view) {
     StoredEntry entry =
         command.edit().action() == Edit.Lease.Action.ATTACH

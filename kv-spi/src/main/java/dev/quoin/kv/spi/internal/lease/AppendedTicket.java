@@ -57,7 +57,9 @@ final class AppendedTicket extends OwnedTicket {
           return null;
         }
         Entry counter = readCounter();
-        // A busy semaphore with free permits changes during every attempt.
+        // A busy semaphore may have free permits and still change during every compare-and-set.
+        // After losing one, join with a write that cannot conflict. The caller leaves again if that
+        // ticket gets no permit.
         joined =
             hasLost && counter == null && queue.permits() > 1
                 ? SequencedTicket.enqueue(queue, store, ticket, deadline)
@@ -66,7 +68,11 @@ final class AppendedTicket extends OwnedTicket {
       return joined;
     }
 
-    /** Only one of several concurrent attempts succeeds, so the losers take turns. */
+    /**
+     * Appends a ticket for a caller that waits. Of several concurrent attempts only one succeeds,
+     * and a slow client could lose every time. So after one failure the caller queues at the
+     * entrance, which newcomers may not pass.
+     */
     OwnedTicket join() {
       TicketQueue entrance = queue.entrance();
       OwnedTicket joined = tryAppend(readTail(), readCounter(), List.of(entrance.isEmpty()));
@@ -77,7 +83,9 @@ final class AppendedTicket extends OwnedTicket {
       try {
         turn = entrance.awaitTurn("", deadline);
       } catch (KvException e) {
-        // A semaphore may have permits for all, which even the shortest timeout must get.
+        // The timeout ran out at the entrance, although the semaphore may have a free permit. A
+        // caller must get a free permit however short its timeout, so append out of turn, within
+        // the grace period.
         if (e.code() == ErrorCode.DEADLINE_EXCEEDED && queue.permits() > 1) {
           return append();
         }

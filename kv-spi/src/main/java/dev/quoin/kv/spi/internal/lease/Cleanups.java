@@ -23,7 +23,10 @@ final class Cleanups {
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
   private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Keeps an outage from filling the client's bulkhead. */
+  /**
+   * During an outage, each retry waits for its whole timeout. This limit keeps the retries from
+   * filling the client's bulkhead.
+   */
   private static final int MAX_IN_FLIGHT = 16;
 
   private static final System.Logger LOG = System.getLogger(Cleanups.class.getName());

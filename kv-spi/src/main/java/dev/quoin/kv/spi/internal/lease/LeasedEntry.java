@@ -180,7 +180,8 @@ final class LeasedEntry extends Renewable {
   }
 
   private CompletableFuture<Boolean> deleteAsync(Duration timeout) {
-    // Once the entry may have expired, an equal value may be a successor's.
+    // If the entry has expired, another client may have written the same value since. It would look
+    // like this lease's entry, so nothing is deleted.
     if (leftNanos(lease.nanos()) <= 0) {
       return CompletableFuture.completedFuture(true);
     }

@@ -17,12 +17,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Waits for the removal of the tickets that a waiter has found ahead of its own. Thread-safe.
  *
- * <p>A watch that begins after that read may miss a removal, so the waiter must read the tickets
- * again. A busy queue saves that round to a majority, by continuing from where the lease's previous
- * wait ended.
+ * <p>A ticket may be removed after the waiter has read the queue, but before its watch begins. A
+ * new watch must therefore be followed by a second read, which costs a round trip to a majority. If
+ * the lease's previous wait has just ended, as in a busy queue, the watch resumes from that
+ * position instead. It lies before the first read, so no removal is missed.
  */
 final class RemovalWatch {
-  /** From an older position, a busy shard would have to search too many changes. */
+  /**
+   * The maximum age of a position from which a watch resumes. The shard searches all changes since
+   * then, which soon costs more than a second read.
+   */
   private static final Duration MAX_AGE = Duration.ofMillis(100);
 
   /** A position in the shard's changes, and when it was current. */

@@ -257,7 +257,8 @@ public final class RunningLease implements Lease {
     }
 
     /**
-     * A renewal can outlast its timeout, as in a stalled engine, and must not delay {@code onLost}.
+     * Ends the lease when its time runs out during this round. A renewal can outlast its timeout,
+     * as in a stalled engine, and {@code onLost} must not wait for it.
      */
     private void loseWhenOverdue() {
       if (activeWorkers.get() == 0 || hasEnded() || number != rounds.get()) {
@@ -347,7 +348,10 @@ public final class RunningLease implements Lease {
         && error.outcome() == Outcome.NOT_APPLIED;
   }
 
-  /** Records a renewal, unless it completed after the lease may have been reported as invalid. */
+  /**
+   * Records a renewal, unless an essential record had already run out. {@link #isValid} may have
+   * returned false by then, and must not become true again.
+   */
   void renewed(Renewable each, long sentNanos) {
     if (!each.isEssential() || each.leftNanos(nanos()) > 0) {
       each.markRenewed(sentNanos);

@@ -15,15 +15,17 @@ import java.util.Objects;
  * draws the fencing token, whatever other clients do. The entry is never rewritten, so its version
  * is its place, and a linearizable read shows when the tickets with lower versions are gone.
  *
- * <p>Other kinds of ticket are ordered by key. Each is written after the greatest key, and so waits
- * for all earlier tickets too. It would also wait for a later ticket with a lower key, so such a
- * ticket leaves and joins again above it.
+ * <p>The queue may also have other kinds of ticket, which wait for all lower keys. The two orders
+ * can deadlock: if such a ticket has the key 200, and this one joins later with the key 150, each
+ * waits for the other. This ticket detects that, leaves, and joins again with a key above 200.
  *
- * <p>A ticket whose lease was renewed too late also joins again. Nodes of earlier releases judge
- * expiry outside the log, so a later waiter may have found it expired and become a holder.
+ * <p>It also joins again if its lease was renewed only after it may have expired. A node of an
+ * earlier release decides expiry by its own clock, outside the log. It may have hidden this ticket
+ * from a later waiter, which now holds the lock, and still have accepted the renewal.
  *
- * <p>The key starts with the client's time. That makes joining again rare, and keeps neighbors in a
- * small range for reads and watches. A wrong clock only costs requests.
+ * <p>The key starts with the client's time, so the order of the keys usually matches that of the
+ * versions. That makes joining again rare, and keeps neighbors in a small range for reads and
+ * watches. A wrong clock only costs requests.
  */
 final class SequencedTicket extends OwnedTicket {
   /** Leaves room for the tickets that are appended within a millisecond. */
@@ -94,8 +96,10 @@ final class SequencedTicket extends OwnedTicket {
     if (ahead.size() >= queue.permits()) {
       if (!shard.hasOneRoute(queue.prefix(), deadline)) {
         Objects.requireNonNull(queue.lease().store()).setQueuesSpanShards(true);
-        // Versions of different shards are not comparable. An entrance need not be exclusive, so
-        // the clients' clocks can order it.
+        // The queue spans shards, whose versions are not comparable, so the caller must join again
+        // with an AppendedTicket. An entrance cannot, because appending is what it guards. It is
+        // ordered by key instead. Clock skew may then admit two callers, which is safe because each
+        // appends with a compare-and-set.
         return queue.isEntrance() ? queue.readUpTo(key(), deadline) : leaveToAppend();
       }
       ahead.removeIf(each -> !precedes(each, own));
@@ -114,7 +118,10 @@ final class SequencedTicket extends OwnedTicket {
     return ahead;
   }
 
-  /** Other kinds of ticket are rewritten when they become holders, which hides their age. */
+  /**
+   * Returns whether another ticket is ahead of this one. Other kinds of ticket get a new version
+   * when they become holders, so a holder is ahead whatever its version.
+   */
   private boolean precedes(Entry other, Entry own) {
     return other.version().compareTo(own.version()) < 0 || Ticket.isHolder(other.value());
   }

@@ -86,9 +86,11 @@ final class ShardLease extends Renewable {
   }
 
   /**
-   * Returns whether all tickets with a prefix have the same route, and so stay in one shard. Every
-   * kind of store reveals that by accepting a batch. The result is kept here, because a keyspace
-   * that is created again with another rule has another record.
+   * Returns whether all tickets with a prefix have the same route, and so stay in one shard.
+   *
+   * <p>Every kind of store rejects a batch whose keys have different routes, so this method probes
+   * with a batch that deletes two absent keys. The result is cached with this record, which
+   * disappears if the keyspace is dropped and created again with another route rule.
    */
   boolean hasOneRoute(Bytes prefix, WaitDeadline deadline) {
     if (prefix.length() < routedPrefixBytes) {
@@ -111,7 +113,10 @@ final class ShardLease extends Renewable {
     return deadline.limit(lease.kv().keyspace(recordId.keyspace()));
   }
 
-  /** Makes up for failed renewals, so that a new holder does not lose its lease at once. */
+  /**
+   * Renews the record now if less than half of its time is left. Renewals may have failed while a
+   * ticket waited, and it would otherwise lose the lock just after acquiring it.
+   */
   void renewIfOverdue(WaitDeadline deadline) {
     long sent = lease.nanos();
     if (leftNanos(sent) < lease.time().toNanos() / 2) {
@@ -120,7 +125,8 @@ final class ShardLease extends Renewable {
       if (number == recordId.number()) {
         lease.renewed(this, sent);
       } else {
-        // The next round finds the same, and reports the loss of the holders.
+        // The record has expired, so its waiters must join again. Holders stay tracked, so that the
+        // next periodic renewal finds them and reports the lease as lost.
         tickets.stream().filter(ticket -> !ticket.isHeld()).forEach(OwnedTicket::untrack);
       }
     }
@@ -136,8 +142,8 @@ final class ShardLease extends Renewable {
   }
 
   /**
-   * Returns whether the record was renewed too late after a time, so that readers may have missed
-   * its entries.
+   * Returns whether, since {@code nanos}, a renewal has succeeded only after the lease time had run
+   * out. Other clients may have seen the entries as expired in between.
    */
   boolean wasRevivedAfter(long nanos) {
     return revivedNanos - nanos > 0;

@@ -49,7 +49,8 @@ final class StoreLeases {
   }
 
   /**
-   * Returns whether the lease's last wait was in a queue that spans shards. It only saves requests.
+   * Returns whether the lease's last wait was in a queue that spans shards. The next wait then
+   * starts with an {@link AppendedTicket}. This is only a hint: a wrong value costs extra requests.
    */
   boolean queuesSpanShards() {
     return queuesSpanShards;

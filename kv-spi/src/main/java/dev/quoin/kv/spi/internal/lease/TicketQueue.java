@@ -39,7 +39,10 @@ final class TicketQueue {
   private static final int MAX_PERMITS = 1_000;
   private static final int MAX_NAME_BYTES = 200;
 
-  /** Starts a key with a position. It sorts before the numbered keys, whose owners wait for it. */
+  /**
+   * The first character of a key that has a position instead of a number. It sorts before the
+   * digits, so a client that numbers its ticket from the counter waits for all such tickets.
+   */
   private static final char POSITIONED = '+';
 
   private static final int DIGITS = 16;
@@ -58,7 +61,10 @@ final class TicketQueue {
   /** Whether a {@link SequencedTicket} has found that it cannot wait in this queue. */
   private volatile boolean needsAppending;
 
-  /** Starts above the first appended ticket, even for a clock that starts at zero. */
+  /**
+   * The first ticket that is appended to an empty queue has position 1. Sequenced tickets start
+   * above it, even if the client's clock reads zero.
+   */
   private volatile long minPosition = 2;
 
   TicketQueue(RunningLease lease, String kind, String name, int permits) {
@@ -96,7 +102,8 @@ final class TicketQueue {
   }
 
   /**
-   * Returns the lock under which callers take turns to append a ticket. It only serves fairness.
+   * Returns a second lock, under which callers take turns to append a ticket so that none starves.
+   * Mutual exclusion does not depend on it, because each append is a compare-and-set.
    */
   TicketQueue entrance() {
     return new TicketQueue(this);
@@ -280,7 +287,8 @@ final class TicketQueue {
         }
         TicketHandle appended = AppendedTicket.enqueue(this, store, ticket, waits, deadline);
         if (appended != null && appended.isHeld() && !needsAppending) {
-          // Without contention, the other kind of ticket is cheaper.
+          // A permit was free at once. In an empty queue a SequencedTicket needs fewer requests,
+          // even across shards, so the next wait tries one again.
           store.setQueuesSpanShards(false);
         }
         return appended;
@@ -309,7 +317,8 @@ final class TicketQueue {
         if (ticketsAhead < permits) {
           deadline.retry(description, () -> confirm(handle, ahead, deadline));
         } else if (wait != null) {
-          // No permit is free while these remain, so each release wakes only a few waiters.
+          // This ticket cannot get a permit until one of the nearest tickets ahead is gone.
+          // Watching only those keeps a release from waking the whole queue.
           List<Entry> nearest = ahead.subList(1, permits + 1);
           deadline.retry(description, () -> wait.forAnyOf(nearest, deadline));
         } else {
