@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * @param copy the owner's {@code Export.copyId}, or empty if it is unknown
  * @param owner the owner's name, for messages
  * @param group the group of {@code seal}
- * @param seal a recent seal, which sets a cluster apart from a copy of its disks
+ * @param seal a recent entry of that group's log, which an earlier copy of the cluster's disks
+ *     lacks
  * @param millis the store's time at the last renewal
  * @param renewal how often the owner renews the claim, or zero for the claim of a manual backup
  * @param isReleased whether the owner has stopped
@@ -93,7 +94,11 @@ record Claim(
             .map(Claim::decode);
   }
 
-  /** Describes the loss if a later listing ends before what the owner had written. */
+  /**
+   * Returns a message if the listed manifests end before the time that this claim reports as backed
+   * up, which means that the newest ones are lost. The listing must be made after the claim was
+   * read.
+   */
   Optional<String> lossIn(Timelines listed) {
     long written = Math.max(report.backupMillis(), report.archivedMillis());
     return Stream.concat(listed.backups().stream(), listed.segments().stream())

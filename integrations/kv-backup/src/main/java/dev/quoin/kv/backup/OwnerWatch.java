@@ -50,7 +50,8 @@ final class OwnerWatch {
       seen = claim;
       update(claim.report());
     } else if (clock.nanos() - dueNanos >= 0) {
-      // A leader of an earlier release writes backups, but no claim.
+      // No claim was renewed in time. The leader may run an earlier release, which writes backups
+      // but no claim, so look for new manifests before reporting a stall.
       Timelines intact = Coverage.of(repository).intact().only(timeline());
       long before = Math.max(report.backupMillis(), report.archivedMillis());
       update(

@@ -17,13 +17,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a store may write to a location, which copies of one store would otherwise share.
+ * Decides whether a store may write to a backup location.
  *
- * <p>Every writer leaves a {@link Claim} with its id. A store that descends from the current one,
- * such as the same cluster under another leader, may write. Any other waits until the owner has
- * released the claim or let it time out, which it measures on its own monotonic clock. If the owner
- * writes meanwhile, the two run side by side. The newcomer then stays refused, because it would
- * otherwise take over at the owner's next restart or outage, which is when the backups are needed.
+ * <p>A copy of a store, such as one restored for a rehearsal, often has the original's
+ * configuration and thus its location. If both wrote there, the newest backup could hold the
+ * rehearsal's data. So a location has one owner, which leaves a {@link Claim} and renews it while
+ * its schedule runs. A store that finds a claim acts as follows:
+ *
+ * <ul>
+ *   <li>If it continues the owner's history, as the same cluster under another leader does, it may
+ *       write.
+ *   <li>Otherwise it waits until the claim is released or times out, by its own monotonic clock.
+ *       That is how a restored store replaces a lost one.
+ *   <li>If the owner writes during that wait, both stores are running. The newcomer then stays
+ *       refused. It would otherwise take over at the owner's next restart or outage, which is when
+ *       the backups are needed.
+ * </ul>
  *
  * <p>{@link #isHeld}, {@link #check} and {@link #close} are thread-safe. Other calls must be
  * serialized.
@@ -31,7 +40,10 @@ import org.jspecify.annotations.Nullable;
 final class Ownership {
   static final long MAX_SKEW_MILLIS = 60_000;
 
-  /** A claim of this age needs no watching, for which a short-lived process would have no time. */
+  /**
+   * The age at which a claim counts as abandoned, whatever the clock skew. A store takes over such
+   * a claim without waiting, because a short-lived process might end before the wait does.
+   */
   private static final long EXPIRED_MILLIS = 5 * MAX_SKEW_MILLIS;
 
   /**
@@ -97,7 +109,9 @@ final class Ownership {
     }
     Claim current = Claim.read(repository, file).orElse(null);
     boolean isOwn = current != null && descendsFrom(current, layout);
-    // An older claim has not displaced this store. It appears when a volume is mounted late.
+    // Another store's claim has replaced ours. If it was written since we became the owner, that
+    // store has taken over, and this one stays refused. An older claim is no takeover: it appears
+    // when the backup volume is mounted after the node has started.
     if (isHeld
         && current != null
         && !isOwn
@@ -125,7 +139,11 @@ final class Ownership {
     isHeld = true;
   }
 
-  /** A copy of a running cluster's disks descends from its claim until that is renewed. */
+  /**
+   * Returns whether it is too early to tell this cluster from a copy of the owner's disks. A fresh
+   * copy also has the log entry that the claim names. So a node that has just started waits for one
+   * and a half renewal intervals, in which a running original names an entry that the copy lacks.
+   */
   private boolean mayBeFreshCopy(Claim current, Layout layout) {
     return layout.isCluster()
         && !current.isReleased()
@@ -159,7 +177,8 @@ final class Ownership {
   void takeOver() {
     Layout layout = repository.retries.callNodes(source::layout);
     Claim claim = claim(layout, Claim.Report.NONE);
-    // A store that was opened for this call has another timeline when it is next opened.
+    // An embedded store gets a new timeline whenever it opens, so it would later wait for this
+    // claim as for that of a rival. Its claim is therefore released at once.
     succeed(
         Claim.currentFile(repository),
         layout,
@@ -187,6 +206,10 @@ final class Ownership {
         && Math.min(layout.millis(), clock.wallMillis()) - claim.millis() < EXPIRED_MILLIS;
   }
 
+  /**
+   * Returns whether this store continues the history of a claim's writer: it has the same timeline
+   * and, unless the claim is manual, the log entry that the claim names.
+   */
   private boolean descendsFrom(Claim claim, Layout layout) {
     return claim.timeline().equals(layout.timeline())
         && (claim.isManual()
@@ -221,7 +244,8 @@ final class Ownership {
       rivalSeenNanos = clock.nanos();
     } else if (!rival.state().equals(found.state())) {
       refusedBy = found.name();
-      // A copy of the owner's disks has the owner's id.
+      // Record the refusal in the location, so that it survives a restart. A copy of the owner's
+      // disks has the owner's id, however, and a record for that id would lock out the owner too.
       copy.filter(own -> current != null && !own.id().equals(current.copy()))
           .ifPresent(RestoredCopy::refuse);
       throw refusal(found.name(), layout);
@@ -233,7 +257,11 @@ final class Ownership {
     return repository.retries.callNodes(source::copyId);
   }
 
-  /** Returns empty for the original of a single store, whose id earlier claims do not have. */
+  /**
+   * Returns what the location remembers of this store, or empty if the store has no id or is an
+   * embedded or standalone original. Claims of earlier releases lack an original's id, so it could
+   * be recorded as refused by its own claim.
+   */
   private Optional<RestoredCopy> copy(Layout layout) {
     return Optional.of(copyId())
         .filter(id -> !id.isEmpty() && (layout.isCluster() || !id.equals(layout.store())))
@@ -241,7 +269,8 @@ final class Ownership {
   }
 
   private @Nullable Rival findRival(Layout layout, String file, @Nullable Claim current) {
-    // An owner that stops while it is being watched may only be restarting.
+    // Once this store is waiting for an owner, a release does not end the wait. The owner may only
+    // be restarting, and gets its full timeout to return.
     boolean isWatched = rival != null && rival.folder().equals(Claim.FOLDER);
     if (current != null && (isWatched || isLive(current, layout))) {
       return new Rival(
@@ -295,7 +324,8 @@ final class Ownership {
 
   private Claim claim(Layout layout, Claim.Report report) {
     long group = layout.orderedGroups().get(0);
-    // The timeline of a single store already changes whenever it is opened.
+    // A copy of a cluster's disks keeps its timeline, so the claim also names a recent log entry.
+    // Other stores need none, because their timeline changes whenever they open.
     Witness seal =
         layout.isCluster()
             ? repository.retries.callNodes(() -> source.seal(group, 0)).witness()

@@ -34,14 +34,17 @@ record RestoredCopy(Repository repository, String id) {
   }
 
   /**
-   * Returns that backup if it is another store's manual one, which shows that the store lives on.
+   * Returns the newest backup if another store took it manually after this copy was restored. That
+   * store is still in use, although it renews no claim, so this copy must not take over the
+   * location.
    */
   Optional<ManifestName> rivalBackup(Export source, Layout layout, @Nullable Claim current) {
     long scheduledUntil =
         current == null || current.isManual()
             ? Long.MIN_VALUE
             : current.millis() + Ownership.MAX_SKEW_MILLIS;
-    // Earlier releases recorded no id for the manual backups of a standalone node.
+    // A standalone node changes its timeline at each restart, and earlier releases recorded no id
+    // for its manual backups. Such a backup may thus be this node's own, which its versions reveal.
     boolean mayBeOwn =
         !layout.isCluster()
             && source instanceof RemoteExport
@@ -91,7 +94,7 @@ record RestoredCopy(Repository repository, String id) {
       if (e.code() != ErrorCode.FORBIDDEN) {
         throw e;
       }
-      // Another user has run a restore.
+      // The folder belongs to another user, who ran a restore. Backups continue without this check.
       repository.warnings.accept("cannot check for rehearsal copies: " + e.getMessage());
       return Optional.empty();
     }

@@ -96,7 +96,10 @@ final class ClusterSnapshots {
             taken -> Answer.of(new Response.SnapshotOpened(token(map, open, taken).encode())));
   }
 
-  /** Otherwise a transaction could create a keyspace, and appear only in the others. */
+  /**
+   * Fails if a requested keyspace was created meanwhile. The snapshot could otherwise show a
+   * transaction's writes to the existing keyspaces, but not to the new one.
+   */
   private CompletableFuture<?> checkStillAbsent(RoutingContext routing, Request.OpenSnapshot open) {
     List<String> before = absent(routing.map(), open);
     return before.isEmpty()

@@ -16,7 +16,10 @@ public final class KeysCommandBudget {
   private final Clock clock;
   private final Duration pageTimeout;
 
-  /** By connection. A command whose connection closes or whose page fails just stops renewing. */
+  /**
+   * The bytes that each connection's command holds. A command does not release them if its
+   * connection closes or a page fails, so they expire unless the next page renews them.
+   */
   @GuardedBy("this")
   private final Map<Long, Held> shares = new HashMap<>();
 
