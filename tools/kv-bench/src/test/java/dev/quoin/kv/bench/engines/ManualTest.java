@@ -13,8 +13,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -121,22 +121,37 @@ class ManualTest {
 
   @Test
   void readmeQuotesTheSavedResults() throws Exception {
-    Map<String, String> mmap = new HashMap<>();
-    for (Summary.Line line : summary().lines()) {
-      mmap.put(line.title(), Numbers.count(line.cells().get(0).median()));
-    }
     assertThat(Files.readString(Path.of("../../README.md")).replaceAll("\\s+", " "))
         .contains(
-            "mmap engine does %s puts, %s overwrites and %s gets per second"
-                .formatted(mmap.get("put, random order"), mmap.get("overwrite"), mmap.get("get")))
-        .contains(
-            "do %s writes per second for 500 concurrent callers".formatted(rate("writes", "quoin")),
-            rate("threads", "quoin") + " for 16 blocking threads",
-            "etcd does %s, %s".formatted(rate("writes", "etcd"), rate("threads", "etcd")));
+            "about %s times the puts, %s times the overwrites and %s times the gets"
+                .formatted(
+                    timesRocks("put, random order"), timesRocks("overwrite"), timesRocks("get")),
+            "about %s times as fast as etcd".formatted(timesEtcd("threads")),
+            "roughly %s,000 writes per second"
+                .formatted(Math.round(rate("threads", "quoin") / 1000)),
+            "%s for one caller, and %s for 500 concurrent callers"
+                .formatted(timesEtcd("single"), timesEtcd("writes")));
   }
 
-  private static String rate(String workload, String store) throws IOException {
-    return Numbers.count(
-        cluster().median(Map.of(Label.WORKLOAD, workload, Label.STORE, store)).get(Metric.RATE));
+  private static long timesRocks(String title) throws IOException {
+    return Math.round(median(title, "mmap") / median(title, "rocks"));
+  }
+
+  private static double median(String title, String engine) throws IOException {
+    return summary().lines().stream()
+        .filter(line -> line.title().equals(title))
+        .flatMap(line -> line.cells().stream())
+        .filter(cell -> cell.contender().equals(engine))
+        .findFirst()
+        .orElseThrow()
+        .median();
+  }
+
+  private static String timesEtcd(String workload) throws IOException {
+    return String.format(Locale.ROOT, "%.1f", rate(workload, "quoin") / rate(workload, "etcd"));
+  }
+
+  private static double rate(String workload, String store) throws IOException {
+    return cluster().median(Map.of(Label.WORKLOAD, workload, Label.STORE, store)).get(Metric.RATE);
   }
 }
