@@ -12,7 +12,8 @@
 
   <name>Quoin</name>
   <description>A layered key-value SDK for Java: embedded, behind a server, or replicated.</description>
-  <!-- This address, and those under developers and scm, are placeholders. -->
+  <!-- This address, and those under developers and scm, are placeholders. .ci/release refuses
+       to build a release until you replace them and delete this comment. -->
   <url>https://quoin.dev</url>
 
   <licenses>
@@ -1246,7 +1247,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Adds the Javadoc jars that Maven Central requires. -->
+      <!-- Adds the Javadoc jars and the signatures that Maven Central requires. -->
       <id>release</id>
       <build>
         <plugins>
@@ -1264,6 +1265,35 @@
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <id>signatures</id>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+                <configuration>
+                  <skip>${maven.deploy.skip}</skip>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- As an extension, this plugin would make "mvn deploy" upload to Central. Here it runs
+                 only when its goal is named, as in release.yml. It needs Maven 3.9.2 or later. -->
+            <groupId>org.sonatype.central</groupId>
+            <artifactId>central-publishing-maven-plugin</artifactId>
+            <version>0.12.0</version>
+            <configuration>
+              <deploymentName>Quoin ${project.version}</deploymentName>
+              <skipPublishing>${maven.deploy.skip}</skipPublishing>
+              <autoPublish>false</autoPublish>
+              <waitUntil>validated</waitUntil>
+            </configuration>
           </plugin>
         </plugins>
       </build>

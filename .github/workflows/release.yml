@@ -11,7 +11,7 @@ jobs:
   test:
     uses: ./.github/workflows/ci.yml
 
-  # A maintainer reviews the draft and publishes it.
+  # Publishes nothing. A maintainer publishes the validated upload on Maven Central, and then the draft.
   draft:
     needs: test
     runs-on: ubuntu-24.04
@@ -26,10 +26,25 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
+          server-id: central
+          # The user name, the password and the passphrase are given as names of variables.
+          server-username: CENTRAL_USERNAME
+          server-password: CENTRAL_PASSWORD
+          gpg-private-key: ${{ secrets.GPG_PRIVATE_KEY }}
+          gpg-passphrase: MAVEN_GPG_PASSPHRASE
       - run: .ci/release "${GITHUB_REF_NAME#v}" target/release
+        env:
+          MAVEN_GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}
+      # The plugin uploads when it reaches the last module, so the modules must be built in order.
+      - name: Upload to Maven Central for validation
+        run: mvn -B -T1 -b singlethreaded -Prelease -DskipTests verify central-publishing:publish
+        env:
+          MAVEN_GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}
+          CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
+          CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
       - run: >-
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "Quoin ${GITHUB_REF_NAME#v}"
-          --notes-file target/release/notes.md target/release/*.tar.gz target/release/SHA256SUMS
+          --notes-file target/release/notes.md target/release/*.tar.gz* target/release/SHA256SUMS*
         env:
           GH_TOKEN: ${{ github.token }}
       - uses: actions/upload-artifact@v6
