@@ -16,14 +16,16 @@ import org.jspecify.annotations.Nullable;
  * @param tokenTypes the value of {@code quoin.security.tokens.types}
  * @param currentFounders reads the founders from the configuration file again, which may block. It
  *     returns none if the node has no such file
+ * @param effective lists all settings as they were read, without reading the file again
  */
 @Internal
 public record ExtraSettings(
     LoggingConfig logging,
     List<String> tokenTypes,
-    Supplier<Map<String, Endpoint>> currentFounders) {
+    Supplier<Map<String, Endpoint>> currentFounders,
+    Supplier<List<EffectiveSetting>> effective) {
   static final ExtraSettings DEFAULTS =
-      new ExtraSettings(LoggingConfig.DEFAULTS, List.of(), Map::of);
+      new ExtraSettings(LoggingConfig.DEFAULTS, List.of(), Map::of, List::of);
 
   /** Returns the part of a node's settings that its {@link NodeConfig} lacks. */
   public static ExtraSettings of(NodeSettings settings) {
@@ -34,7 +36,8 @@ public record ExtraSettings(
   public static NodeSettings withoutLogging(NodeSettings settings) {
     ExtraSettings extra = settings.extra();
     return settings.with(
-        new ExtraSettings(LoggingConfig.DEFAULTS, extra.tokenTypes, extra.currentFounders));
+        new ExtraSettings(
+            LoggingConfig.DEFAULTS, extra.tokenTypes, extra.currentFounders, extra.effective));
   }
 
   static ExtraSettings read(
@@ -43,7 +46,8 @@ public record ExtraSettings(
         LoggingConfig.read(settings.block("logging")),
         SecurityConfig.tokenTypes(settings.block("security").block("tokens")),
         // A pipe cannot be read twice.
-        () -> file != null && Files.isRegularFile(file) ? founders(file, environment) : Map.of());
+        () -> file != null && Files.isRegularFile(file) ? founders(file, environment) : Map.of(),
+        settings::effective);
   }
 
   private static Map<String, Endpoint> founders(Path file, Map<String, String> environment) {

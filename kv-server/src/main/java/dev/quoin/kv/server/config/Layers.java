@@ -11,8 +11,6 @@ import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.EditDistance;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +18,6 @@ import java.io.InputStreamReader;
 import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -46,67 +43,18 @@ final class Layers {
   }
 
   static Layers file(Path file) {
-    ConfigParseOptions options = ConfigParseOptions.defaults().setAllowMissing(false);
-    String text = rawText(file);
-    checkEncoding(file, text);
-    try {
-      return new Layers(ConfigFactory.parseFile(file.toFile(), options));
-    } catch (ConfigException.IO e) {
-      throw invalid("the configuration file " + file + " cannot be read: " + e.getMessage(), e);
-    } catch (ConfigException e) {
-      throw malformed(e, text);
-    }
-  }
-
-  private static String rawText(Path file) {
-    try {
-      return Files.readString(file, StandardCharsets.ISO_8859_1);
-    } catch (IOException e) {
-      // The parser reports the error when it reads the file.
-      return "";
-    }
-  }
-
-  /** Hides the parser's message if it might quote a secret from this or the previous line. */
-  private static KvException malformed(ConfigException failure, String text) {
-    ConfigOrigin origin = failure.origin();
-    if (origin != null
-        && text.lines()
-            .skip(Math.max(0, origin.lineNumber() - 2))
-            .limit(2)
-            .anyMatch(Secrets::occurIn)) {
-      return Settings.error(
-          "the configuration is malformed: "
-              + Settings.place(origin)
-              + ": syntax error near a secret; put the secret in double quotes");
-    }
-    return invalid("the configuration is malformed: " + failure.getMessage(), failure);
-  }
-
-  /** Rejects UTF-16 and CR line endings, which the parser reads as garbage or as one comment. */
-  private static void checkEncoding(Path file, String text) {
-    boolean utf16 = text.startsWith("\u00fe\u00ff") || text.startsWith("\u00ff\u00fe");
-    if (utf16 || (text.indexOf('\r') >= 0 && text.indexOf('\n') < 0)) {
-      throw Settings.error(
-          "the configuration file %s uses %s; save it as UTF-8 with LF line endings"
-              .formatted(file, utf16 ? "UTF-16" : "CR line endings"));
-    }
+    return new Layers(ConfigSource.parse(file, 0));
   }
 
   static Layers text(String text, String origin) {
-    ConfigParseOptions options = ConfigParseOptions.defaults().setOriginDescription(origin);
-    try {
-      return new Layers(ConfigFactory.parseString(text, options));
-    } catch (ConfigException e) {
-      throw malformed(e, text);
-    }
+    return new Layers(ConfigSource.parse(text, origin));
   }
 
   static Layers values(Map<String, String> settings, String origin) {
     try {
       return new Layers(ConfigFactory.parseMap(settings, origin));
     } catch (ConfigException e) {
-      throw invalid("the configuration is malformed: " + e.getMessage(), e);
+      throw ConfigSource.malformed(e);
     }
   }
 
@@ -150,7 +98,7 @@ final class Layers {
       return new Settings(
           ROOT, new Variables(environment).applyTo(merged, blocks, text).getConfig(ROOT));
     } catch (ConfigException e) {
-      throw invalid("the configuration is malformed: " + e.getMessage(), e);
+      throw ConfigSource.malformed(e);
     }
   }
 
@@ -226,9 +174,5 @@ final class Layers {
                         .formatted(Settings.place(value.origin()), name));
               }
             });
-  }
-
-  private static KvException invalid(String message, ConfigException cause) {
-    return KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message, cause);
   }
 }

@@ -23,7 +23,7 @@ class ConfigurationPageTest {
       Pattern.compile("\\| `(quoin\\.[^`]+)` \\|(?: `([^`]+)`)? \\| (.+) \\|");
 
   /** A row of the table "Client limits". */
-  private static final Pattern LIMIT = Pattern.compile("\\| .+ \\| `(.+)` \\| `(quoin\\..+)` \\|");
+  private static final Pattern LIMIT = Pattern.compile("\\| .+ \\| `(quoin\\..+)` \\|");
 
   private static Path page() {
     Path here = Path.of("").toAbsolutePath();
@@ -79,16 +79,10 @@ class ConfigurationPageTest {
   }
 
   @Test
-  void documentedLimitsMatchTheDefaultsOfTheirSettings() throws IOException {
-    Map<String, String> limits = new TreeMap<>();
-    for (String line : Files.readAllLines(page())) {
-      Matcher row = LIMIT.matcher(line);
-      if (row.matches()) {
-        limits.put(row.group(2), row.group(1));
-      }
-    }
-    assertThat(limits).hasSizeGreaterThan(10);
-    assertThat(defaults()).containsAllEntriesOf(limits);
+  void documentedLimitsNameExistingSettings() throws IOException {
+    assertThat(LIMIT.matcher(Files.readString(page())).results().map(row -> row.group(1)))
+        .hasSizeGreaterThan(10)
+        .isSubsetOf(defaults().keySet());
   }
 
   @Test
@@ -116,9 +110,9 @@ class ConfigurationPageTest {
             .results()
             .map(example -> NodeConfig.parse(example.group(1), "page", Map.of()))
             .toList();
-    assertThat(examples).hasSize(2);
+    assertThat(examples).hasSize(3);
     assertThat(examples.get(0).listeners()).hasSize(3);
-    ClusterConfig cluster = examples.get(1).cluster();
+    ClusterConfig cluster = examples.get(2).cluster();
     assertThat(cluster).isNotNull();
     assertThat(cluster.founders()).containsOnlyKeys("n1", "n2", "n3");
   }

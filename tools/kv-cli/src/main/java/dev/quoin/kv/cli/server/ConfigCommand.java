@@ -5,6 +5,7 @@ import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.TerminalCommand;
 import dev.quoin.kv.server.config.EffectiveSetting;
+import dev.quoin.kv.server.config.ExtraSettings;
 import dev.quoin.kv.server.config.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,13 +48,12 @@ public final class ConfigCommand extends TerminalCommand implements Callable<Int
   @Override
   public Integer call() throws IOException {
     // Validate before printing, because a secret under a misspelled name would not be masked.
-    if (config == null) {
-      NodeSettings.parse("", "the defaults", System.getenv());
-    } else {
-      ServerCommand.read(config);
-    }
+    NodeSettings settings =
+        config == null
+            ? NodeSettings.parse("", "the defaults", System.getenv())
+            : ServerCommand.read(config);
     RowPrinter rows = new RowPrinter(format, terminal(), "setting", "value", "source");
-    for (EffectiveSetting setting : EffectiveSetting.list(config, System.getenv())) {
+    for (EffectiveSetting setting : ExtraSettings.of(settings).effective().get()) {
       if (!changed || !setting.isDefault()) {
         rows.add(setting.name(), setting.value(), setting.source());
       }

@@ -8,7 +8,6 @@ import dev.quoin.kv.cli.command.TerminalCommand;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.cli.logging.ServerLog;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.config.EffectiveSetting;
 import dev.quoin.kv.server.config.ExtraSettings;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.NodeSettings;
@@ -105,7 +104,7 @@ public final class ServerCommand extends TerminalCommand implements Callable<Int
   private int check(NodeSettings settings) {
     List<KvException> problems = new ArrayList<>(Node.builder().settings(settings).problems());
     if (settings.config().backup() == null) {
-      EffectiveSetting.list(config, System.getenv()).stream()
+      ExtraSettings.of(settings).effective().get().stream()
           .filter(
               setting -> SCHEDULES.contains(setting.name()) && !setting.source().equals("default"))
           .forEach(
