@@ -47,5 +47,5 @@ set kv_flags=%kv_flags% --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.mem
 set kv_flags=%kv_flags% -Djava.util.logging.manager=dev.quoin.kv.cli.logging.LastingLogs
 set kv_flags=%kv_flags% -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled -Dio.netty.leakDetection.level=disabled
 
-"%kv_java%" %kv_flags% "-Djava.util.logging.SimpleFormatter.format=%%1$tT %%5$s%%6$s%%n" "-Dquoin.kv.home=%kv_home%" %KV_JAVA_OPTS% -cp "%kv_jars%" dev.quoin.kv.cli.Main --from-kv-cmd
+"%kv_java%" %kv_flags% "-Dquoin.kv.home=%kv_home%" %KV_JAVA_OPTS% -cp "%kv_jars%" dev.quoin.kv.cli.Main --from-kv-cmd
 exit /b %ERRORLEVEL%

@@ -23,10 +23,16 @@ public final class Main {
     // Make the JDK and libraries format numbers with ASCII digits in every locale.
     Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
     System.getProperties().putIfAbsent("java.util.logging.manager", LastingLogs.class.getName());
+    // This property would override the format in the user's own logging configuration.
+    if (System.getProperty("java.util.logging.config.file") == null
+        && System.getProperty("java.util.logging.config.class") == null) {
+      System.getProperties()
+          .putIfAbsent("java.util.logging.SimpleFormatter.format", "%1$tT %5$s%6$s%n");
+    }
     // No application shares this heap.
     ProcessMemory.setLimitBytes(Share.SERVER_BUDGET.ofHeap());
     boolean isBatch = BatchArguments.isFromScript(arguments);
-    Terminal terminal = isBatch ? Terminal.ofWindowsProcess() : Terminal.ofProcess();
+    Terminal terminal = isBatch ? Terminal.ofWindowsProcess() : terminalFor(arguments);
     System.setErr(terminal.err());
     ClassPath.warnOfMissingEntries(System.getenv("KV_CLASSPATH"), terminal);
     int code;
@@ -39,6 +45,12 @@ public final class Main {
       code = Failures.report(e, terminal);
     }
     System.exit(code);
+  }
+
+  private static Terminal terminalFor(String[] arguments) {
+    boolean runsNode =
+        arguments.length > 0 && (arguments[0].equals("server") || arguments[0].equals("dev"));
+    return runsNode ? Terminal.ofNodeProcess() : Terminal.ofProcess();
   }
 
   /** Runs one command on {@code terminal} and returns an exit code listed in {@link KvCommand}. */

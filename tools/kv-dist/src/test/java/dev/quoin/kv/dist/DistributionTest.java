@@ -315,4 +315,16 @@ class DistributionTest {
     }
     throw new AssertionError("the node ended before it was ready");
   }
+
+  @Test
+  void launcherLeavesTheLogFormatToTheUsersLoggingFile() throws Exception {
+    ProcessBuilder version =
+        kv.builder(kv.home().resolve("bin/kv"), "version").redirectErrorStream(true);
+    version
+        .environment()
+        .put("KV_JAVA_OPTS", "-Djava.util.logging.config.file=own -XshowSettings:properties");
+    assertThat(Distribution.text(version.start()))
+        .contains("java.util.logging.config.file = own")
+        .doesNotContain("SimpleFormatter.format");
+  }
 }

@@ -85,6 +85,13 @@ public record Terminal(
     return of(buffered(FileDescriptor.out), new FileOutputStream(FileDescriptor.err));
   }
 
+  /** Like {@link #ofProcess}, for a node, which must stop even if nobody reads its output. */
+  public static Terminal ofNodeProcess() {
+    return of(
+        new BufferedOutputStream(AbandonableStream.of(new FileOutputStream(FileDescriptor.out))),
+        AbandonableStream.of(new FileOutputStream(FileDescriptor.err)));
+  }
+
   /**
    * Like {@link #ofProcess}, for {@code kv.cmd}, which cannot detect a terminal. The JVM detects
    * one only if neither standard input nor standard output is redirected.
