@@ -18,22 +18,34 @@ final class RecordReader {
   private final RecordFormat format;
   private final LineEndings ends = new LineEndings();
   private final CsvRecords csv;
+  private final boolean hasCarriageReturnLines;
   private String warning = "";
 
   /** Creates a reader for input in UTF-8, or in UTF-16 with a byte-order mark. */
   RecordReader(InputStream in, RecordFormat format) throws IOException {
     InputStream text = TextInput.utf8(in);
     CsvPreamble preamble = CsvPreamble.NONE;
+    boolean usesCarriageReturns = false;
     if (format == RecordFormat.CSV) {
       byte[] head = CsvPreamble.readHead(text);
+      usesCarriageReturns = CarriageReturnLines.areUsedIn(head);
+      if (usesCarriageReturns) {
+        text = new CarriageReturnLines(unread(head, text));
+        head = CsvPreamble.readHead(text);
+      }
       preamble = CsvPreamble.of(head);
-      PushbackInputStream whole = new PushbackInputStream(text, CsvPreamble.MAX_HEAD_BYTES);
-      whole.unread(head);
-      text = whole;
+      text = unread(head, text);
     }
+    this.hasCarriageReturnLines = usesCarriageReturns;
     this.lines = new LineReader(text);
     this.csv = new CsvRecords(preamble);
     this.format = format;
+  }
+
+  private static InputStream unread(byte[] head, InputStream rest) throws IOException {
+    PushbackInputStream whole = new PushbackInputStream(rest, CsvPreamble.MAX_HEAD_BYTES);
+    whole.unread(head);
+    return whole;
   }
 
   /** Returns the offset of the first byte after the last record read. */
@@ -90,7 +102,8 @@ final class RecordReader {
       try {
         FileRecord record = csv.add(lines.line(), length);
         if (record != null) {
-          return warnIfHeader(record);
+          return warnIfHeader(
+              hasCarriageReturnLines ? CarriageReturnLines.restore(record) : record);
         }
       } catch (UsageException e) {
         throw withLineNumber(e);

@@ -35,6 +35,8 @@ class CsvLoadTest {
   @ValueSource(
       strings = {
         "Prices\nkey,value\ntea,3\n",
+        "Prices,\r,\rKey,Value\rtea,3\r",
+        "sep=|\rPrices|\rkey|value\rtea|3",
         "Prices,\r\n,\r\nKey,Value\r\ntea,3\r\n",
         "\"Prices,\nnet\",\nvalue,key\n3,tea",
         "Prices, net;\n;\nkey;value\ntea;3\n",
@@ -140,5 +142,22 @@ class CsvLoadTest {
     assertThat(load(text.toString()).err())
         .contains("resuming after record", "acknowledged 20000", "\"Prices\"", "\"origin\"");
     assertThat(entries()).hasLineCount(20_000).contains("tea-19999\t19999\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\r", "\n", "\r\n"})
+  void quotedLineBreaksAreKeptWithEveryLineEnding(String end) throws IOException {
+    String beyondTheHead = "x".repeat(CsvPreamble.MAX_HEAD_BYTES);
+    String text =
+        String.join(end, "a,\"1\"\"\n2\r3\r\n4\"", "b,5\" nail", "c," + beyondTheHead, "d,6", "");
+    assertThat(load(text).code()).isZero();
+    assertThat(entries())
+        .isEqualTo("a\t1\"\n2\r3\r\n4\nb\t5\" nail\nc\t" + beyondTheHead + "\nd\t6\n");
+  }
+
+  @Test
+  void carriageReturnIsDataInAFileWithLineFeeds() throws IOException {
+    assertThat(load("a,1\r2\nb,3\n").code()).isZero();
+    assertThat(entries()).isEqualTo("a\t1\r2\nb\t3\n");
   }
 }
