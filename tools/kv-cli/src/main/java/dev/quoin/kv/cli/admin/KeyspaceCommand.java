@@ -10,6 +10,7 @@ import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.spi.internal.StatusFacts;
+import dev.quoin.kv.spi.internal.lease.RunningLease;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -66,11 +67,10 @@ public final class KeyspaceCommand {
     @Option(
         names = "--route",
         paramLabel = "RULE",
-        defaultValue = "whole",
         description =
             "Routing rule: whole (the entire key), tag (the part between { and }), prefix:LENGTH,"
-                + " or single (all keys in one shard) (default: ${DEFAULT-VALUE}).")
-    String route = "whole";
+                + " or single (all keys in one shard) (default: whole, or tag for locks).")
+    @Nullable String route;
 
     Create(Terminal terminal) {
       super(terminal);
@@ -78,7 +78,9 @@ public final class KeyspaceCommand {
 
     @Override
     protected void run(KvClient client) throws IOException {
-      RouteRule rule = RouteRule.parse(route);
+      // With the rule whole, the queue of each lock would span the shards, which is much slower.
+      String defaultRoute = name.equals(RunningLease.KEYSPACE) ? "tag" : "whole";
+      RouteRule rule = RouteRule.parse(Objects.requireNonNullElse(route, defaultRoute));
       client.admin().createKeyspace(name, pool, rule);
       printer().result("OK", Map.of("created", name));
     }

@@ -330,4 +330,18 @@ final class LayoutCommandsTest {
       return false;
     }
   }
+
+  @Test
+  void onlyTheKeyspaceOfLocksIsRoutedByTagByDefault() throws Exception {
+    try (LocalNodes unused = start(1, Map.of())) {
+      succeed("keyspace create locks");
+      succeed("keyspace create carts");
+      assertThat(succeed("keyspace list"))
+          .containsPattern("locks.*tag")
+          .containsPattern("carts.*whole");
+      succeed("keyspace drop locks");
+      succeed("keyspace create locks --route whole");
+      assertThat(succeed("keyspace list")).containsPattern("locks.*whole");
+    }
+  }
 }
