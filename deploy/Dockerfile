@@ -1,15 +1,18 @@
 # Builds the image of a Quoin node from the distribution archive:
 #   mvn package -DskipTests && docker build -f deploy/Dockerfile -t quoin tools/kv-dist
 #   docker run -p 127.0.0.1:7400:7400 -v quoin:/data quoin
-FROM eclipse-temurin:21-jre
 
+# A separate stage keeps the packed archives out of the image's layers.
+FROM scratch AS archives
 # To include the RocksDB engine, set ARCHIVES to "target/quoin-*.tar.gz", which matches all archives.
 # To include only the AWS SDK, set it to "target/quoin-[0-9a]*.tar.gz".
 ARG ARCHIVES=target/quoin-[0-9]*.tar.gz
-COPY ${ARCHIVES} /tmp/
-RUN mkdir /opt/quoin \
- && for archive in /tmp/quoin-*.tar.gz; do tar -xzf "$archive" -C /opt/quoin --strip-components=1; done \
- && rm /tmp/quoin-*.tar.gz \
+COPY ${ARCHIVES} /
+
+FROM eclipse-temurin:25-jre
+RUN --mount=type=bind,from=archives,target=/archives \
+    mkdir /opt/quoin \
+ && for archive in /archives/quoin-*.tar.gz; do tar -xzf "$archive" -C /opt/quoin --strip-components=1 || exit; done \
  && ln -s /opt/quoin/bin/kv /usr/local/bin/kv \
  && groupadd --gid 7400 quoin \
  && useradd --uid 7400 --gid 7400 --home-dir /data --no-create-home quoin \

@@ -5,7 +5,8 @@ name: quoin
 x-node: &node
   build:
     context: ../tools/kv-dist
-    dockerfile: ../deploy/Dockerfile
+    # Relative to the context.
+    dockerfile: ../../deploy/Dockerfile
   command: [server, --config, /etc/quoin/quoin.conf]
   restart: unless-stopped
   # Must be longer than the node's shutdown timeout, quoin.shutdown.patience.

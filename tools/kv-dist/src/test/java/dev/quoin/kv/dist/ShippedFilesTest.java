@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.kv.dist.Distribution.Answer;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.config.NodeConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Passes shipped files to the programs that read them, which {@code .ci/install} installs. */
 @Tag("campaign")
@@ -48,6 +52,32 @@ class ShippedFilesTest {
         .isEqualTo(SILENT);
   }
 
+  @Test
+  void composeResolvesTheDockerfileAndTheContextOfTheArchives() throws Exception {
+    Path file = Manifests.DEPLOY.resolve("compose.yaml").toAbsolutePath();
+    Answer resolved = kv.run(Path.of("docker-compose"), "", "--file", file, "config");
+    JsonNode build = Manifests.yaml(resolved.out()).get(0).at("/services/n1/build");
+    Path context = Path.of(build.get("context").asString());
+    assertThat(context.resolve(build.get("dockerfile").asString()))
+        .hasSameBinaryContentAs(Manifests.DEPLOY.resolve("Dockerfile"));
+    assertThat(context.resolve("target/quoin-" + Distribution.VERSION + ".tar.gz")).isRegularFile();
+  }
+
+  @Test
+  void imageUsesAJdkThatCiTests() throws Exception {
+    String workflow = Files.readString(Manifests.DEPLOY.resolveSibling(".github/workflows/ci.yml"));
+    String dockerfile = Files.readString(Manifests.DEPLOY.resolve("Dockerfile"));
+    assertThat(Manifests.yaml(workflow).get(0).at("/jobs/test/strategy/matrix/jdk").values())
+        .anyMatch(jdk -> dockerfile.contains("FROM eclipse-temurin:" + jdk + "-jre"));
+  }
+
+  @Test
+  void systemdUnitDoesNotRestartANodeWithAnInvalidConfiguration() throws Exception {
+    Path config = Files.writeString(directory.resolve("invalid.conf"), "quoin.store.speed = 11");
+    assertThat(Files.readAllLines(kv.home().resolve("share/systemd/quoin.service")))
+        .contains("RestartPreventExitStatus=" + kv.run("server", "--config", config).code());
+  }
+
   /** The base image is not pulled, so the host's shell only checks the syntax of each RUN. */
   @Test
   void buildahBuildsTheDockerfileOnAnEmptyBaseImage(@TempDir Path work) throws Exception {
@@ -56,14 +86,16 @@ class ShippedFilesTest {
     Files.writeString(
         work.resolve("Dockerfile"),
         Files.readString(Manifests.DEPLOY.resolve("Dockerfile"))
-            .replaceFirst("(?m)^FROM .*", "$0\nSHELL [\"/bin/sh\", \"-n\", \"-c\"]"));
+            .replaceFirst(
+                "(?m)^FROM eclipse-temurin.*",
+                "FROM scratch\nSHELL [\"/bin/sh\", \"-n\", \"-c\"]"));
     String script =
         """
         cd "$1"
         echo '{"default": [{"type": "insecureAcceptAnything"}]}' >policy.json
         store="--root=images --runroot=state --storage-driver=vfs"
         host=$(for path in /bin /lib*; do echo "--volume=$path:$path:ro"; done)
-        buildah $store build --from=scratch --pull-never --signature-policy=policy.json \\
+        buildah $store build --pull-never --signature-policy=policy.json \\
           --isolation=chroot $host --format=docker --tag=quoin --file="$1/Dockerfile" "$2" >&2
         buildah $store inspect --type=image \\
           --format='{{.Docker.Config.Entrypoint}} {{.Docker.Config.Cmd}}' quoin
@@ -95,5 +127,37 @@ class ShippedFilesTest {
     Path functions = kv.home().resolve("share/zsh/site-functions");
     assertThat(kv.run(Path.of("zsh"), "", "-fc", script, "zsh", functions).out())
         .contains("<keyspace>", "<keyspace create>", "<get --endpoints>");
+  }
+
+  @Test
+  void nodeJsSampleOfTheManualAlsoScansAnEmptyRange() throws Exception {
+    Path root = Manifests.DEPLOY.toAbsolutePath().getParent();
+    Path work = kv.home().getParent();
+    Answer installed =
+        kv.run(
+            Path.of("npm"),
+            "",
+            "install",
+            "--prefix=.",
+            "--no-audit",
+            "--ignore-scripts",
+            "@grpc/grpc-js",
+            "@grpc/proto-loader");
+    assertThat(installed.code()).as("%s", installed.err()).isZero();
+    Files.createSymbolicLink(
+        work.resolve("proto"), root.resolve("kv-transport-grpc/src/main/proto"));
+    String page = Files.readString(root.resolve("docs/reference/grpc.md"));
+    String settings =
+        "quoin { store.data = \"%s\", listeners.main { transport = grpc, endpoint = \"127.0.0.1:0\" } }"
+            .formatted(work.resolve("store"));
+    try (Node node = Node.start(NodeConfig.parse(settings, "test", Map.of()))) {
+      String sample =
+          page.replaceFirst("(?s).*?```js\n(.*?)```.*", "$1")
+              .replace("localhost:7401", node.endpoints().get("main").toString());
+      assertThat(kv.run(Path.of("node"), sample).out()).endsWith("user:1 Alice\n");
+      Answer empty = kv.run(Path.of("node"), sample.replace("'user:'", "'nobody:'"));
+      assertThat(empty.code()).as("%s", empty.err()).isZero();
+      assertThat(empty.out()).startsWith("Alice\n").doesNotContain("user:1");
+    }
   }
 }
