@@ -172,7 +172,7 @@ final class Repository {
     if (newest.isPresent() && !newest.get().layout().store().equals(store)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "%s holds the backups of store %s, not of this store (%s); use a separate location for each store"
+          "%s holds the backups of store %s, not of this store (%s); use a separate location for each store, including a cluster that was created from one"
               .formatted(target, newest.get().layout().store(), store));
     }
     return newest;
