@@ -22,6 +22,22 @@ updates:
       # Version 3 is the last that runs on Maven 3.8.
       - dependency-name: io.github.ascopes:protobuf-maven-plugin
         update-types: [version-update:semver-major]
+      # Newer releases do not run on Maven 3.8.
+      - dependency-name: org.codehaus.mojo:license-maven-plugin
+      # The workarounds in docs/internals/microraft.md depend on the internals of this release.
+      - dependency-name: io.microraft:*
+  - package-ecosystem: docker
+    directory: /deploy
+    schedule:
+      interval: monthly
+    ignore:
+      # The image stays on a JDK that ci.yml tests.
+      - dependency-name: eclipse-temurin
+        update-types: [version-update:semver-major]
+  - package-ecosystem: docker-compose
+    directory: /deploy
+    schedule:
+      interval: monthly
   - package-ecosystem: github-actions
     directory: /
     schedule:

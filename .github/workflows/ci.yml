@@ -25,6 +25,11 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.jdk }}
           cache: maven
+      # The full-disk tests mount a small file system in a user namespace, and are skipped if they cannot.
+      - name: Allow user namespaces
+        run: |
+          sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+          unshare --map-root-user --mount mount -t tmpfs tmpfs /mnt
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v6

@@ -46,6 +46,66 @@ jobs:
             target/campaigns
             **/target/*-reports
 
+  archive:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn -B package -DskipTests -pl :kv-dist -am
+      - uses: actions/upload-artifact@v6
+        with:
+          name: archive
+          path: tools/kv-dist/target/quoin-[0-9]*.tar.gz
+          if-no-files-found: error
+          retention-days: 3
+
+  platforms:
+    name: archive on ${{ matrix.runner }}, JDK ${{ matrix.jdk }}
+    needs: archive
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 15
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [windows-2025, macos-15, ubuntu-24.04-arm]
+        jdk: [17, 25]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          sparse-checkout: .ci
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.jdk }}
+      - uses: actions/download-artifact@v6
+        with:
+          name: archive
+      - run: .ci/smoke quoin-*.tar.gz
+        shell: bash
+
+  # The runner has Docker, kind, kubectl and Helm.
+  containers:
+    name: ${{ matrix.script }}
+    needs: archive
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    strategy:
+      fail-fast: false
+      matrix:
+        script: [smoke-compose, smoke-chart]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v6
+        with:
+          name: archive
+          path: tools/kv-dist/target
+      - run: .ci/${{ matrix.script }}
+
   advisories:
     name: advisories of ${{ matrix.module }}
     runs-on: ubuntu-24.04
