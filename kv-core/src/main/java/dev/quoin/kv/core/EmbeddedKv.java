@@ -50,7 +50,11 @@ public final class EmbeddedKv implements Kv {
   private final EmbeddedStore store;
   private final Transactions transactions;
 
-  private EmbeddedKv(EmbeddedStore store) {
+  /** The directory that was passed to {@code open}, or null if an engine was. */
+  final @Nullable Path directory;
+
+  private EmbeddedKv(EmbeddedStore store, @Nullable Path directory) {
+    this.directory = directory;
     this.store = store;
     this.transactions =
         new Transactions(
@@ -81,7 +85,7 @@ public final class EmbeddedKv implements Kv {
         InstalledEngines.load()
             .choose(options.platform().files(), directory)
             .open(directory, options.platform(), StorageListener.logging(), Map.of());
-    return open(engine, options);
+    return open(engine, options, directory);
   }
 
   /** Opens a store with the default options. The store takes ownership of the engine. */
@@ -96,9 +100,14 @@ public final class EmbeddedKv implements Kv {
    *     FORMAT_TOO_NEW, DAMAGED or IO_ERROR if the data cannot be read
    */
   public static EmbeddedKv open(StorageEngine engine, EmbeddedOptions options) {
+    return open(engine, options, null);
+  }
+
+  private static EmbeddedKv open(
+      StorageEngine engine, EmbeddedOptions options, @Nullable Path directory) {
     boolean opened = false;
     try {
-      EmbeddedKv kv = new EmbeddedKv(new EmbeddedStore(engine, options));
+      EmbeddedKv kv = new EmbeddedKv(new EmbeddedStore(engine, options), directory);
       opened = true;
       return kv;
     } finally {
@@ -213,7 +222,8 @@ public final class EmbeddedKv implements Kv {
   }
 
   /**
-   * Waits up to {@link EmbeddedOptions#timeout()} for the asynchronous calls, and closes the store.
+   * Waits up to {@link EmbeddedOptions#timeout()} for the asynchronous calls, stops the node that
+   * serves the store if there is one, and closes the store.
    */
   @Override
   public void close() {

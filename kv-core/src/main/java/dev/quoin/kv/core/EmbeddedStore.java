@@ -38,6 +38,7 @@ final class EmbeddedStore {
   final WriteFeed feed;
   final HeldSnapshots snapshots;
   final AcceptedCalls accepted;
+  final NodeLink served = new NodeLink();
   private final BoundedExecutor executor;
   private final long maxAsyncCalls;
   private final AtomicLong asyncCalls = new AtomicLong();
@@ -114,6 +115,7 @@ final class EmbeddedStore {
 
   void close() {
     accepted.close(options.timeout());
+    served.close();
 
     evictions.close();
     expiries.close();

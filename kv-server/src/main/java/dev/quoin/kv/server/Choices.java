@@ -2,12 +2,15 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.NodeLink;
 import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.ExtraSettings;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.NodeSettings;
+import dev.quoin.kv.server.config.ServedConfig;
 import dev.quoin.kv.server.config.StoreConfig;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
@@ -60,6 +63,7 @@ final class Choices {
         ExtraSettings.of(settings),
         code.platform(),
         code.heap,
+        code.served,
         new Once<>(
             () -> code.engines.named(ENGINE, config.store().engine(), StorageEngineFactory::name)),
         it -> code.transports.named(settingOf(it), it.transport(), ServerTransportFactory::name),
@@ -87,7 +91,8 @@ final class Choices {
   }
 
   private NodeConfig config() {
-    NodeConfig config = settings.config(code.heap.heapBytes());
+    NodeConfig config =
+        code.served == null ? settings.config(code.heap.heapBytes()) : serving(code.served);
     ClusterConfig cluster = config.cluster();
     if (cluster == null) {
       checkStandalone();
@@ -103,6 +108,20 @@ final class Choices {
         config.shutdownTimeout(),
         config.security(),
         config.backup());
+  }
+
+  private NodeConfig serving(EmbeddedKv store) {
+    Layer.Chosen<?> engine = code.engines.chosen();
+    if (engine != null) {
+      throw Layer.bothChoose(engine.source(), NodeBuilder.SOURCE + "store", "engine");
+    }
+    // The node computes the deadline of a request, and the store compares it with its own clock.
+    if (!code.platform().clock().equals(NodeLink.options(store).platform().clock())) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "the node and the store that it serves have different clocks; set the platform only in EmbeddedOptions");
+    }
+    return ServedConfig.of(settings, store, code.heap);
   }
 
   private void checkStandalone() {

@@ -1,6 +1,7 @@
 package dev.quoin.kv.server;
 
 import dev.quoin.kv.consensus.cluster.ClusterListener;
+import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.server.config.ExtraSettings;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
@@ -16,6 +17,7 @@ import dev.quoin.kv.spi.transport.ServerTransportFactory;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of a node with its choices applied, and the factories that it names. Each is
@@ -23,12 +25,14 @@ import java.util.function.Supplier;
  * needs no log, and a check can report every problem.
  *
  * @param heap the part of the heap from which the node derives its limits
+ * @param served the application's store, or null if the node opens its own
  */
 record Components(
     NodeConfig config,
     ExtraSettings extra,
     Platform platform,
     HeapShare heap,
+    @Nullable EmbeddedKv served,
     Supplier<StorageEngineFactory> engine,
     Function<ListenerConfig, ServerTransportFactory> transports,
     Supplier<PhysicalLogFactory> log,
@@ -44,13 +48,14 @@ record Components(
         extra,
         platform.withTracer(platform.tracer().with("quoin.node", config.name())),
         heap,
+        served,
         () -> engines.track(engine.get()),
         transports,
         log,
         peers,
         consensus,
         dispatchListeners,
-        telemetry.before(storageListener),
+        served == null ? telemetry.before(storageListener) : storageListener,
         telemetry.before(clusterListener));
   }
 }

@@ -218,7 +218,8 @@ public final class Node implements AutoCloseable {
   /**
    * Stops the node gracefully: rejects new connections and requests, waits for in-flight requests,
    * and closes the store, which makes all writes durable and releases the directory. Requests still
-   * in flight after about {@code timeout} fail. Idempotent; a second call waits for the first.
+   * in flight after about {@code timeout} fail. Idempotent; a second call waits for the first. A
+   * store that was passed to {@link NodeBuilder#store} stays open.
    *
    * @return whether all in-flight requests completed and the storage device has not failed
    * @throws KvException if closing the store fails for a reason other than a device failure

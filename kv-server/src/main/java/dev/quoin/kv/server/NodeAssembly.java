@@ -5,6 +5,8 @@ import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.cluster.LayoutOptions;
 import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.NodeLink;
 import dev.quoin.kv.server.access.AccessControl;
 import dev.quoin.kv.server.access.CatalogGuard;
 import dev.quoin.kv.server.backup.NodeBackups;
@@ -18,6 +20,7 @@ import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.ServedAddress;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Listener;
@@ -27,8 +30,12 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * Builds every node, real or simulated, from its storage outwards. It is public only for the
@@ -96,6 +103,9 @@ public final class NodeAssembly {
   /** The endpoint of the first listener of each transport, by transport name. */
   private final Map<String, Endpoint> clientEndpoints = new ConcurrentHashMap<>();
 
+  /** The node, or empty if it has failed to start. */
+  private final CompletableFuture<Optional<Node>> started = new CompletableFuture<>();
+
   private NodeAssembly(Components supplied, Tuning tuning, Closers closers) {
     this.config = supplied.config();
     this.tuning = tuning;
@@ -125,7 +135,12 @@ public final class NodeAssembly {
     // Invalid settings of a transport should fail before the store is created.
     List<ListenerTransport> transports = createTransports();
     parts.extra().logging().warnIfSet();
-    NodeLog log = tuning.isObserved() ? NodeLog.begin(config, platform) : null;
+    EmbeddedKv served = parts.served();
+    if (served != null) {
+      attachTo(served);
+    }
+    boolean isReadOnly = served != null && NodeLink.engine(served).isReadOnly();
+    NodeLog log = tuning.isObserved() ? NodeLog.begin(config, platform, served != null) : null;
     NodeBackend backend = openBackend();
     scheduleBackups(backend);
     Compactions compactions = new Compactions(engines, platform.scheduler());
@@ -138,7 +153,7 @@ public final class NodeAssembly {
         config.security().enabled()
             ? startAccessControl(traced, requests, backend)
             : startAnonymousAccess(traced, backend);
-    if (config.cluster() == null) {
+    if (config.cluster() == null && !isReadOnly) {
       boolean getsAdministrator =
           config.security().enabled() && !config.security().password().isEmpty();
       StoredUsers.mark(
@@ -150,6 +165,9 @@ public final class NodeAssembly {
     Probe probe = new Probe(backend, telemetry, parts.heap(), access);
     Map<String, Listener> listeners = listen(transports, handler, probe);
     backend.advertise(clientEndpoints);
+    if (served != null) {
+      announce(isReadOnly);
+    }
     SecurityWarnings.warn(config);
 
     Node node =
@@ -161,7 +179,31 @@ public final class NodeAssembly {
     }
     var unused =
         backend.failure().thenRun(() -> platform.scheduler().execute(node::closeAfterFailure));
+    started.complete(Optional.of(node));
     return node;
+  }
+
+  /** If the application closes its store during the start, that call waits for the outcome. */
+  private void attachTo(EmbeddedKv store) {
+    closers.add(() -> started.complete(Optional.empty()));
+    closers.add(NodeLink.attach(store, () -> started.join().ifPresent(Node::close))::detach);
+    engines.add(NodeLink.engine(store));
+  }
+
+  /** Logs where the application's store is served, and records that for the IN_USE error. */
+  private void announce(boolean isReadOnly) {
+    String address =
+        config.listeners().stream()
+            .map(ListenerConfig::transport)
+            .distinct()
+            .map(transport -> clientEndpoints.get(transport) + " (" + transport + ")")
+            .collect(Collectors.joining(", "));
+    System.getLogger(NodeLog.class.getName())
+        .log(System.Logger.Level.INFO, "node " + config.name() + " serves the store at " + address);
+    if (!isReadOnly) {
+      ServedAddress.write(platform.files(), config.store().data(), address);
+      closers.add(() -> ServedAddress.remove(platform.files(), config.store().data()));
+    }
   }
 
   private List<ListenerTransport> createTransports() {
@@ -189,15 +231,17 @@ public final class NodeAssembly {
     if (backup == null) {
       return;
     }
-    NodeStorage storage =
-        new NodeStorage(
-            platform,
-            (directory, logPlatform) -> supplied.log().get().open(directory, logPlatform),
-            supplied.engine().get(),
-            config.store().settings());
+    // Only trial restores need the engine's factory, which an application's engine may not have.
+    Supplier<NodeStorage> storage =
+        () ->
+            new NodeStorage(
+                platform,
+                (directory, logPlatform) -> supplied.log().get().open(directory, logPlatform),
+                supplied.engine().get(),
+                config.store().settings());
     NodeBackups backups =
         new NodeBackups(
-            backup, config.store().data(), backend.export(), backend.cluster(), storage);
+            backup, config.store().data(), backend.export(), backend.cluster(), platform, storage);
     closers.add(backups::close);
     facts.add(backups::facts);
     telemetry.watch(backups);

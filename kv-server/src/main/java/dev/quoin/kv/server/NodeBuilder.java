@@ -4,6 +4,8 @@ import com.google.inject.Module;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.NodeLink;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.server.dispatch.DispatchListener;
@@ -66,6 +68,9 @@ public final class NodeBuilder {
   /** Whether that comes from bound settings. A bound NodeConfig may come from this very node. */
   boolean bindsSettings;
 
+  /** The application's store, or null if the node opens its own. */
+  @Nullable EmbeddedKv served;
+
   HeapShare heap = HeapShare.WHOLE;
 
   private final List<StorageListener> storageListeners = new ArrayList<>();
@@ -85,6 +90,20 @@ public final class NodeBuilder {
   /** Returns whether {@link #settings} was called. */
   public boolean hasSettings() {
     return settings != null;
+  }
+
+  /**
+   * Serves a store that the application has open, instead of opening one. The application keeps
+   * using the store directly, and still owns it: closing the node leaves the store open, and
+   * closing the store stops the node first. Authentication applies only to the node's clients.
+   *
+   * <p>The node runs on the store's platform, and warns of settings in {@code quoin.store} that it
+   * cannot apply. {@link #start} fails with {@code IN_USE} if another node serves the store, and
+   * with {@code INVALID_ARGUMENT} if an engine is chosen or a cluster is configured.
+   */
+  public NodeBuilder store(EmbeddedKv kv) {
+    served = Objects.requireNonNull(kv, "store");
+    return this;
   }
 
   /** Chooses the storage engine, and its directory if the factory has a default. */
@@ -268,13 +287,20 @@ public final class NodeBuilder {
           ErrorCode.INVALID_ARGUMENT,
           "the bound NodeSettings enable security, but this node ignores them and would be open; set quoin.security.enabled to true or false in the builder of the node or member");
     }
+    if (served != null && !storageListeners.stream().allMatch(StorageListener.NONE::equals)) {
+      warn(
+          List.of(
+              "ignoring the node's storage listeners, because the application has opened the store; pass them to its engine"));
+    }
     NodeSettings values =
         settings == null ? NodeSettings.parse("", "the defaults", Map.of()) : settings;
     return new Choices(values, this).resolve();
   }
 
   Platform platform() {
-    return tracer == null ? platform : platform.withTracer(tracer);
+    Platform base =
+        served == null ? platform : Wiring.platform(platform, NodeLink.options(served).platform());
+    return tracer == null ? base : base.withTracer(tracer);
   }
 
   StorageListener storageListener() {

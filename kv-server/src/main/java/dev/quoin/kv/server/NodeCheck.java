@@ -56,8 +56,10 @@ public final class NodeCheck {
   }
 
   private List<KvException> run() {
-    check(() -> parts.engine().get().checkSettings(config.store().settings()));
-    check(this::checkDirectory);
+    if (parts.served() == null) {
+      check(() -> parts.engine().get().checkSettings(config.store().settings()));
+      check(this::checkDirectory);
+    }
     config.listeners().forEach(listener -> check(() -> ListenerTransport.of(listener, parts)));
     for (ListenerConfig listener : config.listeners()) {
       TlsFiles tls = listener.tls();

@@ -43,17 +43,17 @@ final class NodeLog implements AutoCloseable {
   private long unreadyNanos;
   private boolean isDiskLow;
 
-  private NodeLog(NodeConfig config, Platform platform) {
+  private NodeLog(NodeConfig config, Platform platform, boolean isStoreOpen) {
     this.config = config;
     this.platform = platform;
-    this.hasCrashed = wasLeftOpen(platform.files(), config.store().data());
+    this.hasCrashed = !isStoreOpen && wasLeftOpen(platform.files(), config.store().data());
     this.unreadyNanos = platform.clock().nanos();
     this.loggedNanos = unreadyNanos - REASON_INTERVAL.toNanos();
   }
 
   /** Logs the start of a node that has not opened its directory yet. */
-  static NodeLog begin(NodeConfig config, Platform platform) {
-    NodeLog log = new NodeLog(config, platform);
+  static NodeLog begin(NodeConfig config, Platform platform, boolean isStoreOpen) {
+    NodeLog log = new NodeLog(config, platform, isStoreOpen);
     log.log(
         Level.INFO,
         "is starting: Quoin %s, Java %s (%s), heap %s MiB, %s CPUs, engine %s, directory %s, %s"

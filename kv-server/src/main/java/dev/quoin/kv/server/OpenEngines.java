@@ -27,6 +27,10 @@ final class OpenEngines {
   /** Weak references, because this class is not notified when an engine is closed. */
   private final Queue<WeakReference<StorageEngine>> engines = new ConcurrentLinkedQueue<>();
 
+  void add(StorageEngine engine) {
+    engines.add(new WeakReference<>(engine));
+  }
+
   /** Returns a factory whose engines are tracked. */
   StorageEngineFactory track(StorageEngineFactory factory) {
     return new StorageEngineFactory() {
@@ -42,7 +46,7 @@ final class OpenEngines {
           StorageListener listener,
           Map<String, String> settings) {
         StorageEngine engine = factory.open(directory, platform, listener, settings);
-        engines.add(new WeakReference<>(engine));
+        add(engine);
         return engine;
       }
 

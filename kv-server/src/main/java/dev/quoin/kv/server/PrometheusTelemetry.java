@@ -52,7 +52,6 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
   private final PrometheusMeterRegistry registry;
   private final RequestHistograms histograms = new RequestHistograms();
   private final NodeMetrics requests;
-  private final StorageMetrics storage;
   private final OpenEngines engines;
   private final @Nullable ClusterMetrics replication;
   private final Closers closers = new Closers();
@@ -67,13 +66,12 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
     registry.config().meterFilter(MeterFilter.deny(id -> TIMED.contains(id.getName())));
     registry.getPrometheusRegistry().register(histograms);
     this.requests = new NodeMetrics(registry);
-    this.storage = new StorageMetrics(registry);
     this.replication = config.cluster() == null ? null : new ClusterMetrics(registry);
   }
 
   @Override
   public StorageListener before(StorageListener listener) {
-    return StorageListener.both(storage, listener);
+    return StorageListener.both(new StorageMetrics(registry), listener);
   }
 
   @Override
@@ -110,7 +108,7 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
             .add("sessions", "Client sessions", source -> backend.sessions())
             .add("snapshots", "Open snapshots of clients", source -> backend.snapshots());
     node.whenStopped(nodeGauges::remove);
-    node.whenStopped(storage.watch(node.name(), engines)::remove);
+    node.whenStopped(StorageMetrics.watch(registry, node.name(), engines)::remove);
     KeyspaceMetrics keyspaces = new KeyspaceMetrics(registry, node.name());
     beforeScrape.add(() -> keyspaces.set(backend.evictions()));
     Cluster cluster = backend.cluster();

@@ -6,6 +6,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
+import dev.quoin.kv.core.NodeLink;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.StoreExport;
 import dev.quoin.kv.core.StoreKeyspaces;
@@ -33,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The backend of a standalone node: an embedded store. */
+/** The backend of a standalone node: an embedded store, its own or the application's. */
 final class StandaloneBackend implements NodeBackend {
   private final EmbeddedKv store;
   private final StoreService service;
@@ -53,12 +54,20 @@ final class StandaloneBackend implements NodeBackend {
   static StandaloneBackend open(
       NodeConfig config, Components parts, SessionListener sessions, Closers closers) {
     DeviceFailureListener device = new DeviceFailureListener();
-    EmbeddedKv store = store(config.store(), parts, device);
-    closers.add(store::close);
+    EmbeddedKv store = parts.served();
+    if (store == null) {
+      store = store(config.store(), parts, device);
+      closers.add(store::close);
+    } else if (NodeLink.directory(store).isEmpty()) {
+      DataDirectories.create(parts.platform().files(), config.store().data());
+    }
     closers.add(new DirectoryMonitor(config.store().data(), parts.platform(), device)::close);
     StoreService service = StoreService.open(store, config.sessions(), sessions);
     closers.add(service::close);
-    service.limitKeyspaces(config.store().keyspaceLimit());
+    // On an application's store, the limit would also reject the application's own writes.
+    if (parts.served() == null) {
+      service.limitKeyspaces(config.store().keyspaceLimit());
+    }
     return new StandaloneBackend(store, service, device, parts.platform());
   }
 

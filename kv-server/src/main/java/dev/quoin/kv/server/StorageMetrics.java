@@ -56,7 +56,8 @@ final class StorageMetrics implements StorageListener {
   }
 
   /** Registers gauges of the engines' statistics. The caller must remove them. */
-  Gauges<CachedValue<EngineStatistics>> watch(String node, OpenEngines engines) {
+  static Gauges<CachedValue<EngineStatistics>> watch(
+      MeterRegistry registry, String node, OpenEngines engines) {
     return new Gauges<>(registry, PREFIX, node, new CachedValue<>(engines::statistics))
         .add(
             "entries", "Estimated number of entries in all replicas", of(EngineStatistics::entries))

@@ -42,7 +42,10 @@ final class StoredUsers {
   static boolean exist(Components parts) {
     FileStore files = parts.platform().files();
     StoreConfig store = parts.config().store();
-    if (files.exists(store.data().resolve(NodeAssembly.ACCOUNTS_FILE))) {
+    EmbeddedKv served = parts.served();
+    if (served != null) {
+      return served.keyspaces().contains(Identity.ACCOUNTS);
+    } else if (files.exists(store.data().resolve(NodeAssembly.ACCOUNTS_FILE))) {
       return true;
     } else if (parts.config().cluster() != null) {
       return ClusterNode.savedCatalog(files, store.data())

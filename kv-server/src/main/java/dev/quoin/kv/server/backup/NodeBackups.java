@@ -13,12 +13,14 @@ import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +41,8 @@ public final class NodeBackups implements AutoCloseable {
       Path data,
       Export source,
       @Nullable Cluster cluster,
-      NodeStorage storage) {
+      Platform platform,
+      Supplier<NodeStorage> trialStorage) {
     this.cluster = cluster;
     // The path is stable per node, so that a trial cleans up after one that was killed.
     Path scratch =
@@ -55,13 +58,16 @@ public final class NodeBackups implements AutoCloseable {
     this.scheduled =
         ScheduledBackups.start(
             source,
-            Backups.open(config.target().apply(storage.platform()), storage.platform()),
+            Backups.open(config.target().apply(platform), platform),
             config.schedule(),
             () -> isResponsible(cluster) && isUpgraded(cluster),
-            nextTrial == null
-                ? null
-                : new ScheduledBackups.Trial(
-                    nextTrial, restore -> trialRestore(restore, data, scratch, storage)));
+            nextTrial == null ? null : trial(nextTrial, data, scratch, trialStorage.get()));
+  }
+
+  private ScheduledBackups.Trial trial(
+      UnaryOperator<Instant> next, Path data, Path scratch, NodeStorage storage) {
+    return new ScheduledBackups.Trial(
+        next, restore -> trialRestore(restore, data, scratch, storage));
   }
 
   private static boolean isResponsible(@Nullable Cluster cluster) {

@@ -149,7 +149,7 @@ public record NodeConfig(
   /** Rejects the settings for which this record has no component, because they would be lost. */
   private static NodeConfig of(Layers layers, Map<String, String> environment) {
     Settings settings = layers.withEnvironment(environment);
-    NodeConfig config = read(settings, environment, HeapShare.WHOLE);
+    NodeConfig config = read(settings, environment, HeapShare.WHOLE, null);
     Settings cluster = settings.block("cluster");
     if (!cluster.text(NodeSettings.CONSENSUS).equals(ConsensusFactory.DEFAULT_NAME)) {
       throw cluster.unexpected(
@@ -172,14 +172,20 @@ public record NodeConfig(
     return config;
   }
 
-  static NodeConfig read(Settings settings, Map<String, String> environment, HeapShare heap) {
+  /** {@code served} describes a store that is already open, and replaces {@code quoin.store}. */
+  static NodeConfig read(
+      Settings settings,
+      Map<String, String> environment,
+      HeapShare heap,
+      @Nullable StoreConfig served) {
     Settings node = settings.block("node");
     String name = node.name("name");
     String zone = node.text("zone").isEmpty() ? "" : node.identifier("zone");
     ClusterConfig cluster = ClusterConfig.read(name, zone, settings.block("cluster"));
     String clusterId = clusterId(node, cluster != null);
     node.rejectUnknown();
-    StoreConfig store = StoreConfig.read(settings.block("store"), cluster != null);
+    StoreConfig configured = StoreConfig.read(settings.block("store"), cluster != null);
+    StoreConfig store = served == null ? configured : served;
     SessionOptions sessions = sessions(settings.block("sessions"));
     List<ListenerConfig> listeners = listeners(settings.block("listeners"), clusterId);
     DispatchOptions dispatch =

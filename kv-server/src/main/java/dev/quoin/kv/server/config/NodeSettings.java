@@ -9,7 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +34,13 @@ public final class NodeSettings {
     }
   }
 
+  /** Derives the values that depend on the heap, and on the store if that is already open. */
+  private interface Reader {
+    NodeConfig apply(HeapShare heap, @Nullable StoreConfig served);
+  }
+
   private final NodeConfig config;
-  private final Function<HeapShare, NodeConfig> sized;
+  private final Reader sized;
   private final String consensus;
   private final ExtraSettings extra;
   private final Set<String> set = new HashSet<>();
@@ -44,17 +48,16 @@ public final class NodeSettings {
   private final List<String> unused = new ArrayList<>();
 
   private NodeSettings(
-      Function<HeapShare, NodeConfig> sized,
-      String consensus,
-      ExtraSettings extra,
-      Predicate<Replaceable> isSet) {
+      Reader sized, String consensus, ExtraSettings extra, Predicate<Replaceable> isSet) {
     this.extra = extra;
     this.sized = sized;
-    this.config = sized.apply(HeapShare.WHOLE);
+    this.config = sized.apply(HeapShare.WHOLE, null);
     this.consensus = consensus;
     List<Replaceable> all = new ArrayList<>();
     all.add(new Replaceable(config.store().engine(), "store", "engine"));
     all.add(new Replaceable(config.store().data(), "store", "data"));
+    all.add(new Replaceable(config.store().durability(), "store", "durability"));
+    all.add(new Replaceable(config.store().valueLimitBytes(), "store", "value-limit"));
     config
         .listeners()
         .forEach(
@@ -101,7 +104,7 @@ public final class NodeSettings {
    */
   public static NodeSettings of(NodeConfig config) {
     return new NodeSettings(
-        heap -> config,
+        (heap, served) -> config,
         ConsensusFactory.DEFAULT_NAME,
         ExtraSettings.DEFAULTS,
         it -> !it.path.equals(List.of("cluster", CONSENSUS)) && !DefaultValues.contains(it.value));
@@ -112,7 +115,7 @@ public final class NodeSettings {
     Settings settings = layers.withEnvironment(environment);
     NodeSettings read =
         new NodeSettings(
-            heap -> NodeConfig.read(settings.unread(), environment, heap),
+            (heap, served) -> NodeConfig.read(settings.unread(), environment, heap, served),
             settings.unread().block("cluster").text(CONSENSUS),
             ExtraSettings.read(settings.unread(), file, environment),
             it -> settings.isSet(ConfigUtil.joinPath(it.path)));
@@ -132,7 +135,11 @@ public final class NodeSettings {
    */
   public NodeConfig config(long memoryBytes) {
     HeapShare heap = new HeapShare(memoryBytes);
-    return heap.equals(HeapShare.WHOLE) ? config : sized.apply(heap);
+    return heap.equals(HeapShare.WHOLE) ? config : sized.apply(heap, null);
+  }
+
+  NodeConfig serving(StoreConfig store, HeapShare heap) {
+    return sized.apply(heap, store);
   }
 
   ExtraSettings extra() {
@@ -153,7 +160,8 @@ public final class NodeSettings {
 
   /**
    * Returns whether the user has set a value that code can also choose: the engine, the directory,
-   * a transport or the consensus. Also answers for {@code quoin.security.enabled}.
+   * the durability, the value limit, a transport or the consensus. Also answers for {@code
+   * quoin.security.enabled}.
    *
    * @param path the setting's name, such as {@code quoin.store.engine}
    */

@@ -37,6 +37,9 @@ public final class EngineDirectory implements AutoCloseable {
 
   static final String INITIALIZING = "QUOIN.making";
 
+  /** What a cluster node passes in place of an engine's name. */
+  private static final String CLUSTER_NODE = "cluster";
+
   private static final Pattern MARK_PATTERN =
       Pattern.compile("(engine: ([^\n]+)\nformat: (\\d{1,9})\n)crc32c: ([0-9a-f]{8})\n");
 
@@ -60,7 +63,7 @@ public final class EngineDirectory implements AutoCloseable {
    *     marker, {@code NO_SPACE} or {@code IO_ERROR}; the outcome is always {@code NOT_APPLIED}
    */
   public static EngineDirectory open(FileStore files, Path path, String engine, int format) {
-    return open(files, path, false, () -> checkMark(files, path, engine, format));
+    return open(files, path, engine, false, () -> checkMark(files, path, engine, format));
   }
 
   /** Inspects the marker of a locked directory. */
@@ -69,7 +72,7 @@ public final class EngineDirectory implements AutoCloseable {
   }
 
   private static EngineDirectory open(
-      FileStore files, Path path, boolean readOnly, MarkCheck check) {
+      FileStore files, Path path, String engine, boolean readOnly, MarkCheck check) {
     try {
       if (!readOnly) {
         files.createDirectories(path);
@@ -79,6 +82,10 @@ public final class EngineDirectory implements AutoCloseable {
       boolean opened = false;
       try {
         boolean fresh = !check.holdsStore();
+        if (!readOnly) {
+          // An application that was killed while it served the store has left its address behind.
+          ServedAddress.remove(files, path);
+        }
         opened = true;
         return new EngineDirectory(path, fresh, lock);
       } finally {
@@ -87,8 +94,9 @@ public final class EngineDirectory implements AutoCloseable {
         }
       }
     } catch (FileInUseException e) {
+      String advice = engine.equals(CLUSTER_NODE) ? "" : "; " + ServedAddress.advice(files, path);
       throw KvException.notApplied(
-          ErrorCode.IN_USE, "directory " + path + " is in use: " + e.getMessage(), e);
+          ErrorCode.IN_USE, "directory " + path + " is in use: " + e.getMessage() + advice, e);
     } catch (FileAlreadyExistsException | NotDirectoryException e) {
       throw KvException.notApplied(
           ErrorCode.IO_ERROR, e.getFile() + " is a file (expected: a directory)", e);
@@ -115,7 +123,7 @@ public final class EngineDirectory implements AutoCloseable {
           ErrorCode.NOT_FOUND,
           "there is no store in " + path + ", and a read-only open cannot create one");
     }
-    return open(files, path, true, () -> checkMark(files, path, engine, format));
+    return open(files, path, engine, true, () -> checkMark(files, path, engine, format));
   }
 
   /**
@@ -138,7 +146,7 @@ public final class EngineDirectory implements AutoCloseable {
       }
       findings.accept(
           Damage.harmless(path.resolve(MARK) + (missing ? " is missing" : " is corrupt")));
-      return open(files, path, true, () -> true);
+      return open(files, path, factory.name(), true, () -> true);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.quoin.kv.spi.storage;
 import dev.quoin.kv.Bytes;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,11 @@ public abstract class ForwardingStorageEngine implements StorageEngine {
   @Override
   public String name() {
     return delegate.name();
+  }
+
+  @Override
+  public Optional<Path> dataDirectory() {
+    return delegate.dataDirectory();
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.quoin.kv.spi.storage;
 
 import dev.quoin.kv.Bytes;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -95,6 +96,14 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
    */
   default boolean isReadOnly() {
     return false;
+  }
+
+  /**
+   * Returns the directory that the engine has open, if it has one. A node that serves an embedded
+   * store records its address there. This may still answer after {@link #close}.
+   */
+  default Optional<Path> dataDirectory() {
+    return Optional.empty();
   }
 
   /** Returns a new, empty batch for this engine. The caller must close it. */

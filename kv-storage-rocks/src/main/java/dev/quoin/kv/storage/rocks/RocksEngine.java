@@ -21,6 +21,7 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -139,6 +140,11 @@ public final class RocksEngine implements StorageEngine {
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public Optional<Path> dataDirectory() {
+    return Optional.of(directory.path());
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.cluster.DamagedNodeException;
+import dev.quoin.kv.spi.runtime.FileInUseException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -232,7 +233,7 @@ public final class Failures {
   private static String advice(KvException failure) {
     String advice =
         switch (failure.code()) {
-          case IN_USE -> "stop that process, or choose another directory or port";
+          case IN_USE -> inUseAdvice(failure);
           case NO_SPACE -> "free some space and run the command again";
           case DAMAGED ->
               failure instanceof DamagedNodeException
@@ -261,6 +262,18 @@ public final class Failures {
             ? ""
             : "; the change may have been applied, so check before retrying";
     return (advice.isEmpty() ? "" : "; " + advice) + doubt;
+  }
+
+  /** A directory or a port needs advice. The error for a backup location includes its own. */
+  private static String inUseAdvice(KvException failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof FileInUseException) {
+        return "reach a node or a served store with --endpoints, or else stop that process or choose another directory";
+      }
+    }
+    return String.valueOf(failure.getMessage()).contains("cannot listen")
+        ? "stop the process that has the port, or choose another port"
+        : "";
   }
 
   /**

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -105,6 +106,11 @@ public final class ReferenceEngine implements StorageEngine {
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public Optional<Path> dataDirectory() {
+    return Optional.of(directory.path());
   }
 
   @Override
