@@ -74,6 +74,7 @@ final class ExtraProperties extends AbstractBindHandler {
       Stream.concat(NAMES.stream(), JCACHE.stream())
           .forEach(each -> context.getBinder().bind(each, Bindable.of(String.class), this));
       context.getBinder().bind(MemberProperties.PREFIX, Bindable.of(MemberProperties.class), this);
+      context.getBinder().bind(ServeProperties.PREFIX, Bindable.of(ServeProperties.class), this);
     }
     return super.onStart(name, target, context);
   }

@@ -40,19 +40,7 @@ record MemberProperties(
   /** Rejects an unresolved placeholder, which Spring Boot would keep as a password or a path. */
   static void checkPlaceholders(Environment environment) {
     var sources = ConfigurationPropertySources.get(environment);
-    // One by one, because the binder would name only the map.
-    new Binder(sources)
-        .bind(PREFIX + ".settings", Bindable.mapOf(String.class, String.class))
-        .ifBound(
-            settings ->
-                settings.forEach(
-                    (path, value) -> {
-                      try {
-                        environment.resolveRequiredPlaceholders(value);
-                      } catch (IllegalArgumentException e) {
-                        throw unresolved(PREFIX + ".settings." + path);
-                      }
-                    }));
+    checkSettings(environment, PREFIX);
     try {
       new Binder(
               sources,
@@ -64,6 +52,23 @@ record MemberProperties(
     } catch (BindException e) {
       throw unresolved(e.getName().toString());
     }
+  }
+
+  /** Like {@link #checkPlaceholders}, for the settings of a node below a prefix. */
+  static void checkSettings(Environment environment, String prefix) {
+    // One by one, because the binder would name only the map.
+    new Binder(ConfigurationPropertySources.get(environment))
+        .bind(prefix + ".settings", Bindable.mapOf(String.class, String.class))
+        .ifBound(
+            settings ->
+                settings.forEach(
+                    (path, value) -> {
+                      try {
+                        environment.resolveRequiredPlaceholders(value);
+                      } catch (IllegalArgumentException e) {
+                        throw unresolved(prefix + ".settings." + path);
+                      }
+                    }));
   }
 
   /** Has no cause, because Spring's exception quotes the value, which may be a secret. */

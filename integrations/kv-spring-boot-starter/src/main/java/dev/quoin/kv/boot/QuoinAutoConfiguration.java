@@ -74,6 +74,7 @@ public final class QuoinAutoConfiguration {
       return new StoreFactory(
               properties,
               member,
+              ServeProperties.of(context.getEnvironment()),
               ExtraProperties.opener(properties, context.getEnvironment()),
               observer.getIfAvailable(() -> StoreObserver.NONE),
               QuoinBreakers.option(context),

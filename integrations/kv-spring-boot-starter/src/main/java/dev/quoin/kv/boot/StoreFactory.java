@@ -7,6 +7,7 @@ import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.opener.SharedStore;
 import dev.quoin.kv.opener.StoreOpener;
+import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.tls.Tls;
 import java.nio.file.InvalidPathException;
@@ -25,12 +26,14 @@ import org.springframework.util.ClassUtils;
 record StoreFactory(
     QuoinProperties properties,
     MemberProperties member,
+    ServeProperties serve,
     StoreOpener opener,
     StoreObserver observer,
     Consumer<KvClientBuilder> breakers,
     @Nullable SslBundles bundles,
     @Nullable ClassLoader loader) {
   private static final String MEMBER_CLASS = "dev.quoin.kv.member.KvMember";
+  private static final String NODE_CLASS = "dev.quoin.kv.server.Node";
 
   /** A store, the action that ends this context's use of it, and its member if it has one. */
   record Opened(Kv kv, Runnable release, @Nullable Membership membership) implements AutoCloseable {
@@ -60,19 +63,39 @@ record StoreFactory(
   }
 
   private Opened embed(String data) {
+    if (serve.enabled() && !ClassUtils.isPresent(NODE_CLASS, loader)) {
+      throw new StartupException(
+          "quoin.serve.enabled is true, but kv-server is not on the class path.",
+          "Add the dependency dev.quoin:kv-server, or remove the property.",
+          null);
+    }
     try {
       SharedStore shared =
           SharedStore.open(opener, Path.of(data), properties.engineSettings(), loader);
       observer.opened(shared.store().engine());
-      return new Opened(shared.store().kv(), shared::close, null);
+      return serve.enabled()
+          ? served(shared, data)
+          : new Opened(shared.store().kv(), shared::close, null);
     } catch (KvException | InvalidPathException e) {
       throw new StartupException(
           "Cannot open the embedded store in %s: %s".formatted(data, e.getMessage()),
           e instanceof KvException known && known.code() == ErrorCode.IN_USE
-              ? "Stop the other instance, or give each process its own quoin.data. Instances that share data need a node and quoin.endpoints."
+              ? "Stop the other instance, or give each process its own quoin.data. Instances that share data need quoin.endpoints, and either a node or quoin.serve.enabled=true in the instance that has the store."
               : "Check quoin.data, quoin.engine and quoin.engine-settings.",
           e);
     }
+  }
+
+  private Opened served(SharedStore shared, String data) {
+    Closers closers = new Closers();
+    closers.add(shared::close);
+    try {
+      closers.add(ServingNode.serve(shared.store().kv(), data, serve));
+    } catch (RuntimeException | Error e) {
+      closers.closeAfter(e);
+      throw e;
+    }
+    return new Opened(shared.store().kv(), closers::close, null);
   }
 
   private Opened join() {

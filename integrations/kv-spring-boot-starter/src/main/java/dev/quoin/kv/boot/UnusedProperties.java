@@ -30,6 +30,7 @@ final class UnusedProperties implements SmartInitializingSingleton {
   @Override
   public void afterSingletonsInstantiated() {
     checkStore();
+    checkServing();
     checkCaches();
     checkBean("sessionRepository", "quoin.session.keyspace");
     checkBean("lockRegistry", "quoin.lock.lease");
@@ -43,13 +44,26 @@ final class UnusedProperties implements SmartInitializingSingleton {
             "the application defines its own Kv bean; they apply only if that bean reads them",
             Stream.of(STORE, StoreOpener.SETTINGS, CONNECTION).flatMap(Collection::stream));
       }
-    } else if (isSet("quoin.data")
-        && beans.getBeanNamesForType(QuoinConnectionDetails.class).length == 0) {
+    } else if (isEmbedded()) {
       warn(
           "quoin.data selects an embedded store",
           Stream.concat(StoreOpener.CLIENT_SETTINGS.stream(), CONNECTION.stream()));
     } else {
       warn("the store is not embedded", Stream.of("quoin.engine-settings"));
+    }
+  }
+
+  private boolean isEmbedded() {
+    return isSet("quoin.data")
+        && beans.getBeanNamesForType(QuoinConnectionDetails.class).length == 0;
+  }
+
+  private void checkServing() {
+    if (!isSet("quoin.serve.enabled")) {
+      warn("quoin.serve.enabled is not set", Stream.of("quoin.serve.settings"));
+    } else if (binder.bind("quoin.serve.enabled", Boolean.class).get()
+        && !(provides("quoinStore") && isEmbedded())) {
+      warn("it has not opened an embedded store", Stream.of(ServeProperties.PREFIX));
     }
   }
 
