@@ -56,6 +56,7 @@ final class ConsolePages {
           "dom.js",
           "entry.js",
           "keys.js",
+          "notation.js",
           "value.js",
           "views.css"
         }) {

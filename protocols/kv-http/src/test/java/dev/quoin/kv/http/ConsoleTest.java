@@ -5,6 +5,8 @@ import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.TupleCodec;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.tck.Awaits;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -158,6 +161,42 @@ final class ConsoleTest {
     browser.awaitText("#entries", "<img src=x onerror=alert(1)>");
     assertThat(browser.eval("document.querySelectorAll('main img').length").asInt()).isZero();
     assertThat(value("made%20at%20" + host)).startsWith("<img");
+  }
+
+  record Everything(String text, long number, boolean flag, Bytes bytes, UUID id) {}
+
+  @Test
+  void consoleShowsTupleKeysAsTextAndFiltersByThem() throws Exception {
+    Everything parts =
+        new Everything(
+            "<img src=x> \"é\"  \\\0",
+            Long.MIN_VALUE,
+            true,
+            Bytes.copyOf(new byte[] {0, -1}),
+            new UUID(1, -1));
+    String key =
+        PercentEncoding.encode(
+            Bytes.utf8("{shop}").concat(TupleCodec.of(Everything.class).encode(parts)));
+    String shown =
+        "{shop}(\"<img src=x> \\\"é\\\"  \\\\\\x00\", -9223372036854775808, true, 0x00ff, 00000000-0000-0001-ffff-ffffffffffff)";
+    for (String each :
+        List.of(key, "%7Bshop%7D%02orders%00%15%11", "00000000000000017", "(1)", "%15%00")) {
+      node.send("PUT", "/v1/keyspaces/tuples/entries/" + each, "value");
+    }
+    open("localhost", "#keys/tuples/" + key);
+    browser.awaitText("#entry h2", shown);
+    browser.awaitText("#entries", shown);
+    assertThat(browser.text("#entries"))
+        .contains("{shop}(\"orders\", 17)", "00000000000000017", "\\x281)", "\\x15\\x00");
+    assertThat(browser.eval("document.querySelectorAll('main img').length").asInt()).isZero();
+
+    browser.fill("[name=prefix]", "{shop}(\"orders\"");
+    Awaits.until("the filter to apply", () -> !browser.text("#entries").contains(shown));
+    assertThat(browser.text("#entries")).contains("{shop}(\"orders\", 17)");
+    browser.fill("[name=prefix]", shown);
+    browser.awaitText("#entries", shown);
+    assertThat(browser.text("#entries")).doesNotContain("orders");
+    node.change(new CatalogCommand.DropKeyspace("tuples"));
   }
 
   @Test

@@ -1,7 +1,8 @@
 import {get} from './api.js';
-import {fromJson, shown, toPath} from './bytes.js';
+import {fromJson, toPath} from './bytes.js';
 import {Chart} from './chart.js';
 import {byId, bytes, clock, count, el, duration, replace, table, latency} from './dom.js';
+import {shownKey} from './notation.js';
 
 /** The length to which the node truncates the key of a slow call. */
 const MAX_KEY_BYTES = 256;
@@ -194,6 +195,6 @@ function slowest(cluster) {
 /** Returns a link to the key, or plain text if the key may have been truncated. */
 function keyOf(keyspace, key) {
   return key.length === MAX_KEY_BYTES
-    ? `${shown(key)}…`
-    : el('a', {href: `#keys/${encodeURIComponent(keyspace)}/${toPath(key)}`, class: 'key'}, shown(key));
+    ? `${shownKey(key)}…`
+    : el('a', {href: `#keys/${encodeURIComponent(keyspace)}/${toPath(key)}`, class: 'key'}, shownKey(key));
 }

@@ -1,6 +1,7 @@
 import {callApi} from './api.js';
-import {fromText, shown, toPath} from './bytes.js';
+import {fromText, toPath} from './bytes.js';
 import {byId, bytes as size, el, duration} from './dom.js';
+import {shownKey} from './notation.js';
 import {ValueField} from './value.js';
 
 /** The largest value that the editor displays. */
@@ -35,7 +36,7 @@ class Editor {
     this.remove = el('button', {type: 'button', onclick: () => this.askToDelete()}, 'Delete');
     this.form = el('form', {onsubmit: (event) => this.submit(event)},
       el('a', {class: 'back', href: `#keys/${encodeURIComponent(keyspace)}`, onclick: close}, 'All keys'),
-      el('h2', {tabindex: -1}, key ? shown(key) : 'New entry'),
+      el('h2', {tabindex: -1}, key ? shownKey(key) : 'New entry'),
       key ? null : el('label', {}, 'Key ', this.name),
       this.facts, this.left, this.value.element,
       el('p', {class: 'row'},
@@ -195,7 +196,7 @@ class Editor {
 
   askToDelete() {
     const dialog = el('dialog', {onclose: () => dialog.remove()},
-      el('p', {}, `Delete ${shown(this.key)}? This cannot be undone.`),
+      el('p', {}, `Delete ${shownKey(this.key)}? This cannot be undone.`),
       el('p', {class: 'row'},
         el('button', {type: 'button', class: 'danger', onclick: () => {
           dialog.close();

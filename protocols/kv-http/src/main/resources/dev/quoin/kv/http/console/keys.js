@@ -1,7 +1,8 @@
 import {get} from './api.js';
-import {fromJson, fromPath, fromText, shown, toPath} from './bytes.js';
+import {fromJson, fromPath, shown, toPath} from './bytes.js';
 import {byId, bytes as size, el, markCurrent, table} from './dom.js';
 import {close, show} from './entry.js';
+import {prefixQuery, shownKey} from './notation.js';
 
 const PAGE = 50;
 const PREVIEW = 120;
@@ -44,7 +45,7 @@ export async function open(name, key) {
 }
 
 function first() {
-  pages = [`${path(keyspace)}?limit=${PAGE}&prefix=${toPath(fromText(prefix.value))}`];
+  pages = [`${path(keyspace)}?limit=${PAGE}&${prefixQuery(prefix.value)}`];
   return list();
 }
 
@@ -77,7 +78,7 @@ function row(entry) {
   const key = fromJson(entry.key);
   const value = fromJson(entry.value);
   return [
-    el('a', {href: link(keyspace, toPath(key)), class: 'key'}, shown(key) || '(empty)'),
+    el('a', {href: link(keyspace, toPath(key)), class: 'key'}, shownKey(key) || '(empty)'),
     el('span', {class: 'preview'}, shown(value).slice(0, PREVIEW)),
     size(value.length),
   ];

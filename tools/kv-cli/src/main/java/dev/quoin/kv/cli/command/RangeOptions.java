@@ -19,15 +19,18 @@ public final class RangeOptions {
   @Option(names = "--to", paramLabel = "KEY", description = "Stop at KEY (exclusive).")
   @Nullable Bytes to;
 
-  public KeyRange range() {
-    KeyRange byPrefix = prefix == null ? KeyRange.all() : KeyRange.prefix(prefix);
+  /** Returns the range, reading the keys in the notation that the command uses. */
+  public KeyRange range(KeyCommand command) {
+    Bytes lower = from == null ? null : command.parseKey(from);
+    Bytes upper = to == null ? null : command.parseKey(to);
+    KeyRange byPrefix = prefix == null ? KeyRange.all() : command.parsePrefix(prefix);
     Bytes first = byPrefix.from();
     Bytes end = byPrefix.to();
-    if (from != null && (first == null || from.compareTo(first) > 0)) {
-      first = from;
+    if (lower != null && (first == null || lower.compareTo(first) > 0)) {
+      first = lower;
     }
-    if (to != null && (end == null || to.compareTo(end) < 0)) {
-      end = to;
+    if (upper != null && (end == null || upper.compareTo(end) < 0)) {
+      end = upper;
     }
     return new KeyRange(first, end);
   }

@@ -21,8 +21,13 @@ public abstract class ResultPrinter {
   }
 
   public static ResultPrinter of(OutputFormat format, PrintStream out) throws IOException {
+    return of(format, out, false);
+  }
+
+  static ResultPrinter of(OutputFormat format, PrintStream out, boolean readableKeys)
+      throws IOException {
     return switch (format) {
-      case SIMPLE -> new Simple(out);
+      case SIMPLE -> new Simple(out, readableKeys);
       case JSON -> new Json(out);
       case TABLE -> new Table(out);
     };
@@ -48,8 +53,21 @@ public abstract class ResultPrinter {
   }
 
   private static final class Simple extends ResultPrinter {
-    Simple(PrintStream out) {
+    private final boolean readableKeys;
+
+    Simple(PrintStream out, boolean readableKeys) {
       super(out);
+      this.readableKeys = readableKeys;
+    }
+
+    /** A terminal cannot show the bytes of a tuple, so it gets the notation without the option. */
+    private void key(Bytes key) {
+      if (readableKeys
+          || (out instanceof EscapingPrintStream && KeyFormatter.asTuple(key) != null)) {
+        out.print(KeyFormatter.format(key));
+      } else {
+        raw(key);
+      }
     }
 
     @Override
@@ -60,7 +78,7 @@ public abstract class ResultPrinter {
 
     @Override
     public void entry(Entry entry, boolean keyOnly) {
-      raw(entry.key());
+      key(entry.key());
       if (!keyOnly) {
         out.write('\t');
         raw(entry.value());
@@ -71,7 +89,7 @@ public abstract class ResultPrinter {
     /** Prints only the key for a deletion. An empty value is distinguished by its tab. */
     @Override
     public void change(Change change) {
-      raw(change.key());
+      key(change.key());
       change
           .value()
           .ifPresent(
@@ -188,7 +206,7 @@ public abstract class ResultPrinter {
       if (rows++ == 0) {
         out.printf(ROW, "KEY", "VERSION", heading);
       }
-      out.printf(ROW, key, version, value);
+      out.printf(ROW, KeyFormatter.format(key), version, value);
     }
 
     @Override

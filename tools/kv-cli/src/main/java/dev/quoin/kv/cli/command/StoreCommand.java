@@ -1,8 +1,6 @@
 package dev.quoin.kv.cli.command;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.Kv;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -41,13 +39,7 @@ public abstract class StoreCommand extends KeyspaceOptionsCommand {
     return true;
   }
 
-  protected final int notFound(Bytes key) {
-    String where = keyspace.equals(Kv.DEFAULT_KEYSPACE) ? "" : " in keyspace " + keyspace;
-    terminal().err().println("kv: key " + key + " not found" + where);
-    return Failures.NOT_FOUND;
-  }
-
-  protected final ResultPrinter printer() throws IOException {
+  protected ResultPrinter printer() throws IOException {
     return ResultPrinter.of(format, terminal().out());
   }
 }

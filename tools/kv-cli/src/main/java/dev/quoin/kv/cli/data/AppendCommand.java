@@ -2,8 +2,8 @@ package dev.quoin.kv.cli.data;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.cli.command.KeyCommand;
 import dev.quoin.kv.cli.command.OpenStore;
-import dev.quoin.kv.cli.command.StoreCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import java.io.IOException;
 import java.util.Map;
@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "append", description = "Append to a value and print its new length in bytes.")
-public final class AppendCommand extends StoreCommand {
+public final class AppendCommand extends KeyCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "Key whose value is extended.")
   Bytes key = Bytes.EMPTY;
 
@@ -20,6 +20,11 @@ public final class AppendCommand extends StoreCommand {
 
   AppendCommand(Terminal terminal) {
     super(terminal);
+  }
+
+  @Override
+  protected void check() {
+    key = parseKey(key);
   }
 
   @Override

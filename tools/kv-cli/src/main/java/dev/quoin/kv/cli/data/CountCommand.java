@@ -4,9 +4,9 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
+import dev.quoin.kv.cli.command.KeyCommand;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.RangeOptions;
-import dev.quoin.kv.cli.command.StoreCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.spi.internal.range.PagedCount;
 import dev.quoin.kv.spi.message.Response;
@@ -16,8 +16,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "count", description = "Count keys by scanning them.")
-public final class CountCommand extends StoreCommand {
+public final class CountCommand extends KeyCommand {
   @Mixin RangeOptions keys = new RangeOptions();
+
+  private KeyRange range = KeyRange.all();
 
   CountCommand(Terminal terminal) {
     super(terminal);
@@ -25,8 +27,16 @@ public final class CountCommand extends StoreCommand {
   }
 
   @Override
+  protected void check() {
+    range = keys.range(this);
+  }
+
+  @Override
   protected int run(OpenStore opened, Keyspace keyspace) throws IOException {
-    long count = count(keyspace, keys.range());
+    long count = count(keyspace, range);
+    if (count == 0) {
+      explainNoMatch(keys);
+    }
     printer().result(Long.toString(count), Map.of("count", count));
     return 0;
   }

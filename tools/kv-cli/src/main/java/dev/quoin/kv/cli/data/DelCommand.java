@@ -4,8 +4,8 @@ import dev.quoin.kv.Acknowledgement;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.cli.command.KeyCommand;
 import dev.quoin.kv.cli.command.OpenStore;
-import dev.quoin.kv.cli.command.StoreCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import java.io.IOException;
 import java.util.Map;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "del", description = "Delete a key.")
-public final class DelCommand extends StoreCommand {
+public final class DelCommand extends KeyCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "Key to delete.")
   Bytes key = Bytes.EMPTY;
 
@@ -29,6 +29,11 @@ public final class DelCommand extends StoreCommand {
 
   DelCommand(Terminal terminal) {
     super(terminal);
+  }
+
+  @Override
+  protected void check() {
+    key = parseKey(key);
   }
 
   @Override

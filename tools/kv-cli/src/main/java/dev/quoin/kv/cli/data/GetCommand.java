@@ -5,8 +5,8 @@ import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.cli.command.KeyCommand;
 import dev.quoin.kv.cli.command.OpenStore;
-import dev.quoin.kv.cli.command.StoreCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import java.io.IOException;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "get", description = "Print the value of a key.")
-public final class GetCommand extends StoreCommand {
+public final class GetCommand extends KeyCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "Key to read.")
   Bytes key = Bytes.EMPTY;
 
@@ -32,6 +32,11 @@ public final class GetCommand extends StoreCommand {
   GetCommand(Terminal terminal) {
     super(terminal);
     store.useReadOnly();
+  }
+
+  @Override
+  protected void check() {
+    key = parseKey(key);
   }
 
   @Override

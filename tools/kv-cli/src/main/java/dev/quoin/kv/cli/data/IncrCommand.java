@@ -2,8 +2,8 @@ package dev.quoin.kv.cli.data;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.cli.command.KeyCommand;
 import dev.quoin.kv.cli.command.OpenStore;
-import dev.quoin.kv.cli.command.StoreCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import java.io.IOException;
 import java.util.Map;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
       "Increment an integer value and print the result.",
       "A missing key counts as 0."
     })
-public final class IncrCommand extends StoreCommand {
+public final class IncrCommand extends KeyCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "Key to increment.")
   Bytes key = Bytes.EMPTY;
 
@@ -30,6 +30,11 @@ public final class IncrCommand extends StoreCommand {
 
   IncrCommand(Terminal terminal) {
     super(terminal);
+  }
+
+  @Override
+  protected void check() {
+    key = parseKey(key);
   }
 
   @Override

@@ -6,8 +6,8 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.cli.command.KeyCommand;
 import dev.quoin.kv.cli.command.OpenStore;
-import dev.quoin.kv.cli.command.StoreCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "put", description = "Set the value of a key.")
-public final class PutCommand extends StoreCommand {
+public final class PutCommand extends KeyCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "Key to write.")
   Bytes key = Bytes.EMPTY;
 
@@ -58,6 +58,7 @@ public final class PutCommand extends StoreCommand {
 
   @Override
   protected void check() throws IOException {
+    key = parseKey(key);
     value = value == null ? piped() : value;
   }
 

@@ -1,12 +1,13 @@
 package dev.quoin.kv.cli.data;
 
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
+import dev.quoin.kv.cli.command.KeyCommand;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.RangeOptions;
 import dev.quoin.kv.cli.command.ResultPrinter;
-import dev.quoin.kv.cli.command.StoreCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "scan", description = "Print entries in key order.")
-public final class ScanCommand extends StoreCommand {
+public final class ScanCommand extends KeyCommand {
   @Mixin RangeOptions keys = new RangeOptions();
 
   @Option(names = "--limit", paramLabel = "N", description = "Print at most N entries.")
@@ -27,6 +28,8 @@ public final class ScanCommand extends StoreCommand {
   @Option(names = "--keys-only", description = "Print keys without their values.")
   boolean keysOnly;
 
+  private KeyRange range = KeyRange.all();
+
   ScanCommand(Terminal terminal) {
     super(terminal);
     store.useReadOnly();
@@ -34,6 +37,7 @@ public final class ScanCommand extends StoreCommand {
 
   @Override
   protected void check() {
+    range = keys.range(this);
     if (limit < 0) {
       throw new UsageException("--limit: " + limit + " (expected: >= 0)");
     }
@@ -41,7 +45,7 @@ public final class ScanCommand extends StoreCommand {
 
   @Override
   protected int run(OpenStore opened, Keyspace keyspace) throws IOException {
-    Scan scan = Scan.range(keys.range()).limit(limit);
+    Scan scan = Scan.range(range).limit(limit);
     scan = reverse ? scan.reversed() : scan;
     scan = keysOnly ? scan.keysOnly() : scan;
     ResultPrinter printer = printer();
@@ -52,6 +56,9 @@ public final class ScanCommand extends StoreCommand {
       if (++printed % 1024 == 0 && terminal().isOutputBroken()) {
         return 0;
       }
+    }
+    if (printed == 0 && limit > 0) {
+      explainNoMatch(keys);
     }
     printer.end();
     return 0;

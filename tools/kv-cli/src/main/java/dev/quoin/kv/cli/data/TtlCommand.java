@@ -3,8 +3,8 @@ package dev.quoin.kv.cli.data;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.cli.command.KeyCommand;
 import dev.quoin.kv.cli.command.OpenStore;
-import dev.quoin.kv.cli.command.StoreCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
       "Show or change the time to live of a key.",
       "Without TIME, prints the remaining seconds, or 'never' if the key does not expire."
     })
-public final class TtlCommand extends StoreCommand {
+public final class TtlCommand extends KeyCommand {
   private static final long MILLIS = 1000;
 
   @Parameters(index = "0", paramLabel = "KEY", description = "Key to inspect or change.")
@@ -41,6 +41,7 @@ public final class TtlCommand extends StoreCommand {
 
   @Override
   protected void check() {
+    key = parseKey(key);
     if (expiry == null) {
       store.useReadOnly();
     }

@@ -6,9 +6,9 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
+import dev.quoin.kv.cli.command.KeyCommand;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.ResultPrinter;
-import dev.quoin.kv.cli.command.StoreCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     name = "watch",
     description = "Stream changes to keys until interrupted.",
     modelTransformer = WatchCommand.NodesOnly.class)
-public final class WatchCommand extends StoreCommand {
+public final class WatchCommand extends KeyCommand {
   @Option(
       names = "--prefix",
       paramLabel = "PREFIX",
@@ -61,12 +61,15 @@ public final class WatchCommand extends StoreCommand {
     }
   }
 
+  private KeyRange range = KeyRange.all();
+
   WatchCommand(Terminal terminal) {
     super(terminal);
   }
 
   @Override
   protected void check() {
+    range = parsePrefix(prefix);
     if (limit < 0) {
       throw new UsageException("--limit: " + limit + " (expected: >= 0)");
     }
@@ -81,8 +84,7 @@ public final class WatchCommand extends StoreCommand {
   protected int run(OpenStore opened, Keyspace keyspace) throws IOException {
     WatchOptions options = WatchOptions.DEFAULT.from(token);
     ResultPrinter printer = printer();
-    try (Watch watch =
-        keyspace.watch(KeyRange.prefix(prefix), previous ? options.withPrevious() : options)) {
+    try (Watch watch = keyspace.watch(range, previous ? options.withPrevious() : options)) {
       Iterator<Change> changes = watch.iterator();
       for (long left = limit; left > 0 && !terminal().isOutputBroken(); left--) {
         printer.change(changes.next());

@@ -1,13 +1,14 @@
 package dev.quoin.kv.cli.records;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.command.KeyCommand;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.Progress;
 import dev.quoin.kv.cli.command.RangeOptions;
-import dev.quoin.kv.cli.command.StoreCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code kv dump FILE}: exports entries. A regular file is replaced atomically. */
 @Command(name = "dump", description = "Export entries to a file in key order.")
-public final class DumpCommand extends StoreCommand {
+public final class DumpCommand extends KeyCommand {
   private static final Path STANDARD_OUTPUT = Path.of("-");
   private static final Duration SNAPSHOT_LIFETIME = Duration.ofHours(1);
   private static final int SNAPSHOT_LOOKUPS = 32;
@@ -68,6 +69,8 @@ public final class DumpCommand extends StoreCommand {
 
   @Mixin RangeOptions keys = new RangeOptions();
 
+  private KeyRange range = KeyRange.all();
+
   DumpCommand(Terminal terminal) {
     super(terminal);
     store.useReadOnly();
@@ -75,6 +78,7 @@ public final class DumpCommand extends StoreCommand {
 
   @Override
   protected void check() throws IOException {
+    range = keys.range(this);
     if (Files.isDirectory(file)) {
       throw new UsageException(file + " is a directory, not a file");
     }
@@ -170,7 +174,7 @@ public final class DumpCommand extends StoreCommand {
     boolean hasExpiries = chosen == RecordFormat.JSON;
     if (!snapshot) {
       var expiries = hasExpiries ? expiries(opened, keyspace) : null;
-      return copy(new DumpReader(keyspace::scan, keys.range(), expiries), out, chosen, progress);
+      return copy(new DumpReader(keyspace::scan, range, expiries), out, chosen, progress);
     }
     String name = keyspace.name();
     Executor lookups =
@@ -188,7 +192,7 @@ public final class DumpCommand extends StoreCommand {
                     key -> CompletableFuture.supplyAsync(() -> view.expiry(name, key), lookups);
                 DumpReader dumped =
                     new DumpReader(
-                        scan -> view.scan(name, scan), keys.range(), hasExpiries ? expiries : null);
+                        scan -> view.scan(name, scan), range, hasExpiries ? expiries : null);
                 try {
                   return copy(dumped, out, chosen, progress);
                 } catch (IOException e) {

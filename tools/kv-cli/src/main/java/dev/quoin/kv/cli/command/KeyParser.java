@@ -1,0 +1,173 @@
+package dev.quoin.kv.cli.command;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
+import java.io.ByteArrayOutputStream;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads a key in the notation of {@link KeyFormatter}. Throws {@link UsageException} if it is
+ * malformed.
+ */
+final class KeyParser {
+  // The type codes of FoundationDB's tuples. That of an integer is ZERO plus or minus its length.
+  static final int BYTES = 0x01;
+  static final int STRING = 0x02;
+  static final int ZERO = 0x14;
+  static final int FALSE = 0x26;
+  static final int TRUE = 0x27;
+  static final int UUID_CODE = 0x30;
+
+  /** Follows a zero byte that is content, and not the end of a string. */
+  static final byte ESCAPE = (byte) 0xFF;
+
+  private static final Pattern COMPONENT =
+      Pattern.compile(
+          "(?s) *(?:\"(?<string>(?:[^\"\\\\]|\\\\.)*+)\""
+              + "|0x(?<bytes>(?:\\p{XDigit}{2})*+)"
+              + "|(?<uuid>\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})"
+              + "|(?<integer>-?\\d+)"
+              + "|(?<flag>true|false)) *(?:,(?!\\z)|\\z)");
+
+  private static final Pattern ESCAPED = Pattern.compile("\\\\(x\\p{XDigit}{2}|[\\\\\"])?");
+
+  private final Bytes argument;
+
+  /** The argument with one character per byte, because it need not be valid UTF-8. */
+  private final String text;
+
+  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+  private KeyParser(Bytes argument) {
+    this.argument = argument;
+    this.text = new String(argument.toByteArray(), ISO_8859_1);
+  }
+
+  static Bytes key(Bytes argument) {
+    return new KeyParser(argument).parse();
+  }
+
+  /** Returns the keys that start with the given text, or with the components of the given tuple. */
+  static KeyRange prefix(Bytes argument) {
+    KeyParser parser = new KeyParser(argument);
+    Bytes from = parser.parse();
+    // The bytes of ("a") are also a prefix of those of ("a\x00"), which continue with ESCAPE.
+    return parser.isTuple() && !from.isEmpty()
+        ? KeyRange.of(from, from.concat(Bytes.copyOf(new byte[] {ESCAPE})))
+        : KeyRange.prefix(from);
+  }
+
+  /** Returns whether an argument is valid in the notation, and stands for other bytes there. */
+  static boolean usesNotation(Bytes argument) {
+    try {
+      return !key(argument).equals(argument);
+    } catch (UsageException e) {
+      return false;
+    }
+  }
+
+  /** Returns the length of the leading tag with its braces, or 0 if there is none. */
+  static int tagLength(String key) {
+    return key.startsWith("{") ? key.indexOf('}') + 1 : 0;
+  }
+
+  /** Returns the number of bytes in an integer's magnitude. */
+  static int length(long value) {
+    return Long.BYTES - Long.numberOfLeadingZeros(value < 0 ? -value : value) / Byte.SIZE;
+  }
+
+  private boolean isTuple() {
+    return text.startsWith("(", tagLength(text));
+  }
+
+  private Bytes parse() {
+    if (!isTuple()) {
+      return Bytes.copyOf(unescape(text));
+    } else if (!text.endsWith(")")) {
+      throw malformed("a tuple must end with ')'; in text, write the '(' as \\x28");
+    }
+    int start = tagLength(text);
+    int end = text.length() - 1;
+    out.writeBytes(unescape(text.substring(0, start)));
+    Matcher component = COMPONENT.matcher(text);
+    for (int at = start + 1; at < end; at = component.end()) {
+      if (!component.region(at, end).lookingAt()) {
+        throw malformed(
+            "separate the components with commas, and write each as \"text\", an integer, true, false, a UUID or bytes such as 0x00ff");
+      }
+      write(component);
+    }
+    return Bytes.copyOf(out.toByteArray());
+  }
+
+  private void write(Matcher component) {
+    String string = component.group("string");
+    String bytes = component.group("bytes");
+    String uuid = component.group("uuid");
+    String integer = component.group("integer");
+    if (string != null) {
+      writeTerminated(STRING, unescape(string));
+    } else if (bytes != null) {
+      writeTerminated(BYTES, HexFormat.of().parseHex(bytes));
+    } else if (uuid != null) {
+      out.write(UUID_CODE);
+      out.writeBytes(HexFormat.of().parseHex(uuid.replace("-", "")));
+    } else if (integer != null) {
+      writeInteger(integer);
+    } else {
+      out.write("true".equals(component.group("flag")) ? TRUE : FALSE);
+    }
+  }
+
+  private void writeTerminated(int code, byte[] content) {
+    out.write(code);
+    for (byte each : content) {
+      out.write(each);
+      if (each == 0) {
+        out.write(ESCAPE);
+      }
+    }
+    out.write(0);
+  }
+
+  /** Writes a negative number as the one's complement of its magnitude. */
+  private void writeInteger(String digits) {
+    long value;
+    try {
+      value = Long.parseLong(digits);
+    } catch (NumberFormatException e) {
+      throw malformed(digits + " does not fit in 64 bits");
+    }
+    out.write(ZERO + Long.signum(value) * length(value));
+    long bits = value < 0 ? value - 1 : value;
+    for (int i = length(value) - 1; i >= 0; i--) {
+      out.write((int) (bits >>> (Byte.SIZE * i)));
+    }
+  }
+
+  private byte[] unescape(String escaped) {
+    return ESCAPED
+        .matcher(escaped)
+        .replaceAll(
+            match -> {
+              String code = match.group(1);
+              if (code == null) {
+                throw malformed("a backslash must start \\xHH, \\\\ or \\\"");
+              }
+              return Matcher.quoteReplacement(
+                  code.length() == 1
+                      ? code
+                      : Character.toString(HexFormat.fromHexDigits(code, 1, 3)));
+            })
+        .getBytes(ISO_8859_1);
+  }
+
+  private UsageException malformed(String problem) {
+    return new UsageException(
+        "cannot read the key " + LosslessText.of(argument.toByteArray()) + ": " + problem);
+  }
+}
