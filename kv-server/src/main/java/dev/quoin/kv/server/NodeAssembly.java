@@ -149,6 +149,13 @@ public final class NodeAssembly {
     Dispatcher dispatcher = startDispatcher(backend, requests);
 
     RequestHandler traced = TracedRequests.before(dispatcher, parts.platform().tracer());
+    if (config.cluster() == null && !isReadOnly) {
+      // Covers users that are created while the node runs, and a start that is refused below.
+      closers.add(
+          () ->
+              StoredUsers.mark(
+                  platform.files(), config.store().data(), backend.exists(Identity.ACCOUNTS)));
+    }
     RequestHandler access =
         config.security().enabled()
             ? startAccessControl(traced, requests, backend)

@@ -177,4 +177,17 @@ final class BackupCommandsTest {
     assertThat(NodeConfig.parse(text, "test", Map.of()).backup().nextTrial().apply(thursdayNoon))
         .isEqualTo(next);
   }
+
+  @Test
+  void refusedCopyIsAdvisedOnlyAboutItsBackupLocation() {
+    run(0, "put a 1 --data ~/original");
+    run(0, "backup create --data ~/original --to ~/shared");
+    run(0, "restore --from ~/shared --data ~/copy");
+    run(0, "put a 2 --data ~/original");
+    run(0, "backup create --data ~/original --to ~/shared");
+
+    assertThat(run(3, "backup create --data ~/copy --to ~/shared"))
+        .contains("its own location", "--take-over")
+        .doesNotContain("directory or port");
+  }
 }
