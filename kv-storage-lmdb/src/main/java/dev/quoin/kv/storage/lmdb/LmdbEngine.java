@@ -15,6 +15,7 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,11 @@ public final class LmdbEngine implements StorageEngine, NeighbourReader {
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public Optional<Path> dataDirectory() {
+    return Optional.of(store.directory());
   }
 
   @Override

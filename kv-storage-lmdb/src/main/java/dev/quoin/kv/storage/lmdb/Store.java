@@ -248,6 +248,10 @@ final class Store {
     }
   }
 
+  Path directory() {
+    return directory.path();
+  }
+
   private void checkTarget(Path target) {
     Path parent = target.toAbsolutePath().getParent();
     if (files.exists(target) || parent == null || !files.exists(parent)) {

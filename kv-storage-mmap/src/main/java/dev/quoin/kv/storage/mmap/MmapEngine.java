@@ -32,6 +32,7 @@ import dev.quoin.kv.storage.mmap.segment.Segment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -122,6 +123,11 @@ public final class MmapEngine implements StorageEngine {
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public Optional<Path> dataDirectory() {
+    return Optional.of(parts.directory().path());
   }
 
   @Override
