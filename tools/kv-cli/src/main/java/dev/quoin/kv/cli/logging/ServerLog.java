@@ -20,7 +20,7 @@ import java.util.logging.SimpleFormatter;
 public final class ServerLog implements AutoCloseable {
   private static final String FORMAT_PROPERTY = "java.util.logging.SimpleFormatter.format";
 
-  /** The format that the launcher sets for other commands, unless the user has chosen one. */
+  /** The format that {@code Main} sets for other commands, unless the user has chosen one. */
   private static final String LAUNCHER_FORMAT = "%1$tT %5$s%6$s%n";
 
   /** Its lines confirm Ctrl-C, so they appear even where only warnings usually do. */
