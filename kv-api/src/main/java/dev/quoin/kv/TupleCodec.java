@@ -30,18 +30,18 @@ import java.util.List;
  * components are not stored, so you may rename one or widen an integer. Any other change of the
  * record, or renaming an enum constant, makes stored keys unreadable or misread.
  *
- * @param <T> the record type
+ * @param <T> the record type, or the type of a single component
  */
 public final class TupleCodec<T> implements Codec<T> {
   /** Sorts after the type code of any further component, and before an escaped zero byte. */
   private static final Bytes END = Bytes.copyOf(new byte[] {(byte) 0xFF});
 
   private final Class<T> type;
-  private final TupleField.OfRecord fields;
+  private final TupleField fields;
 
-  private TupleCodec(Class<T> type) {
+  private TupleCodec(Class<T> type, TupleField fields) {
     this.type = type;
-    this.fields = TupleField.OfRecord.of(type, List.of());
+    this.fields = fields;
   }
 
   /**
@@ -51,7 +51,17 @@ public final class TupleCodec<T> implements Codec<T> {
    *     does not open its package to Quoin
    */
   public static <T extends Record> TupleCodec<T> of(Class<T> type) {
-    return new TupleCodec<>(type);
+    return new TupleCodec<>(type, TupleField.OfRecord.of(type, List.of()));
+  }
+
+  /**
+   * Returns a codec for any type that a component may have, such as {@code String.class}. A value
+   * gets the same bytes as in a record, so concatenating encoded components gives their tuple.
+   *
+   * @throws IllegalArgumentException for the same reasons as {@link #of}
+   */
+  public static <T> TupleCodec<T> ofComponent(Class<T> type) {
+    return new TupleCodec<>(type, TupleField.OfRecord.field("the value", type, List.of()));
   }
 
   /**
@@ -69,11 +79,12 @@ public final class TupleCodec<T> implements Codec<T> {
   }
 
   @Override
+  @SuppressWarnings("unchecked") // Class.cast would reject the wrapper of a primitive type.
   public T decode(Bytes bytes) {
     TupleReader in = new TupleReader(bytes);
     Object key = fields.read(in);
     in.end();
-    return type.cast(key);
+    return (T) key;
   }
 
   /**
@@ -110,7 +121,14 @@ public final class TupleCodec<T> implements Codec<T> {
 
   private Bytes encodeLeading(List<?> values) {
     TupleWriter out = new TupleWriter();
-    fields.writeLeading(values, out);
+    if (fields instanceof TupleField.OfRecord record) {
+      record.writeLeading(values, out);
+    } else if (values.size() == 1 && values.get(0) != null && fields.accepts(values.get(0))) {
+      fields.write(values.get(0), out);
+    } else if (!values.isEmpty()) {
+      throw new IllegalArgumentException(
+          "values: %s (expected: one value of type %s)".formatted(values, type.getSimpleName()));
+    }
     return out.finish();
   }
 

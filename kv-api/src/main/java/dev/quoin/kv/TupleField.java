@@ -143,7 +143,12 @@ interface TupleField {
     }
 
     private static TupleField field(RecordComponent component, List<Class<?>> path) {
-      Class<?> type = MethodType.methodType(component.getType()).wrap().returnType();
+      return field(name(component.getAccessor()), component.getType(), path);
+    }
+
+    /** Returns the field for a type. An error message refers to it as {@code name}. */
+    static TupleField field(String name, Class<?> declared, List<Class<?>> path) {
+      Class<?> type = MethodType.methodType(declared).wrap().returnType();
       TupleField builtIn = BUILT_IN.get(type);
       if (builtIn != null) {
         return builtIn;
@@ -154,7 +159,7 @@ interface TupleField {
       }
       throw new IllegalArgumentException(
           "%s has type %s, which a tuple key does not support; use an integer, boolean, String, Bytes, UUID, Instant, LocalDate, enum or record"
-              .formatted(name(component.getAccessor()), component.getType().getSimpleName()));
+              .formatted(name, declared.getSimpleName()));
     }
 
     private static <E> TupleField ofEnum(Class<E> type) {

@@ -30,12 +30,17 @@ final class TupleWriter {
 
   private void terminated(int code, Bytes value) {
     out.write(code);
-    for (int i = 0; i < value.length(); i++) {
-      out.write(value.byteAt(i));
-      if (value.byteAt(i) == 0) {
+    byte[] array = UnsafeBytes.array(value);
+    int from = UnsafeBytes.offset(value);
+    int end = from + value.length();
+    for (int i = from; i < end; i++) {
+      if (array[i] == 0) {
+        out.write(array, from, i + 1 - from);
         out.write(ESCAPE);
+        from = i + 1;
       }
     }
+    out.write(array, from, end - from);
     out.write(0);
   }
 

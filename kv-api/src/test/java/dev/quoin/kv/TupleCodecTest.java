@@ -3,6 +3,7 @@ package dev.quoin.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.apple.foundationdb.tuple.Tuple;
 import java.time.DayOfWeek;
@@ -102,6 +103,20 @@ final class TupleCodecTest {
         (shared > 6 ? a : b).time(),
         (shared > 7 ? a : b).date(),
         (shared > 8 ? a : b).id());
+  }
+
+  @Test
+  void componentsConcatenateToTheirRecord() {
+    TupleCodec<String> shops = TupleCodec.ofComponent(String.class);
+    TupleCodec<Long> numbers = TupleCodec.ofComponent(long.class);
+    TupleCodec<OrderId> ids = TupleCodec.ofComponent(OrderId.class);
+
+    assertThat(shops.encode("oslo").concat(numbers.encode(17L)))
+        .isEqualTo(ids.encode(new OrderId("oslo", 17)));
+    assertThat(numbers.decode(numbers.encode(-17L))).isEqualTo(-17);
+    assertThat(shops.prefix("oslo")).isEqualTo(ids.prefix("oslo"));
+    assertThatThrownBy(() -> shops.prefix(17)).hasMessageContaining("String");
+    assertThatThrownBy(() -> TupleCodec.ofComponent(Double.class)).hasMessageContaining("Double");
   }
 
   @Test
