@@ -64,6 +64,7 @@
     <module>integrations/kv-json</module>
     <module>integrations/kv-opentelemetry</module>
     <module>integrations/kv-near-cache</module>
+    <module>integrations/kv-records</module>
     <module>integrations/kv-opener</module>
     <module>integrations/kv-jcache</module>
     <module>integrations/kv-spring-boot-starter</module>
@@ -233,6 +234,11 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>kv-spi</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-records</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -46,6 +46,10 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>kv-records</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>kv-testkit</artifactId>
       <!-- Only the conformance kits need these. The archive would bundle them without listing them. -->
       <exclusions>

@@ -23,7 +23,7 @@ final class ModulePathTest {
   /** The jars on the module path. LMDB's native jar has no valid module name. */
   private static final Pattern ON_THE_PATH =
       Pattern.compile(
-          ".*/(kv-(api|spi|opentelemetry|http|json|core|backup|backup-s3|log|client|member|consensus|server|storage-[a-z]+|netty|resp|transport-netty)/target/.*"
+          ".*/(kv-(api|spi|opentelemetry|http|json|records|core|backup|backup-s3|log|client|member|consensus|server|storage-[a-z]+|netty|resp|transport-netty)/target/.*"
               + "|(jspecify|opentelemetry-(api|context|common)|slf4j-api|resilience4j-[a-z]+|netty-[a-z-]+|config|microraft|rocksdbjni"
               + "|lmdbjava|jnr-[a-z0-9]+|jffi|asm|jackson-[a-z0-9-]+|guice|jakarta.inject-api|guava|failureaccess|aopalliance|jose4j|cron-utils)-[0-9][^/]*\\.jar)");
 
@@ -38,6 +38,7 @@ final class ModulePathTest {
         requires dev.quoin.kv.json;
         requires dev.quoin.kv.member;
         requires dev.quoin.kv.opentelemetry;
+        requires dev.quoin.kv.records;
         requires dev.quoin.kv.server;
         requires dev.quoin.kv.storage.lmdb;
         requires dev.quoin.kv.storage.mmap;
@@ -52,9 +53,11 @@ final class ModulePathTest {
 
       import static dev.quoin.kv.Bytes.utf8;
 
+      import dev.quoin.kv.Codec;
       import dev.quoin.kv.Kv;
       import dev.quoin.kv.client.KvClient;
       import dev.quoin.kv.core.EmbeddedKv;
+      import dev.quoin.kv.records.RecordStore;
       import dev.quoin.kv.server.Node;
       import dev.quoin.kv.server.config.NodeConfig;
       import dev.quoin.kv.spi.storage.StorageEngine;
@@ -95,6 +98,7 @@ final class ModulePathTest {
         }
 
         private static void use(Kv kv) {
+          RecordStore.of(kv, "shop").queue("mails", Codec.utf8()).add("hello");
           kv.keyspace("users").put(utf8("a"), utf8("1"));
           System.out.println(kv.keyspace("users").get(utf8("a")).orElseThrow().value());
         }

@@ -26,6 +26,7 @@ final class Modules {
     module("kv-json", "dev.quoin.kv.json..", "kv-api");
     module("kv-opentelemetry", "dev.quoin.kv.opentelemetry..", "kv-spi");
     module("kv-near-cache", "dev.quoin.kv.nearcache", "kv-spi");
+    module("kv-records", "dev.quoin.kv.records", "kv-spi");
     module("kv-backup-s3", "dev.quoin.kv.backup.s3..", "kv-spi");
     module("kv-tck", "dev.quoin.kv.tck..", "kv-spi");
     module("kv-core", "dev.quoin.kv.core..", "kv-spi");
@@ -98,7 +99,7 @@ final class Modules {
         "kv-http",
         "kv-backup-s3",
         "kv-opentelemetry");
-    module("kv-bench", "dev.quoin.kv.bench..", "kv-cli", "kv-testkit");
+    module("kv-bench", "dev.quoin.kv.bench..", "kv-cli", "kv-records", "kv-testkit");
     module("kv-dist", "dev.quoin.kv.dist..", "kv-cli");
     module(
         "kv-examples",
@@ -113,6 +114,7 @@ final class Modules {
         "kv-transport-grpc",
         "kv-member",
         "kv-testkit",
+        "kv-records",
         "kv-json");
   }
 

@@ -85,6 +85,7 @@ final class Rules {
     "dev.quoin.kv.consensus..",
     "dev.quoin.kv.storage..",
     "dev.quoin.kv.backup.s3..",
+    "dev.quoin.kv.records",
     "dev.quoin.kv.client.."
   };
 

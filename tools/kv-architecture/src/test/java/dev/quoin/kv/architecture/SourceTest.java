@@ -40,6 +40,8 @@ final class SourceTest {
           Map.entry("kv-http", Set.of("kv-server", "kv-storage-mmap")),
           Map.entry("kv-member", Set.of("kv-transport-grpc")),
           Map.entry("kv-near-cache", Set.of("kv-transport-grpc", "kv-transport-netty")),
+          Map.entry(
+              "kv-records", Set.of("kv-storage-lmdb", "kv-storage-rocks", "kv-transport-netty")),
           Map.entry("kv-spring-boot-starter", Set.of("kv-jcache")),
           Map.entry(
               "kv-testkit",

@@ -45,6 +45,7 @@ final class TypeSurface {
           "dev.quoin.kv.jcache",
           "dev.quoin.kv.boot..",
           "dev.quoin.kv.nearcache",
+          "dev.quoin.kv.records",
           "dev.quoin.kv.opentelemetry",
           "dev.quoin.kv.core",
           "dev.quoin.kv.core.session",

@@ -69,6 +69,7 @@ final class JavaBlocksTest {
               "dev.quoin.kv.member",
               "dev.quoin.kv.nearcache",
               "dev.quoin.kv.opentelemetry",
+              "dev.quoin.kv.records",
               "dev.quoin.kv.server",
               "dev.quoin.kv.server.config",
               "dev.quoin.kv.spi.storage",
@@ -82,7 +83,8 @@ final class JavaBlocksTest {
               "io.opentelemetry.api",
               "java.nio.file",
               "java.time",
-              "java.util")
+              "java.util",
+              "java.util.concurrent")
           .map(name -> "import " + name + ".*;")
           .collect(Collectors.joining(" ", "import static dev.quoin.kv.Bytes.utf8; ", ""));
 

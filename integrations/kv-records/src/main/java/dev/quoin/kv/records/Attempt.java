@@ -1,0 +1,175 @@
+package dev.quoin.kv.records;
+
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The run of a handler for one claim. The handler, its time limit and the dispatcher can each
+ * decide the result, and the first one counts. So a handler that swallows its interrupt and returns
+ * does not complete a job that it has left undone. Thread-safe.
+ */
+final class Attempt {
+  private static final Logger LOG = System.getLogger(Workers.class.getName());
+
+  /** How many causes the text of an error includes. It also ends a cycle of causes. */
+  private static final int MAX_CAUSES = 4;
+
+  enum Result {
+    COMPLETED,
+    FAILED,
+    /** The job returns to the queue, and the attempt does not count. */
+    RELEASED
+  }
+
+  interface Work {
+    void run(Claim claim) throws Exception;
+  }
+
+  final Claim claim;
+
+  /** Completes when the handler has returned, or will never start. */
+  final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+
+  private final Storage storage;
+  private final WorkerOptions options;
+  private final Runnable onChange;
+  private final long claimedNanos;
+
+  // Guarded by this.
+  private @Nullable Thread thread;
+  private @Nullable Result result;
+  private @Nullable Throwable failure;
+  private boolean wasInterrupted;
+
+  Attempt(Claim claim, Storage storage, WorkerOptions options, Runnable onChange) {
+    this.claim = claim;
+    this.storage = storage;
+    this.options = options;
+    this.onChange = onChange;
+    this.claimedNanos = storage.nanos();
+  }
+
+  void run(Work work) {
+    synchronized (this) {
+      if (result != null) {
+        return;
+      }
+      thread = Thread.currentThread();
+    }
+    Scheduler.Cancellable timer = null;
+    Throwable thrown = null;
+    try {
+      Duration limit = options.timeLimit;
+      if (limit != null) {
+        timer =
+            storage
+                .platform()
+                .scheduler()
+                .schedule(
+                    () ->
+                        decide(
+                            Result.FAILED,
+                            new TimeoutException(
+                                "the handler exceeded its time limit of " + limit)),
+                    limit);
+      }
+      work.run(claim);
+      if (Thread.currentThread().isInterrupted()) {
+        thrown = new InterruptedException("the handler returned with its interrupt status set");
+      }
+    } catch (Throwable e) {
+      thrown = e;
+    }
+    finish(thrown);
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+
+  private void finish(@Nullable Throwable thrown) {
+    boolean isFirst;
+    synchronized (this) {
+      thread = null;
+      if (wasInterrupted) {
+        // The interrupt was meant for this job, not for the executor's next task.
+        var unused = Thread.interrupted();
+      }
+      isFirst = result == null;
+      if (isFirst) {
+        result = thrown == null ? Result.COMPLETED : Result.FAILED;
+        failure = thrown;
+      }
+    }
+    announce(isFirst ? thrown : null, true);
+  }
+
+  /** Sets the result unless there is one, and interrupts the handler or keeps it from starting. */
+  void decide(Result decided, @Nullable Throwable cause) {
+    boolean isUnstarted;
+    synchronized (this) {
+      if (result != null) {
+        return;
+      }
+      result = decided;
+      failure = cause;
+      isUnstarted = thread == null;
+      if (thread != null) {
+        wasInterrupted = true;
+        thread.interrupt();
+      }
+    }
+    announce(cause, isUnstarted);
+  }
+
+  private void announce(@Nullable Throwable cause, boolean hasEnded) {
+    try {
+      if (cause != null) {
+        LOG.log(
+            claim.attempt < options.maxAttempts ? Level.WARNING : Level.ERROR,
+            "A job failed: " + claim,
+            cause);
+      }
+    } finally {
+      if (hasEnded) {
+        ended.complete(null);
+      }
+      onChange.run();
+    }
+  }
+
+  /** Releases the job if its handler has not started within the given time. */
+  synchronized void releaseIfUnstarted(Duration time) {
+    if (thread == null && storage.nanos() - claimedNanos >= time.toNanos()) {
+      decide(Result.RELEASED, null);
+    }
+  }
+
+  synchronized @Nullable Result result() {
+    return result;
+  }
+
+  synchronized boolean isOnCurrentThread() {
+    return Thread.currentThread().equals(thread);
+  }
+
+  /** Returns the text of the failure and its causes. */
+  synchronized String error() {
+    StringJoiner text = new StringJoiner("; caused by ");
+    Throwable next = failure;
+    for (int i = 0; next != null && i <= MAX_CAUSES; i++) {
+      try {
+        text.add(next.toString());
+      } catch (RuntimeException brokenMessage) {
+        text.add(next.getClass().getName());
+      }
+      next = next.getCause();
+    }
+    return text.toString();
+  }
+}

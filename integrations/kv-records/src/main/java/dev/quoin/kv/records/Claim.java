@@ -1,0 +1,147 @@
+package dev.quoin.kv.records;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Transaction;
+import dev.quoin.kv.records.JobState.Status;
+import dev.quoin.kv.records.QueueLayout.Slot;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This process's right to run one job, and the writes that extend or end it. Each write is
+ * conditional on the claim's token, so it is harmless after the claim was lost, and may be repeated
+ * if it is in doubt.
+ *
+ * <p>Any thread may call {@link #complete}. The rest belongs to the {@link Dispatcher}.
+ */
+final class Claim {
+  final String id;
+  final int attempt;
+  final long token;
+  final @Nullable Bytes payload;
+  private final QueueLayout layout;
+  private final WorkerOptions options;
+
+  /** The stored state of the job for as long as this claim holds. It contains the token. */
+  private final Bytes state;
+
+  /** The job's entry in the schedule. After an extension in doubt, it is either of two. */
+  private volatile List<Bytes> slotKeys;
+
+  private volatile boolean mayBeComplete;
+  private boolean wasExtended;
+  private long extendAtNanos;
+
+  /** Adds the writes that claim a job to a draft. */
+  Claim(QueueLayout layout, WorkerOptions options, Draft draft, String id, int attempt) {
+    this.layout = layout;
+    this.options = options;
+    this.id = id;
+    this.attempt = attempt;
+    this.payload = draft.get(layout.payloadKey(id));
+    Slot slot = layout.schedule(draft, id, Status.RUNNING, attempt, options.claimTime);
+    this.token = slot.token();
+    this.state = requireNonNull(draft.get(layout.stateKey(id)));
+    this.slotKeys = List.of(layout.slotKey(slot));
+    this.extendAtNanos = nextExtension();
+  }
+
+  private long nextExtension() {
+    return layout.storage.nanos() + options.claimTime.toNanos() / 3;
+  }
+
+  long nanosUntilExtension() {
+    return extendAtNanos - layout.storage.nanos();
+  }
+
+  /** Returns whether the handler has called {@link #complete}, which explains a missing job. */
+  boolean mayBeComplete() {
+    return mayBeComplete;
+  }
+
+  void complete(Transaction tx) {
+    var unused =
+        layout.storage.write(
+            tx,
+            this::toString,
+            draft -> {
+              if (!isHeld(draft)) {
+                throw KvException.notApplied(
+                    ErrorCode.CONDITION_FAILED,
+                    this
+                        + ": the claim was lost, or the job is already complete; let this exception end the handler");
+              }
+              mayBeComplete = true;
+              end(draft, Attempt.Result.COMPLETED, "");
+              return true;
+            });
+  }
+
+  void prefetch(Draft draft) {
+    draft.prefetch(layout.stateKey(id));
+    if (slotKeys.size() > 1) {
+      slotKeys.forEach(draft::prefetch);
+    }
+  }
+
+  boolean isHeld(Draft draft) {
+    return state.equals(draft.get(layout.stateKey(id)));
+  }
+
+  /** Moves the end of the claim ahead, and returns what to do once the draft has committed. */
+  Runnable extend(Draft draft) {
+    List<Bytes> keys = new ArrayList<>(slotKeys);
+    if (keys.size() > 1) {
+      keys.removeIf(key -> draft.get(key) == null);
+    }
+    keys.forEach(draft::delete);
+    long nextNanos = nextExtension();
+    Bytes moved =
+        layout.slotKey(
+            new Slot(layout.storage.wallMillis() + options.claimTime.toMillis(), id, token));
+    draft.put(moved, Bytes.EMPTY);
+    keys.add(moved);
+    slotKeys = keys;
+    wasExtended = true;
+    return () -> {
+      slotKeys = List.of(moved);
+      extendAtNanos = nextNanos;
+    };
+  }
+
+  /** Ends a claim that is still held. */
+  void end(Draft draft, Attempt.Result result, String error) {
+    slotKeys.forEach(draft::delete);
+    if (result == Attempt.Result.COMPLETED) {
+      layout.deleteJob(draft, id);
+    } else if (result == Attempt.Result.RELEASED) {
+      layout.schedule(draft, id, Status.WAITING, attempt - 1, Duration.ZERO);
+    } else if (attempt >= options.maxAttempts) {
+      layout.makeDeadLetter(draft, id, attempt, error);
+    } else {
+      layout.schedule(
+          draft, id, Status.WAITING, attempt, options.delayAfter(attempt, layout.random()));
+    }
+  }
+
+  /**
+   * Cleans up after a claim that is no longer held. A transaction may have missed its last
+   * extension.
+   */
+  void discard(Draft draft) {
+    if (wasExtended) {
+      slotKeys.forEach(draft::delete);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "%s, attempt %s of %s".formatted(layout.describe(id), attempt, options.maxAttempts);
+  }
+}

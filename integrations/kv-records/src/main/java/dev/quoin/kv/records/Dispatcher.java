@@ -1,0 +1,285 @@
+package dev.quoin.kv.records;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.records.Attempt.Result;
+import dev.quoin.kv.records.QueueLayout.Slot;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The loop behind {@link Workers}. It makes all their requests, so that one {@link Round} serves
+ * many jobs, and the workers of a process never compete for one. Handlers run on other threads.
+ */
+final class Dispatcher {
+  private static final Logger LOG = System.getLogger(Workers.class.getName());
+
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+
+  /**
+   * How long a round waits for the handlers that it has started, so that quick ones share the next.
+   */
+  private static final Duration LINGER = Duration.ofMillis(1);
+
+  private final QueueLayout layout;
+  private final Storage storage;
+  private final int concurrency;
+  private final WorkerOptions options;
+  private final Attempt.Work work;
+  private final DueJobs due;
+  private final @Nullable ClassLoader applicationLoader =
+      Thread.currentThread().getContextClassLoader();
+  private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
+
+  /** The attempts that occupy a worker. A handler can outlive its claim, and the reverse. */
+  private final Queue<Attempt> running = new ConcurrentLinkedQueue<>();
+
+  /** The attempts whose claims this process may still hold, by token. Only the loop uses it. */
+  private final Map<Long, Attempt> held = new LinkedHashMap<>();
+
+  /** Replaced before the loop looks for work, so that it misses no later event. */
+  private volatile CompletableFuture<@Nullable Void> event = new CompletableFuture<>();
+
+  private final AtomicReference<@Nullable Long> closedAtNanos = new AtomicReference<>();
+  private final AtomicReference<@Nullable Throwable> rejection = new AtomicReference<>();
+  private boolean isFailing;
+  private boolean hasLoggedRejection;
+  private boolean wasLastRoundWritten = true;
+
+  Dispatcher(QueueLayout layout, int concurrency, WorkerOptions options, Attempt.Work work) {
+    this.layout = layout;
+    this.storage = layout.storage;
+    this.concurrency = concurrency;
+    this.options = options;
+    this.work = work;
+    this.due = new DueJobs(layout, this::wake);
+  }
+
+  private void wake() {
+    event.complete(null);
+  }
+
+  void close() {
+    closedAtNanos.compareAndSet(null, storage.nanos());
+    wake();
+    if (running.stream().noneMatch(Attempt::isOnCurrentThread)) {
+      try {
+        storage.platform().scheduler().await(stopped);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  void run() {
+    try (due) {
+      Throwable failure = null;
+      for (boolean continues = true; continues; ) {
+        try {
+          // Handling a failure can fail too, while a handler has exhausted the heap.
+          continues = failure == null ? turn() : recover(failure);
+          failure = null;
+        } catch (RuntimeException | Error e) {
+          failure = e;
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      stopped.complete(null);
+    }
+  }
+
+  /** Does the work that is due, or waits for some. Returns false when the workers have closed. */
+  private boolean turn() throws InterruptedException {
+    event = new CompletableFuture<>();
+    boolean isClosing = closedAtNanos.get() != null;
+    boolean isOverdue = releaseOverdue(isClosing);
+    running.removeIf(attempt -> attempt.ended.isDone());
+    if (isClosing && held.isEmpty() && (running.isEmpty() || isOverdue)) {
+      return false;
+    }
+    Throwable rejected = rejection.getAndSet(null);
+    if (!wasLastRoundWritten || rejected != null) {
+      // New claims can keep colliding, and a full store accepts only deletes. Neither must block
+      // the rest.
+      exchange(toSettle(attempt -> attempt.result() == Result.COMPLETED), List.of());
+      exchange(toSettle(attempt -> true), List.of());
+      wasLastRoundWritten = true;
+      wake();
+    }
+    if (rejected != null) {
+      LOG.log(
+          hasLoggedRejection ? Level.DEBUG : Level.WARNING,
+          "The executor rejected a job of " + layout + ", which returns to the queue.",
+          rejected);
+      hasLoggedRejection = true;
+      pause();
+      return true;
+    }
+
+    int free = isClosing ? 0 : Math.min(concurrency - running.size(), Source.BATCH);
+    // After an outage, this process's own claims are due. They are extended, not claimed again.
+    List<Slot> candidates =
+        free == 0
+            ? List.of()
+            : due.take(free).stream().filter(slot -> !held.containsKey(slot.token())).toList();
+    // Storing a result needs a read, so results wait for the few rounds that need none. Those of
+    // retries do not, or a job that kills the process would use up the attempts of the jobs before
+    // it.
+    boolean needsNoRead = due.isReadAhead(candidates);
+    List<Attempt> attempts = toSettle(attempt -> !needsNoRead || attempt.claim.attempt > 1);
+    if (attempts.isEmpty() && candidates.isEmpty()) {
+      awaitWork(free > 0);
+    } else {
+      exchange(attempts, candidates);
+    }
+    if (isFailing) {
+      isFailing = false;
+      LOG.log(Level.INFO, "The workers of " + layout + " have resumed.");
+    }
+    return true;
+  }
+
+  /**
+   * Releases the jobs that should not wait any longer, and returns whether closing has timed out.
+   */
+  private boolean releaseOverdue(boolean isClosing) {
+    boolean isOverdue = nanosUntilCloseTimeout() <= 0;
+    for (Attempt attempt : running) {
+      if (isOverdue) {
+        attempt.decide(Result.RELEASED, null);
+      } else {
+        // An executor that was shut down may have dropped the task.
+        attempt.releaseIfUnstarted(isClosing ? Duration.ZERO : options.claimTime);
+      }
+    }
+    return isOverdue;
+  }
+
+  private long nanosUntilCloseTimeout() {
+    Long since = closedAtNanos.get();
+    return since == null
+        ? Long.MAX_VALUE
+        : options.closeTimeout.toNanos() - (storage.nanos() - since);
+  }
+
+  private List<Attempt> toSettle(Predicate<Attempt> filter) {
+    return held.values().stream()
+        .filter(attempt -> attempt.result() != null || attempt.claim.nanosUntilExtension() <= 0)
+        .filter(filter)
+        .limit(2L * Source.BATCH)
+        .toList();
+  }
+
+  private void awaitWork(boolean wantsJobs) throws InterruptedException {
+    long nanos =
+        Math.min(
+            wantsJobs ? due.idleNanos() : options.claimTime.toNanos(), nanosUntilCloseTimeout());
+    for (Attempt attempt : held.values()) {
+      nanos = Math.min(nanos, attempt.claim.nanosUntilExtension());
+    }
+    if (nanos > 0) {
+      storage.await(event, Duration.ofNanos(nanos));
+    }
+  }
+
+  private void exchange(List<Attempt> attempts, List<Slot> candidates) throws InterruptedException {
+    Round round = new Round(layout, options, due);
+    try {
+      wasLastRoundWritten = round.run(attempts, candidates);
+    } catch (RuntimeException | Error e) {
+      due.giveBack(candidates);
+      // The claims may have been written. Releasing them refunds the attempt, and saves the wait.
+      round.claims.forEach(claim -> hold(claim).decide(Result.RELEASED, null));
+      throw e;
+    }
+    if (!candidates.isEmpty() && (!wasLastRoundWritten || round.hasMetRival())) {
+      due.collided(candidates);
+    }
+    if (wasLastRoundWritten) {
+      round.settled.forEach(attempt -> held.remove(attempt.claim.token));
+      List<Attempt> started = round.claims.stream().map(this::hold).toList();
+      started.forEach(this::start);
+      storage.await(
+          CompletableFuture.allOf(
+              started.stream().map(attempt -> attempt.ended).toArray(CompletableFuture<?>[]::new)),
+          LINGER);
+    }
+  }
+
+  private Attempt hold(Claim claim) {
+    Attempt attempt = new Attempt(claim, storage, options, this::wake);
+    running.add(attempt);
+    held.put(claim.token, attempt);
+    return attempt;
+  }
+
+  /**
+   * An executor may block or run the task on the caller's thread, so the loop does not call it
+   * itself.
+   */
+  private void start(Attempt attempt) {
+    Executor executor = Objects.requireNonNullElse(options.executor, Runnable::run);
+    storage
+        .platform()
+        .scheduler()
+        .executeBlocking(
+            () -> {
+              Thread thread = Thread.currentThread();
+              ClassLoader own = thread.getContextClassLoader();
+              thread.setContextClassLoader(applicationLoader);
+              try {
+                executor.execute(() -> attempt.run(work));
+              } catch (RuntimeException e) {
+                rejection.set(e);
+                attempt.decide(Result.RELEASED, null);
+              } finally {
+                thread.setContextClassLoader(own);
+              }
+            });
+  }
+
+  /** Pauses after a failure of the store. Returns false if the workers should end instead. */
+  private boolean recover(Throwable failure) throws InterruptedException {
+    wasLastRoundWritten = false;
+    boolean isStoreClosed = failure instanceof KvException e && e.code() == ErrorCode.CLOSED;
+    if (isStoreClosed || nanosUntilCloseTimeout() <= 0) {
+      running.forEach(attempt -> attempt.decide(Result.RELEASED, null));
+      if (!held.isEmpty()) {
+        LOG.log(
+            Level.WARNING,
+            "The workers of %s have stopped. %s jobs may run again when their claims end."
+                .formatted(layout, held.size()),
+            failure);
+      }
+      return false;
+    }
+    if (!isFailing) {
+      isFailing = true;
+      LOG.log(
+          Level.WARNING,
+          "The workers of " + layout + " cannot use the store, and keep trying.",
+          failure);
+    }
+    pause();
+    return true;
+  }
+
+  private void pause() throws InterruptedException {
+    storage.sleep(Collections.min(List.of(RETRY_PAUSE, options.claimTime.dividedBy(3))));
+  }
+}

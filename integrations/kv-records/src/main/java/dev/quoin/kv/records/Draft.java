@@ -1,0 +1,150 @@
+package dev.quoin.kv.records;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.Transaction;
+import dev.quoin.kv.TransactionRequest;
+import dev.quoin.kv.TransactionRequest.Operation;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes of one operation, with the reads on which they depend. Nothing reaches the store or
+ * the caller's transaction before the operation has passed all its checks. Not thread-safe.
+ *
+ * <p>An insert nearly always finds its key and its unique values free, and the list of indexes as
+ * it was before. A <em>guessing</em> draft therefore does not read what its operation expects, but
+ * makes it a condition of the commit. That saves a round trip.
+ */
+final class Draft {
+  private final Kv kv;
+  private final String keyspace;
+  private final Source source;
+  private final boolean guesses;
+  private final Set<Bytes> unread = new LinkedHashSet<>();
+  private final Map<Bytes, @Nullable Entry> reads = new LinkedHashMap<>();
+
+  /** Null stands for a delete. */
+  private final Map<Bytes, @Nullable Bytes> writes = new LinkedHashMap<>();
+
+  private Draft(Storage storage, Source source, boolean guesses) {
+    this.kv = storage.kv();
+    this.keyspace = storage.keyspace().name();
+    this.source = source;
+    this.guesses = guesses;
+  }
+
+  static Draft guessing(Storage storage) {
+    return new Draft(storage, storage.source(), true);
+  }
+
+  static Draft reading(Storage storage, Source source) {
+    return new Draft(storage, source, false);
+  }
+
+  /** Includes a key in the next read. */
+  void prefetch(Bytes key) {
+    if (!reads.containsKey(key)) {
+      unread.add(key);
+    }
+  }
+
+  /** Says which entry a key probably has; null means none. */
+  void expect(Bytes key, @Nullable Entry entry) {
+    if (guesses && !reads.containsKey(key) && !unread.contains(key)) {
+      reads.put(key, entry);
+    } else {
+      prefetch(key);
+    }
+  }
+
+  /** Returns an entry as it was before this draft's writes. */
+  @Nullable Entry stored(Bytes key) {
+    if (!reads.containsKey(key)) {
+      unread.add(key);
+      Map<Bytes, Entry> found = source.getAll(List.copyOf(unread));
+      unread.forEach(each -> reads.put(each, found.get(each)));
+      unread.clear();
+    }
+    return reads.get(key);
+  }
+
+  /** Returns a value as this draft leaves it. */
+  @Nullable Bytes get(Bytes key) {
+    if (writes.containsKey(key)) {
+      return writes.get(key);
+    }
+    Entry entry = stored(key);
+    return entry == null ? null : entry.value();
+  }
+
+  /** Removes a read on which no write depends, so that it cannot conflict. */
+  void forget(Bytes key) {
+    reads.remove(key);
+  }
+
+  void put(Bytes key, Bytes value) {
+    writes.put(key, value);
+  }
+
+  void delete(Bytes key) {
+    writes.put(key, null);
+  }
+
+  int writeCount() {
+    return writes.size();
+  }
+
+  /** Sends the writes in one request. Returns false if a read or a guess does not hold. */
+  boolean commit() {
+    if (writes.isEmpty()) {
+      return true;
+    }
+    TransactionRequest.Builder request = TransactionRequest.builder();
+    reads.forEach(
+        (key, entry) -> {
+          if (entry == null) {
+            request.ifAbsent(keyspace, key);
+          } else {
+            request.ifVersion(keyspace, key, entry.version());
+          }
+        });
+    writes.forEach(
+        (key, value) ->
+            request.then(
+                value == null
+                    ? Operation.delete(keyspace, key)
+                    : Operation.put(keyspace, key, value)));
+    return kv.transact(request.build()).succeeded();
+  }
+
+  /**
+   * Adds the writes to the transaction from which this draft has read. Threads may share a
+   * transaction, so this returns false if another has changed one of those entries meanwhile. The
+   * transaction remembers its reads, so the monitor is not held during I/O.
+   */
+  boolean addTo(Transaction tx) {
+    synchronized (tx) {
+      for (Bytes key : reads.keySet()) {
+        if (!Objects.equals(reads.get(key), tx.get(keyspace, key).orElse(null))) {
+          return false;
+        }
+      }
+      writes.forEach(
+          (key, value) -> {
+            if (value == null) {
+              tx.delete(keyspace, key);
+            } else {
+              tx.put(keyspace, key, value);
+            }
+          });
+      return true;
+    }
+  }
+}

@@ -1,0 +1,240 @@
+package dev.quoin.kv.records;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.records.QueueLayout.Slot;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Finds due jobs for the workers of one process. Only the {@link Dispatcher}'s thread uses it.
+ *
+ * <p>The beginning of the schedule is full of deleted entries, and a scan on RocksDB has to pass
+ * each of them. So every scan continues where the last one ended. A job can land behind that
+ * position, because its time is chosen before its commit, and by another clock. The watch reports
+ * such jobs to idle workers. Besides, the position moves back a little every second, and to the
+ * beginning every minute.
+ *
+ * <p>Processes that all claim the first jobs would collide on every request. After a collision,
+ * this one continues at a random place among the first {@link #spread} jobs. The spread doubles
+ * with each collision and halves every second, so a quiet queue stays in order.
+ */
+final class DueJobs implements AutoCloseable {
+  private static final Duration POLL = Duration.ofSeconds(1);
+  private static final Duration TRAILING_WINDOW = Duration.ofSeconds(5);
+  private static final Duration FULL_SCAN = Duration.ofMinutes(1);
+  private static final int MAX_SPREAD = 2_048;
+
+  /** How many further rounds one read serves. */
+  private static final int ROUNDS_AHEAD = 3;
+
+  private final QueueLayout layout;
+  private final Storage storage;
+  private final ScheduleWatch watch;
+  private final Deque<Slot> fetched = new ArrayDeque<>();
+
+  /**
+   * The entries of the first fetched jobs. They may be out of date, which makes a claim conflict.
+   */
+  private final Map<Slot, Map<Bytes, Optional<Entry>>> readAhead = new HashMap<>();
+
+  /** Where the next scan begins. */
+  private Bytes position;
+
+  /** The wall time before which a scan would find nothing, as far as is known. */
+  private long nextDueMillis;
+
+  private long polledNanos;
+  private long fullScanNanos;
+  private int spread;
+  private boolean hasCollided;
+  private boolean wasIdleSincePoll;
+
+  DueJobs(QueueLayout layout, Runnable onNewJob) {
+    this.layout = layout;
+    this.storage = layout.storage;
+    this.watch = new ScheduleWatch(layout, POLL, onNewJob);
+    this.position = layout.schedule;
+    this.polledNanos = storage.nanos();
+    this.fullScanNanos = polledNanos;
+  }
+
+  /** Removes and returns up to {@code count} jobs that were due when they were scanned. */
+  List<Slot> take(int count) {
+    if (storage.nanos() - polledNanos >= POLL.toNanos()) {
+      poll();
+    }
+    if (fetched.isEmpty()) {
+      Slot reported = watch.takeEarliest();
+      if (reported != null) {
+        moveBack(layout.slotKey(reported), reported.dueMillis());
+      }
+      if (storage.wallMillis() >= nextDueMillis) {
+        scan();
+      }
+    }
+    List<Slot> taken = new ArrayList<>();
+    while (taken.size() < count && !fetched.isEmpty()) {
+      taken.add(fetched.remove());
+    }
+    long now = storage.wallMillis();
+    if (taken.stream().anyMatch(slot -> slot.dueMillis() > now)) {
+      // The clock was set back.
+      giveBack(taken);
+      return List.of();
+    }
+    return taken;
+  }
+
+  /** Returns whether claiming these jobs needs no read. */
+  boolean isReadAhead(List<Slot> taken) {
+    return !taken.isEmpty() && readAhead.keySet().containsAll(taken);
+  }
+
+  /**
+   * Gives a draft the entries of taken jobs. If that needs a request, it also reads those of the
+   * next jobs.
+   *
+   * @return the keys that this has added to the draft
+   */
+  List<Bytes> read(Draft draft, List<Slot> taken) {
+    List<Bytes> keys = new ArrayList<>();
+    if (isReadAhead(taken)) {
+      for (Slot slot : taken) {
+        requireNonNull(readAhead.remove(slot))
+            .forEach(
+                (key, entry) -> {
+                  draft.expect(key, entry.orElse(null));
+                  keys.add(key);
+                });
+      }
+    } else if (!taken.isEmpty()) {
+      List<Slot> next = fetched.stream().limit((long) ROUNDS_AHEAD * taken.size()).toList();
+      Stream.concat(taken.stream(), next.stream()).map(this::keysOf).forEach(keys::addAll);
+      keys.forEach(draft::prefetch);
+      readAhead.clear();
+      for (Slot slot : next) {
+        Map<Bytes, Optional<Entry>> entries = new LinkedHashMap<>();
+        keysOf(slot).forEach(key -> entries.put(key, Optional.ofNullable(draft.stored(key))));
+        readAhead.put(slot, entries);
+      }
+    }
+    return keys;
+  }
+
+  private List<Bytes> keysOf(Slot slot) {
+    return List.of(layout.slotKey(slot), layout.stateKey(slot.id()), layout.payloadKey(slot.id()));
+  }
+
+  /** Makes the next scan include jobs that were taken, but may not have been claimed. */
+  void giveBack(List<Slot> taken) {
+    Stream.concat(taken.stream(), fetched.stream())
+        .min(Comparator.comparingLong(Slot::dueMillis))
+        .ifPresent(first -> moveBack(layout.scheduleAt(first.dueMillis()), 0));
+    fetched.clear();
+    readAhead.clear();
+  }
+
+  /** Like {@link #giveBack}, after another process has claimed some of those jobs. */
+  void collided(List<Slot> taken) {
+    giveBack(taken);
+    spread = Math.min(MAX_SPREAD, 2 * Math.max(spread, taken.size()));
+    hasCollided = true;
+  }
+
+  /**
+   * Returns how long workers without a job may wait. The watch ends the wait early for a new one.
+   */
+  long idleNanos() {
+    long untilDue = nextDueMillis - storage.wallMillis();
+    if (!fetched.isEmpty() || untilDue <= 0 || watch.hasReport()) {
+      return 0;
+    }
+    wasIdleSincePoll = true;
+    if (watch.open()) {
+      // A job may have arrived between the last scan and the start of the watch.
+      rescanTrailingWindow();
+      return 0;
+    }
+    return Math.min(
+        TimeUnit.MILLISECONDS.toNanos(untilDue), polledNanos + POLL.toNanos() - storage.nanos());
+  }
+
+  private void poll() {
+    long now = storage.nanos();
+    spread >>= (int) Math.min(Integer.SIZE - 1, (now - polledNanos) / POLL.toNanos());
+    polledNanos = now;
+    giveBack(List.of());
+    rescanTrailingWindow();
+    if (now - fullScanNanos >= FULL_SCAN.toNanos()) {
+      fullScanNanos = now;
+      position = layout.schedule;
+    }
+    if (!wasIdleSincePoll) {
+      // With a backlog, the watch would only deliver every process's claims to every other.
+      watch.close();
+    }
+    wasIdleSincePoll = false;
+  }
+
+  private void rescanTrailingWindow() {
+    moveBack(layout.scheduleAt(storage.wallMillis() - TRAILING_WINDOW.toMillis()), 0);
+  }
+
+  private void moveBack(Bytes key, long dueMillis) {
+    position = key.compareTo(position) < 0 ? key : position;
+    nextDueMillis = Math.min(nextDueMillis, dueMillis);
+  }
+
+  /**
+   * Scans only up to the next poll, because later times hold the deleted entries of recent claims.
+   */
+  private void scan() {
+    long now = storage.wallMillis();
+    int limit = Math.max(Source.BATCH, spread);
+    KeyRange range = KeyRange.of(position, layout.scheduleAt(now + POLL.toMillis() + 1));
+    List<Entry> entries = storage.source().list(Scan.range(range).limit(limit));
+    List<Slot> due = new ArrayList<>();
+    nextDueMillis = entries.size() < limit ? Long.MAX_VALUE : now;
+    for (Entry entry : entries) {
+      Slot slot = layout.slot(entry.key());
+      if (slot != null && slot.dueMillis() > now) {
+        nextDueMillis = slot.dueMillis();
+        break;
+      } else if (slot != null) {
+        due.add(slot);
+      }
+      position = KeyRange.after(entry.key());
+    }
+    if (!due.isEmpty()) {
+      // While jobs keep arriving, scanning again is quicker than waiting for the watch.
+      nextDueMillis = now;
+    }
+    int among = Math.min(spread, due.size());
+    if (hasCollided && among > 0) {
+      Collections.rotate(due.subList(0, among), Math.floorMod(layout.random(), among));
+    }
+    hasCollided = false;
+    fetched.addAll(due);
+  }
+
+  @Override
+  public void close() {
+    watch.close();
+  }
+}

@@ -1,0 +1,113 @@
+package dev.quoin.kv.records;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.TupleCodec;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The declaration of an index: a name, a version, and a function from a row to the values under
+ * which the row is found. Immutable.
+ *
+ * <p>The function must depend only on the row. It receives the row as the table's codec decodes it.
+ * A value has any type that {@link TupleCodec} accepts as a component, so a record gives a compound
+ * index. A name has 1 to 64 characters from {@code A-Z a-z 0-9 . _ -}. The factory methods throw
+ * {@link IllegalArgumentException} for other types and names.
+ *
+ * @param <V> the type of rows
+ * @param <I> the type of index values
+ */
+public final class Index<V, I> {
+  final IndexId id;
+  final boolean isUnique;
+  final Class<I> type;
+  final TupleCodec<I> codec;
+  private final Function<? super V, ? extends @Nullable Collection<? extends @Nullable I>> values;
+
+  private Index(
+      IndexId id,
+      boolean isUnique,
+      Class<I> type,
+      Function<? super V, ? extends @Nullable Collection<? extends @Nullable I>> values) {
+    this.id = id;
+    this.isUnique = isUnique;
+    this.type = type;
+    this.codec = Keys.codec(id.toString(), type);
+    this.values = requireNonNull(values, "values");
+  }
+
+  /** Declares an index with one value for each row. A row whose value is null is left out. */
+  public static <V, I> Index<V, I> of(
+      String name, Class<I> type, Function<? super V, ? extends @Nullable I> value) {
+    return single(name, false, type, value);
+  }
+
+  /**
+   * Like {@link #of}, but no two rows may have the same value. Any number of them may have null.
+   */
+  public static <V, I> Index<V, I> unique(
+      String name, Class<I> type, Function<? super V, ? extends @Nullable I> value) {
+    return single(name, true, type, value);
+  }
+
+  /**
+   * Declares an index with any number of values for each row. Nulls and repetitions are ignored.
+   */
+  public static <V, I> Index<V, I> multi(
+      String name,
+      Class<I> type,
+      Function<? super V, ? extends @Nullable Collection<? extends @Nullable I>> values) {
+    return new Index<V, I>(new IndexId(name, 1), false, type, values);
+  }
+
+  private static <V, I> Index<V, I> single(
+      String name,
+      boolean isUnique,
+      Class<I> type,
+      Function<? super V, ? extends @Nullable I> value) {
+    requireNonNull(value, "value");
+    return new Index<V, I>(
+        new IndexId(name, 1), isUnique, type, row -> Collections.singleton(value.apply(row)));
+  }
+
+  /**
+   * Returns this index with another version; the default is 1. <b>Raise the version whenever the
+   * function or the type changes</b>, so that the table builds the index again.
+   *
+   * @throws IllegalArgumentException if the version is not positive
+   */
+  public Index<V, I> version(int version) {
+    return new Index<V, I>(new IndexId(id.name(), version), isUnique, type, values);
+  }
+
+  /** Returns the version. */
+  public int version() {
+    return id.version();
+  }
+
+  /** Returns the name. */
+  public String name() {
+    return id.name();
+  }
+
+  void forEachValue(V row, Consumer<Bytes> action) {
+    var all = values.apply(row);
+    if (all != null) {
+      for (I value : all) {
+        if (value != null) {
+          action.accept(codec.encode(value));
+        }
+      }
+    }
+  }
+
+  @Override
+  public String toString() {
+    return id.toString();
+  }
+}

@@ -1,0 +1,109 @@
+package dev.quoin.kv.records;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored list of a table's indexes. Every write is conditional on it, so no write misses an
+ * index that another process has added. The first write creates it, so a table without one is
+ * empty.
+ *
+ * <p>It is stored as text: a line with the format number, then a line such as {@code reference 1
+ * unique READY} for each index.
+ *
+ * @param entry the entry from which the list was read, or null if there is none
+ */
+record IndexList(@Nullable Entry entry, Map<IndexId, Item> items) {
+  static final IndexList ABSENT = new IndexList(null, Map.of());
+
+  private static final int FORMAT = 1;
+
+  enum State {
+    /** Rows that were written before the index was added may lack their entries. */
+    BUILDING,
+    /** Every row has either its entries or a note. */
+    NOTED,
+    /** Every row has its entries, and there are no notes. */
+    READY,
+    /** No process maintains the index, or adds it again. */
+    DROPPED
+  }
+
+  record Item(boolean isUnique, State state) {}
+
+  static IndexList parse(String table, Entry entry) {
+    try {
+      List<String> lines = entry.value().toUtf8().lines().toList();
+      if (Integer.parseInt(lines.get(0)) > FORMAT) {
+        throw KvException.notApplied(
+            ErrorCode.FORMAT_TOO_NEW,
+            table + " was written by a newer version of Quoin; upgrade kv-records");
+      }
+      Map<IndexId, Item> items = new LinkedHashMap<>();
+      for (String line : lines.subList(1, lines.size())) {
+        String[] words = line.split(" ", -1);
+        items.put(
+            new IndexId(words[0], Integer.parseInt(words[1])),
+            new Item(words[2].equals("unique"), State.valueOf(words[3])));
+      }
+      return new IndexList(entry, items);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw KvException.notApplied(
+          ErrorCode.DAMAGED,
+          "%s: its list of indexes is invalid; restore key %s from a backup"
+              .formatted(table, entry.key()),
+          e);
+    }
+  }
+
+  Bytes encode() {
+    StringBuilder text = new StringBuilder().append(FORMAT);
+    items.forEach(
+        (id, item) ->
+            text.append(
+                "\n%s %s %s %s"
+                    .formatted(
+                        id.name(), id.version(), item.isUnique ? "unique" : "plain", item.state)));
+    return utf8(text.toString());
+  }
+
+  /**
+   * Returns the state of an index. One that is not listed has the state in which it would be added.
+   */
+  State state(IndexId id) {
+    Item item = items.get(id);
+    if (item != null) {
+      return item.state;
+    }
+    return entry == null ? State.READY : State.BUILDING;
+  }
+
+  boolean needsWork(IndexId id) {
+    return state(id) == State.BUILDING || state(id) == State.NOTED;
+  }
+
+  IndexList including(Index<?, ?> index) {
+    return items.containsKey(index.id)
+        ? this
+        : with(index.id, new Item(index.isUnique, state(index.id)));
+  }
+
+  IndexList with(IndexId id, State state) {
+    return with(id, new Item(requireNonNull(items.get(id)).isUnique, state));
+  }
+
+  private IndexList with(IndexId id, Item item) {
+    Map<IndexId, Item> changed = new LinkedHashMap<>(items);
+    changed.put(id, item);
+    return new IndexList(entry, changed);
+  }
+}

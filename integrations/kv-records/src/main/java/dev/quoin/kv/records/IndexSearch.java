@@ -1,0 +1,164 @@
+package dev.quoin.kv.records;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.records.IndexList.State;
+import dev.quoin.kv.records.Selection.Hit;
+import dev.quoin.kv.records.Window.Position;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the first rows in a window of an index: it scans entries, and then reads their rows. A row
+ * may change between the two, so each is checked against its entry. An instance serves one call.
+ *
+ * <p>Rows with a {@linkplain Indexer note} may lack entries. Looking for notes would cost every
+ * lookup a third request, so the list of indexes is read with the rows instead. If it said {@code
+ * READY} before the scan and still has the same version, there was no note in between. Otherwise
+ * the search reads the noted rows <em>first</em>: a row that loses its note before that has its
+ * entries in time for the scan.
+ */
+final class IndexSearch<V> {
+  private static final int MAX_NOTES = 10_000;
+
+  /** A table of up to this size is read whole while its index is being built. */
+  private static final int MAX_UNINDEXED_ROWS = 1_000;
+
+  /** After this many changes of the list, the search reads notes, and so need not start again. */
+  private static final int MAX_RESTARTS = 2;
+
+  private final Indexer<V> indexer;
+  private final Schema<?, V> schema;
+  private final IndexId index;
+  private final Source source;
+  private final Window window;
+  private final long count;
+  private final NavigableMap<Position, Hit<V>> found;
+
+  IndexSearch(Indexer<V> indexer, Source source, Window window, long count) {
+    this.indexer = indexer;
+    this.schema = indexer.schema;
+    this.index = indexer.index.id;
+    this.source = source;
+    this.window = window;
+    this.count = count;
+    this.found = new TreeMap<>(window.order());
+  }
+
+  List<Hit<V>> run() {
+    IndexList list = schema.lastSeen();
+    if (list.entry() == null || list.state(index) != State.READY) {
+      list = schema.observe(source.get(schema.listKey));
+    }
+    for (int restarts = 0; !search(list, restarts >= MAX_RESTARTS); restarts++) {
+      found.clear();
+      list = schema.observe(source.get(schema.listKey));
+    }
+    return List.copyOf(found.values());
+  }
+
+  /** Returns false if the list of indexes has changed in a way that may have hidden a row. */
+  private boolean search(IndexList list, boolean alwaysReadsNotes) {
+    State state = list.state(index);
+    if (state == State.DROPPED) {
+      throw KvException.notApplied(
+          ErrorCode.NOT_FOUND, indexer + " was dropped; to build it again, raise its version");
+    } else if (state == State.BUILDING) {
+      readRowsListedUnder(schema.rows, MAX_UNINDEXED_ROWS, "is still being built");
+      return true;
+    } else if (state == State.NOTED || alwaysReadsNotes) {
+      readRowsListedUnder(
+          indexer.notes, MAX_NOTES, "is behind by more than " + MAX_NOTES + " rows");
+      return scanEntries(now -> schema.parse(now).state(index) != State.DROPPED);
+    }
+    return scanEntries(now -> Objects.equals(now, list.entry()));
+  }
+
+  private void readRowsListedUnder(Bytes prefix, int max, String otherwise) {
+    List<Entry> listed = source.list(Scan.range(Keys.under(prefix)).keysOnly().limit(max + 1L));
+    if (listed.size() > max) {
+      throw KvException.notApplied(
+          ErrorCode.UNAVAILABLE,
+          "%s %s; try again later, or wait with Table.awaitIndexes".formatted(indexer, otherwise));
+    }
+    List<Bytes> keys =
+        listed.stream().map(each -> schema.rowKey(Keys.withoutPrefix(prefix, each.key()))).toList();
+    Source.inBatches(
+        keys,
+        batch -> {
+          for (Entry entry : source.getAll(batch).values()) {
+            StoredRow<V> row = schema.stored(entry);
+            Bytes key = firstMatch(indexer.entriesOrNone(row));
+            if (key != null) {
+              add(key, row);
+            }
+          }
+        });
+  }
+
+  private boolean scanEntries(Predicate<@Nullable Entry> isListValid) {
+    long missing = count;
+    Scan scan = window.scan(Math.min(count, Source.BATCH));
+    while (true) {
+      List<Entry> entries = source.list(scan);
+      List<Bytes> keys = new ArrayList<>(entries.size() + 1);
+      entries.forEach(entry -> keys.add(schema.rowKey(entry.value())));
+      keys.add(schema.listKey);
+      Map<Bytes, Entry> rows = source.getAll(keys);
+      if (!isListValid.test(rows.get(schema.listKey))) {
+        return false;
+      }
+      for (int i = 0; i < entries.size() && missing > 0; i++) {
+        Entry row = rows.get(keys.get(i));
+        if (row != null && addIfCurrent(entries.get(i).key(), schema.stored(row))) {
+          missing--;
+        }
+      }
+      if (missing == 0 || entries.size() < scan.limit()) {
+        return true;
+      }
+      Bytes last = entries.get(entries.size() - 1).key();
+      scan = requireNonNull(scan.after(last, 0)).limit(Math.min(2 * scan.limit(), Source.BATCH));
+    }
+  }
+
+  private boolean addIfCurrent(Bytes key, StoredRow<V> row) {
+    // An undecodable row fails the lookup that points to it, instead of silently going missing.
+    var unused = row.value(index);
+    return key.equals(firstMatch(indexer.entriesOrNone(row))) && add(key, row);
+  }
+
+  private @Nullable Bytes firstMatch(NavigableSet<Bytes> keys) {
+    for (Bytes key : window.isReverse() ? keys.descendingSet() : keys) {
+      if (window.range().contains(key)) {
+        return key;
+      }
+    }
+    return null;
+  }
+
+  /** Returns false if the row belongs to an earlier page. */
+  private boolean add(Bytes key, StoredRow<V> row) {
+    Position position = new Position(key, row.id);
+    if (!window.isAhead(position)) {
+      return false;
+    }
+    found.put(position, new Hit<>(position, row));
+    if (found.size() > count) {
+      found.pollLastEntry();
+    }
+    return true;
+  }
+}

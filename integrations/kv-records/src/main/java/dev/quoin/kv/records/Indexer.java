@@ -1,0 +1,203 @@
+package dev.quoin.kv.records;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes and writes the entries of one index. Thread-safe.
+ *
+ * <p>During a rolling deployment, a process may write a row without having the function of one of
+ * the table's indexes. It leaves a <em>note</em> for that row and index instead. The note holds the
+ * row as it was last indexed, from which a process with the function computes the entries to
+ * delete. A row that cannot be indexed, such as a duplicate that a build finds, also keeps a note.
+ * So in a built index:
+ *
+ * <ul>
+ *   <li>A row without a note has exactly the entries that its value gives.
+ *   <li>A row with a note has at most the entries that the note's value gives. Lookups read such
+ *       rows directly.
+ * </ul>
+ */
+final class Indexer<V> {
+  /** The value of a note for a row that has no entries. The empty value could be a row. */
+  private static final Bytes NO_ROW = utf8("\0no row\0");
+
+  final Schema<?, V> schema;
+  final Index<V, ?> index;
+  final Bytes entries;
+  final Bytes notes;
+
+  Indexer(Schema<?, V> schema, Index<V, ?> index) {
+    this.schema = schema;
+    this.index = index;
+    this.entries = schema.entries(index.id);
+    this.notes = schema.notes(index.id);
+  }
+
+  /** Records a write for an index that this process does not declare. */
+  static void note(Draft draft, Bytes noteKey, StoredRow<?> before, StoredRow<?> after) {
+    Bytes note = draft.get(noteKey);
+    if (note == null) {
+      draft.put(noteKey, Objects.requireNonNullElse(before.bytes, NO_ROW));
+    } else if (note.equals(NO_ROW) && after.bytes == null) {
+      draft.delete(noteKey);
+    }
+  }
+
+  /** Returns the keys of a row's entries, which may be too long to store. */
+  NavigableSet<Bytes> entriesOf(StoredRow<V> row) {
+    NavigableSet<Bytes> keys = new TreeSet<>();
+    if (row.bytes != null) {
+      V value = row.value(index.id);
+      try {
+        index.forEachValue(
+            value, each -> keys.add(entries.concat(index.isUnique ? each : each.concat(row.id))));
+      } catch (RuntimeException e) {
+        throw KvException.notApplied(
+            ErrorCode.INVALID_ARGUMENT,
+            "%s: cannot compute the index value (%s); correct the row, or return null to leave it out"
+                .formatted(describe(row), e),
+            e);
+      }
+    }
+    return keys;
+  }
+
+  /** Like {@link #entriesOf}, but a row whose values cannot be computed has no entries. */
+  NavigableSet<Bytes> entriesOrNone(StoredRow<V> row) {
+    try {
+      return entriesOf(row);
+    } catch (KvException reportedByBuildAndVerify) {
+      return new TreeSet<>();
+    }
+  }
+
+  /** Passes on the unique entries whose owners a write of this row may have to read. */
+  void forEachUniqueEntry(StoredRow<V> row, Consumer<Bytes> action) {
+    if (index.isUnique) {
+      entriesOrNone(row).stream().filter(Indexer::fits).forEach(action);
+    }
+  }
+
+  /** Changes the entries of a row that has exactly those of {@code before}. */
+  void update(Draft draft, StoredRow<V> before, StoredRow<V> after) {
+    Set<Bytes> old = entriesOrNone(before);
+    for (Bytes key : entriesOf(after)) {
+      if (!old.remove(key)) {
+        if (index.isUnique && fits(key)) {
+          draft.expect(key, null);
+        }
+        KvException obstacle = obstacle(draft, key, after);
+        if (obstacle != null) {
+          throw obstacle;
+        }
+        draft.put(key, after.id);
+      }
+    }
+    old.stream().filter(Indexer::fits).forEach(draft::delete);
+  }
+
+  /**
+   * Writes all entries of a row that may lack some or have a note. A value that cannot be indexed
+   * fails the write only if it is new. If the row already had it, the row keeps a note.
+   *
+   * @return why the row keeps a note, or null if it is fully indexed
+   */
+  @Nullable KvException rewrite(Draft draft, StoredRow<V> before, StoredRow<V> after) {
+    Bytes noteKey = notes.concat(after.id);
+    Bytes note = draft.get(noteKey);
+    Set<Bytes> old = Set.of();
+    KvException problem = null;
+    try {
+      old = entriesOf(before);
+    } catch (KvException e) {
+      problem = e;
+    }
+    Set<Bytes> wanted = old;
+    if (!Objects.equals(before.bytes, after.bytes)) {
+      wanted = entriesOf(after);
+      problem = null;
+    }
+
+    Set<Bytes> stale = entriesOrNone(schema.stored(after.id, NO_ROW.equals(note) ? null : note));
+    stale.addAll(old);
+    stale.removeAll(wanted);
+    for (Bytes key : stale) {
+      // Another row may own a unique value by now.
+      if (fits(key) && (!index.isUnique || after.id.equals(draft.get(key)))) {
+        draft.delete(key);
+      }
+    }
+    for (Bytes key : wanted) {
+      KvException obstacle = obstacle(draft, key, after);
+      if (obstacle == null) {
+        draft.put(key, after.id);
+      } else if (old.contains(key)) {
+        problem = obstacle;
+      } else {
+        throw obstacle;
+      }
+    }
+
+    if (problem == null && note != null) {
+      draft.delete(noteKey);
+    } else if (problem != null && !Objects.equals(note, after.bytes)) {
+      draft.put(noteKey, requireNonNull(after.bytes));
+    }
+    return problem;
+  }
+
+  /** Returns why a row cannot have an entry, or null if it can. */
+  @Nullable KvException obstacle(Draft draft, Bytes key, StoredRow<V> row) {
+    if (!fits(key)) {
+      return KvException.notApplied(
+          ErrorCode.TOO_LARGE,
+          "%s: the index entry has %s bytes (expected: <= %s); index a hash or the beginning of the value"
+              .formatted(describe(row), key.length(), Keys.MAX_BYTES));
+    }
+    Bytes owner = index.isUnique ? draft.get(key) : null;
+    if (owner == null
+        || owner.equals(row.id)
+        || !hasValue(schema.stored(owner, draft.get(schema.rowKey(owner))), key)) {
+      return null;
+    }
+    return new DuplicateException(
+        index.name(),
+        "%s: the row with key %s has the same value, which must be unique"
+            .formatted(describe(row), schema.keyText(owner)));
+  }
+
+  /**
+   * An entry may be stale, so its row decides. A row that this process cannot read keeps its value.
+   */
+  private boolean hasValue(StoredRow<V> owner, Bytes key) {
+    try {
+      return entriesOf(owner).contains(key);
+    } catch (KvException unreadable) {
+      return true;
+    }
+  }
+
+  static boolean fits(Bytes key) {
+    return key.length() <= Keys.MAX_BYTES;
+  }
+
+  String describe(StoredRow<V> row) {
+    return schema.describe(index.id, row.id);
+  }
+
+  @Override
+  public String toString() {
+    return schema + ", " + index;
+  }
+}

@@ -1,0 +1,171 @@
+package dev.quoin.kv.records;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Codec;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.TupleCodec;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys under which a queue is stored. Thread-safe.
+ *
+ * <pre>
+ * ("mails#payload", id)               the payload, as its codec encodes it
+ * ("mails#state", id)                 the {@link JobState}
+ * ("mails#due", millis, id, token)    the schedule: when a worker may claim the job; empty
+ * ("mails#dead", id)                  the last error of a dead letter
+ * </pre>
+ *
+ * <p>Claiming a job moves its entry in the schedule to the end of the claim, so the job of a dead
+ * worker becomes due again by itself. Every change of a state draws a new random token, and an
+ * entry of the schedule counts only while the state has its token. Extending a claim moves that
+ * entry and leaves the state alone, so it does not conflict with a transaction that completes the
+ * job.
+ */
+final class QueueLayout {
+  private static final int MAX_ID_BYTES = 160;
+  private static final int MAX_ERROR_CHARS = 1_000;
+  private static final TupleCodec<Slot> SLOTS = TupleCodec.of(Slot.class);
+
+  /** An entry of the schedule. */
+  record Slot(long dueMillis, String id, long token) {}
+
+  final Storage storage;
+  final Bytes states;
+  final Bytes schedule;
+  final Bytes dead;
+  private final Bytes payloads;
+  private final String name;
+  private final AtomicInteger generatedIds = new AtomicInteger();
+
+  QueueLayout(Storage storage, String name) {
+    this.storage = storage;
+    this.name = Keys.checkName("queue", name);
+    this.payloads = storage.key(name + "#payload");
+    this.states = storage.key(name + "#state");
+    this.schedule = storage.key(name + "#due");
+    this.dead = storage.key(name + "#dead");
+  }
+
+  /** Returns a unique ID. Its counter keeps the jobs of one millisecond in order. */
+  String newId() {
+    HexFormat hex = HexFormat.of();
+    return hex.toHexDigits(storage.wallMillis(), 11)
+        + hex.toHexDigits(generatedIds.getAndIncrement(), 5)
+        + hex.toHexDigits(random());
+  }
+
+  void checkId(String id) {
+    int bytes = utf8(id).length();
+    if (bytes < 1 || bytes > MAX_ID_BYTES) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "%s: the job ID has %s bytes (expected: 1 to %s)".formatted(this, bytes, MAX_ID_BYTES));
+    }
+  }
+
+  long random() {
+    return storage.platform().random().nextLong();
+  }
+
+  Bytes payloadKey(String id) {
+    return payloads.concat(Keys.TEXT.encode(id));
+  }
+
+  Bytes stateKey(String id) {
+    return states.concat(Keys.TEXT.encode(id));
+  }
+
+  Bytes deadKey(String id) {
+    return dead.concat(Keys.TEXT.encode(id));
+  }
+
+  Bytes slotKey(Slot slot) {
+    return schedule.concat(SLOTS.encode(slot));
+  }
+
+  /** Returns the position in the schedule before all jobs that are due at a time. */
+  Bytes scheduleAt(long millis) {
+    return schedule.concat(Keys.NUMBER.encode(millis));
+  }
+
+  /** Decodes a key of the schedule, or returns null if no queue has written it. */
+  @Nullable Slot slot(Bytes key) {
+    try {
+      return SLOTS.decode(Keys.withoutPrefix(schedule, key));
+    } catch (IllegalArgumentException foreign) {
+      return null;
+    }
+  }
+
+  @Nullable JobState state(Draft draft, String id) {
+    Bytes value = draft.get(stateKey(id));
+    return value == null ? null : decodeState(id, value);
+  }
+
+  JobState decodeState(String id, Bytes value) {
+    try {
+      return JobState.CODEC.decode(value);
+    } catch (IllegalArgumentException e) {
+      throw KvException.notApplied(
+          ErrorCode.DAMAGED,
+          "%s: its state is invalid, or from a newer version of Quoin; upgrade kv-records, or delete key %s"
+              .formatted(describe(id), stateKey(id)),
+          e);
+    }
+  }
+
+  <T> T decodePayload(Codec<T> codec, String id, @Nullable Bytes payload) {
+    try {
+      return requireNonNull(
+          codec.decode(requireNonNull(payload, "the payload was deleted")),
+          "the codec returned null");
+    } catch (RuntimeException e) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "%s: the codec cannot decode the payload (%s)".formatted(describe(id), e),
+          e);
+    }
+  }
+
+  /** Gives a job a new state and entry in the schedule. The caller deletes the previous entry. */
+  Slot schedule(Draft draft, String id, JobState.Status status, int attempts, Duration delay) {
+    // The clock is rounded down to a millisecond, so a delay is rounded up.
+    long delayMillis = delay.isZero() ? 0 : delay.toMillis() + 1;
+    Slot slot = new Slot(storage.wallMillis() + delayMillis, id, random());
+    draft.put(stateKey(id), JobState.encode(status, attempts, slot.dueMillis, slot.token));
+    draft.put(slotKey(slot), Bytes.EMPTY);
+    return slot;
+  }
+
+  void makeDeadLetter(Draft draft, String id, int attempts, String error) {
+    draft.put(
+        stateKey(id),
+        JobState.encode(JobState.Status.DEAD, attempts, storage.wallMillis(), random()));
+    // Unlike Bytes.utf8, getBytes accepts a surrogate pair that was cut in half.
+    String shortened = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
+    draft.put(deadKey(id), Bytes.copyOf(shortened.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  void deleteJob(Draft draft, String id) {
+    draft.delete(stateKey(id));
+    draft.delete(payloadKey(id));
+  }
+
+  String describe(String id) {
+    return this + ", job " + id;
+  }
+
+  @Override
+  public String toString() {
+    return "queue " + name + " of " + storage.name();
+  }
+}

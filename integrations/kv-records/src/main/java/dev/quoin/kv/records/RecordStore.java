@@ -1,0 +1,106 @@
+package dev.quoin.kv.records;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.kv.Codec;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.TupleCodec;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.util.List;
+
+/**
+ * Tables and work queues under one key prefix of one keyspace. They share a shard, a grant and a
+ * backup, and a transaction on them needs no two-phase commit.
+ *
+ * <pre>{@code
+ * RecordStore shop = RecordStore.of(kv, "shop");
+ * Table<Long, Order> orders = shop.table("orders", Long.class, JsonCodec.of(Order.class), BY_CUSTOMER);
+ * WorkQueue<Mail> mails = shop.queue("mails", JsonCodec.of(Mail.class));
+ *
+ * kv.transact(tx -> {
+ *   orders.in(tx).insert(17L, order);
+ *   return mails.in(tx).add(new Mail(order.customer()));
+ * });
+ * }</pre>
+ *
+ * <p>Instances are thread-safe and hold no resources. No method of this class does I/O. The
+ * keyspace must support transactions and have no {@linkplain Kv#setCapacity capacity}; otherwise
+ * writes fail.
+ */
+public final class RecordStore {
+  private static final int MAX_NAME_BYTES = 200;
+
+  private final Storage storage;
+
+  private RecordStore(Storage storage) {
+    this.storage = storage;
+  }
+
+  /** Returns the record store with the given name, in the keyspace of the same name. */
+  public static RecordStore of(Kv kv, String name) {
+    return of(kv, name, name);
+  }
+
+  /**
+   * Returns one of several record stores in a keyspace, such as that of a tenant. If the keyspace
+   * has the route rule {@code tag}, its record stores are spread over the shards.
+   *
+   * @param name 1 to 200 bytes of UTF-8, without braces
+   * @throws IllegalArgumentException if the name is invalid
+   */
+  public static RecordStore of(Kv kv, String keyspace, String name) {
+    if (name.isEmpty()
+        || name.contains("{")
+        || name.contains("}")
+        || utf8(name).length() > MAX_NAME_BYTES) {
+      throw new IllegalArgumentException(
+          "record store name: \"%s\" (expected: 1 to %s bytes without braces)"
+              .formatted(name, MAX_NAME_BYTES));
+    }
+    return new RecordStore(new Storage(kv, kv.keyspace(keyspace), name, Platform.system()));
+  }
+
+  /**
+   * Returns this record store with another clock, scheduler and source of randomness, for tests.
+   */
+  public RecordStore withPlatform(Platform platform) {
+    return new RecordStore(
+        new Storage(
+            storage.kv(),
+            storage.keyspace(),
+            storage.name(),
+            requireNonNull(platform, "platform")));
+  }
+
+  /**
+   * Returns a table, which its first write creates.
+   *
+   * @param name 1 to 64 characters from {@code A-Z a-z 0-9 . _ -}
+   * @param keyType any type that {@link TupleCodec} accepts as a component
+   * @param indexes all indexes of the table; see {@link Table} for adding and removing one
+   * @throws IllegalArgumentException if the name or the key type is invalid, or two indexes have
+   *     the same name and version
+   */
+  @SafeVarargs
+  @SuppressWarnings("varargs") // The array is only copied.
+  public final <K, V> Table<K, V> table(
+      String name, Class<K> keyType, Codec<V> codec, Index<V, ?>... indexes) {
+    return new Table<>(new Schema<>(storage, name, keyType, codec, List.of(indexes)));
+  }
+
+  /**
+   * Returns a work queue.
+   *
+   * @param name 1 to 64 characters from {@code A-Z a-z 0-9 . _ -}
+   * @throws IllegalArgumentException if the name is invalid
+   */
+  public <T> WorkQueue<T> queue(String name, Codec<T> codec) {
+    return new WorkQueue<>(new QueueLayout(storage, name), requireNonNull(codec, "codec"));
+  }
+
+  @Override
+  public String toString() {
+    return "RecordStore[" + storage.name() + " in " + storage.keyspace().name() + "]";
+  }
+}

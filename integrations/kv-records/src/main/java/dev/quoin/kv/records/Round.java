@@ -1,0 +1,129 @@
+package dev.quoin.kv.records;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.records.QueueLayout.Slot;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * One read and one conditional write, which together store the results of attempts, extend claims,
+ * and claim further jobs. An instance is used once.
+ */
+final class Round {
+  private static final Logger LOG = System.getLogger(Workers.class.getName());
+
+  /** The new claims. They are valid if the round commits, and may be if it is in doubt. */
+  final List<Claim> claims = new ArrayList<>();
+
+  /** The attempts whose claims need no further write if the round commits. */
+  final List<Attempt> settled = new ArrayList<>();
+
+  private final QueueLayout layout;
+  private final WorkerOptions options;
+  private final DueJobs due;
+  private final Draft draft;
+  private final List<Runnable> afterCommit = new ArrayList<>();
+
+  /**
+   * The keys that were read, and on which no write depends. Other workers may change them freely.
+   */
+  private final Set<Bytes> irrelevant = new HashSet<>();
+
+  private boolean hasMetRival;
+
+  Round(QueueLayout layout, WorkerOptions options, DueJobs due) {
+    this.due = due;
+    this.layout = layout;
+    this.options = options;
+    this.draft = Draft.guessing(layout.storage);
+  }
+
+  /** Returns false if a concurrent write conflicted, in which case nothing was written. */
+  boolean run(List<Attempt> attempts, List<Slot> candidates) {
+    for (Attempt attempt : attempts) {
+      attempt.claim.prefetch(draft);
+      irrelevant.add(layout.stateKey(attempt.claim.id));
+    }
+    irrelevant.addAll(due.read(draft, candidates));
+    attempts.forEach(this::settle);
+    candidates.forEach(this::claim);
+    irrelevant.forEach(draft::forget);
+    if (!draft.commit()) {
+      return false;
+    }
+    afterCommit.forEach(Runnable::run);
+    return true;
+  }
+
+  /** Returns whether a candidate had already been taken. */
+  boolean hasMetRival() {
+    return hasMetRival;
+  }
+
+  private void settle(Attempt attempt) {
+    Claim claim = attempt.claim;
+    if (!claim.isHeld(draft)) {
+      if (!claim.mayBeComplete()) {
+        attempt.decide(
+            Attempt.Result.FAILED,
+            new TimeoutException(
+                "the claim ended before it could be extended, and another worker has taken the job"));
+      }
+      claim.discard(draft);
+      settled.add(attempt);
+      return;
+    }
+    irrelevant.remove(layout.stateKey(claim.id));
+    Attempt.Result result = attempt.result();
+    if (result == null) {
+      afterCommit.add(claim.extend(draft));
+    } else {
+      claim.end(draft, result, attempt.error());
+      settled.add(attempt);
+    }
+  }
+
+  private void claim(Slot slot) {
+    Bytes slotKey = layout.slotKey(slot);
+    if (draft.get(slotKey) == null) {
+      hasMetRival = true;
+      return;
+    }
+    JobState state;
+    try {
+      state = layout.state(draft, slot.id());
+    } catch (KvException undecodable) {
+      LOG.log(Level.WARNING, "The workers skip a job.", undecodable);
+      return;
+    }
+    draft.delete(slotKey);
+    if (state == null || state.token() != slot.token()) {
+      // The entry was left over from an earlier claim.
+      return;
+    }
+    irrelevant.remove(layout.stateKey(slot.id()));
+    if (state.status() == JobState.Status.RUNNING) {
+      // The claim has ended, unless its holder extends it first, which changes only the schedule.
+      irrelevant.remove(slotKey);
+      String error =
+          "the worker stopped, or could not reach the store, during attempt " + state.attempts();
+      boolean wasLast = state.attempts() >= options.maxAttempts;
+      afterCommit.add(
+          () ->
+              LOG.log(
+                  wasLast ? Level.ERROR : Level.WARNING,
+                  "A job failed: " + layout.describe(slot.id()) + ": " + error));
+      if (wasLast) {
+        layout.makeDeadLetter(draft, slot.id(), state.attempts(), error);
+        return;
+      }
+    }
+    claims.add(new Claim(layout, options, draft, slot.id(), state.attempts() + 1));
+  }
+}

@@ -1,0 +1,186 @@
+package dev.quoin.kv.records;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Codec;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.TupleCodec;
+import dev.quoin.kv.Version;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A table as this process declares it, and the keys under which it is stored. Thread-safe.
+ *
+ * <pre>
+ * ("orders", key)                       the row, as its codec encodes it
+ * ("orders#indexes")                    the {@link IndexList}
+ * ("orders/customer", 1, value, key)    an entry of version 1 of an index; holds the row's key
+ * ("orders/reference", 1, value)        an entry of a unique index; holds the row's key
+ * ("orders/customer#notes", 1, key)     a note; see {@link Indexer}
+ * ("orders/customer#build", 1)          the key at which the build continues
+ * </pre>
+ *
+ * <p>In this package, a row's {@code id} is its encoded key without the prefix of the table.
+ */
+final class Schema<K, V> {
+  /** The version with which a transaction sees its own writes. */
+  private static final Version UNCOMMITTED = new Version(0, 0);
+
+  /**
+   * What a note's key adds to its row's at most. Any row must be able to get one for a later index.
+   */
+  private static final int NOTE_RESERVE_BYTES = 80;
+
+  final Storage storage;
+  final Class<K> keyType;
+  final TupleCodec<K> keys;
+  final Bytes rows;
+  final Bytes listKey;
+  final Map<IndexId, Indexer<V>> indexers = new LinkedHashMap<>();
+  private final String name;
+  private final Codec<V> codec;
+
+  /** Only a guess: whatever relies on it also checks that the stored list is still the same. */
+  private volatile IndexList lastSeen = IndexList.ABSENT;
+
+  Schema(
+      Storage storage, String name, Class<K> keyType, Codec<V> codec, List<Index<V, ?>> indexes) {
+    this.storage = storage;
+    this.name = Keys.checkName("table", name);
+    this.keyType = keyType;
+    this.keys = Keys.codec("the key of table " + name, keyType);
+    this.codec = requireNonNull(codec, "codec");
+    this.rows = storage.key(name);
+    this.listKey = storage.key(name + "#indexes");
+    for (Index<V, ?> index : indexes) {
+      if (indexers.put(index.id, new Indexer<>(this, index)) != null) {
+        throw new IllegalArgumentException(
+            "%s declares %s twice; give each index its own name".formatted(this, index));
+      }
+    }
+  }
+
+  Bytes entries(IndexId index) {
+    return indexKey(index, "");
+  }
+
+  Bytes notes(IndexId index) {
+    return indexKey(index, "#notes");
+  }
+
+  Bytes progressKey(IndexId index) {
+    return indexKey(index, "#build");
+  }
+
+  private Bytes indexKey(IndexId index, String suffix) {
+    return storage
+        .key(name + "/" + index.name() + suffix)
+        .concat(Keys.NUMBER.encode((long) index.version()));
+  }
+
+  Bytes id(K key) {
+    Bytes id = keys.encode(requireNonNull(key, "key"));
+    int max = Keys.MAX_BYTES - NOTE_RESERVE_BYTES - rows.length();
+    if (id.length() > max) {
+      throw KvException.notApplied(
+          ErrorCode.TOO_LARGE,
+          "%s: the key has %s bytes (expected: <= %s)"
+              .formatted(describe(null, id), id.length(), max));
+    }
+    return id;
+  }
+
+  Bytes rowKey(Bytes id) {
+    return rows.concat(id);
+  }
+
+  /** Encodes a row for writing. */
+  StoredRow<V> encode(Bytes id, V row) {
+    return stored(id, codec.encode(requireNonNull(row, "row")));
+  }
+
+  StoredRow<V> stored(Bytes id, @Nullable Bytes value) {
+    return new StoredRow<>(this, codec, id, value);
+  }
+
+  StoredRow<V> stored(Entry row) {
+    return stored(Keys.withoutPrefix(rows, row.key()), row.value());
+  }
+
+  Row<K, V> decode(StoredRow<V> row) {
+    V value = row.value(null);
+    try {
+      return new Row<>(keys.decode(row.id), value);
+    } catch (RuntimeException e) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "%s: the key is not a %s; declare the key type with which the row was written"
+              .formatted(describe(null, row.id), keyType.getSimpleName()),
+          e);
+    }
+  }
+
+  IndexList lastSeen() {
+    return lastSeen;
+  }
+
+  /** Parses the list of indexes, checks it against the declared ones, and remembers it. */
+  IndexList parse(@Nullable Entry entry) {
+    IndexList list = lastSeen;
+    if (Objects.equals(entry, list.entry())) {
+      return list;
+    }
+    list = entry == null ? IndexList.ABSENT : IndexList.parse(toString(), entry);
+    list.items()
+        .forEach(
+            (id, item) -> {
+              Indexer<V> declared = indexers.get(id);
+              if (declared != null && declared.index.isUnique != item.isUnique()) {
+                throw KvException.notApplied(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "%s: %s is stored as %s; to change that, raise its version"
+                        .formatted(this, id, item.isUnique() ? "unique" : "not unique"));
+              }
+            });
+    if (entry == null || !entry.version().equals(UNCOMMITTED)) {
+      lastSeen = list;
+    }
+    return list;
+  }
+
+  /** Like {@link #parse}, and starts the background work that the declared indexes need. */
+  IndexList observe(@Nullable Entry entry) {
+    IndexList list = parse(entry);
+    for (Indexer<V> indexer : indexers.values()) {
+      if (list.needsWork(indexer.index.id)) {
+        IndexMaintenance.start(indexer);
+      }
+    }
+    return list;
+  }
+
+  /** Returns the beginning of a message about a row. */
+  String describe(@Nullable IndexId index, Bytes id) {
+    return this + (index == null ? "" : ", " + index) + ", key " + keyText(id);
+  }
+
+  String keyText(Bytes id) {
+    try {
+      return String.valueOf(keys.decode(id));
+    } catch (RuntimeException ofAnotherType) {
+      return id.toString();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "table " + name + " of " + storage.name();
+  }
+}

@@ -1,0 +1,136 @@
+package dev.quoin.kv.records;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.ResultPage;
+import dev.quoin.kv.Scan;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Spliterators;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows that a {@link Lookup} has selected, sorted by value and then by key. A row with several
+ * matching values appears at the first of them. Immutable; each read queries the store.
+ *
+ * <p>A read returns only rows that match, and every matching row whose index values do not change
+ * meanwhile. In a transaction it is serializable, and in a snapshot it is exact.
+ *
+ * <p>A read fails with {@link ErrorCode#UNAVAILABLE} if the index of a large table is still being
+ * built (see {@link Table#awaitIndexes}), and with {@link ErrorCode#NOT_FOUND} if it was dropped.
+ *
+ * @param <K> the type of keys
+ * @param <V> the type of rows
+ */
+public final class Selection<K, V> {
+  /**
+   * A stream often ends early, and a transaction conflicts with writes to all that it has fetched.
+   */
+  private static final int FIRST_BATCH = 16;
+
+  record Hit<V>(Window.Position position, StoredRow<V> row) {}
+
+  interface Finder<V> {
+    /** Returns the first rows of a window: fewer than {@code count} only if there are no more. */
+    List<Hit<V>> find(Window window, long count);
+  }
+
+  private final Schema<K, V> schema;
+  private final Finder<V> finder;
+  private final Window window;
+
+  Selection(Schema<K, V> schema, Finder<V> finder, Window window) {
+    this.schema = schema;
+    this.finder = finder;
+    this.window = window;
+  }
+
+  /** Returns the same rows in the opposite order. */
+  public Selection<K, V> reversed() {
+    return new Selection<>(schema, finder, new Window(window.range(), !window.isReverse(), null));
+  }
+
+  /** Reads the first rows, up to a positive number. */
+  public List<Row<K, V>> first(int count) {
+    return decode(finder.find(window, checkPositive(count)));
+  }
+
+  /**
+   * Reads a fixed number of rows, and returns a token with which a later call, even in another
+   * process, continues after them. A token does not expire. It reveals the value and key of its
+   * page's last row.
+   *
+   * @param token the {@link ResultPage#nextToken} of the previous page; null or empty for the first
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if the size is not positive, or the
+   *     token was changed or belongs to another selection
+   */
+  public ResultPage<Row<K, V>> page(int size, @Nullable String token) {
+    Window rest = token == null || token.isEmpty() ? window : window.resume(token);
+    if (rest == null) {
+      throw invalid(
+          "the page token was changed, or belongs to another lookup; start again without a token");
+    }
+    // One more row shows whether there is another page.
+    List<Hit<V>> hits = finder.find(rest, checkPositive(size) + 1L);
+    return hits.size() <= size
+        ? new ResultPage<>(decode(hits), Optional.empty())
+        : new ResultPage<>(
+            decode(hits.subList(0, size)), Optional.of(window.token(hits.get(size - 1).position)));
+  }
+
+  /** Returns a stream that fetches rows as it needs them. It need not be closed. */
+  public Stream<Row<K, V>> stream() {
+    return StreamSupport.stream(new Batches(), false);
+  }
+
+  private List<Row<K, V>> decode(List<Hit<V>> hits) {
+    return hits.stream().map(hit -> schema.decode(hit.row)).toList();
+  }
+
+  private int checkPositive(int count) {
+    if (count < 1) {
+      throw invalid("number of rows: " + count + " (expected: > 0)");
+    }
+    return count;
+  }
+
+  private KvException invalid(String why) {
+    return KvException.notApplied(ErrorCode.INVALID_ARGUMENT, schema + ": " + why);
+  }
+
+  /** Fetches growing batches, of about one page of a scan at most. */
+  private final class Batches extends Spliterators.AbstractSpliterator<Row<K, V>> {
+    private final Deque<Hit<V>> fetched = new ArrayDeque<>();
+    private @Nullable Window rest = window;
+    private long count = FIRST_BATCH;
+
+    Batches() {
+      super(Long.MAX_VALUE, ORDERED | NONNULL);
+    }
+
+    @Override
+    public boolean tryAdvance(Consumer<? super Row<K, V>> action) {
+      if (fetched.isEmpty() && rest != null) {
+        fetched.addAll(finder.find(rest, count));
+        rest = fetched.size() < count ? null : window.after(fetched.getLast().position);
+        long bytes =
+            fetched.stream().mapToLong(hit -> requireNonNull(hit.row.bytes).length()).sum();
+        if (bytes < Scan.DEFAULT_PAGE_BYTES / 4 && count <= Source.BATCH) {
+          count *= 4;
+        }
+      }
+      Hit<V> next = fetched.poll();
+      if (next != null) {
+        action.accept(schema.decode(next.row));
+      }
+      return next != null;
+    }
+  }
+}

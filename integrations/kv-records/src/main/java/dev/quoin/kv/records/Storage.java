@@ -1,0 +1,153 @@
+package dev.quoin.kv.records;
+
+import static dev.quoin.kv.Bytes.utf8;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.ReadView;
+import dev.quoin.kv.Transaction;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Where a record store keeps its entries, and how it reads and writes them. */
+record Storage(Kv kv, Keyspace keyspace, String name, Platform platform) {
+  /**
+   * The keyspaces that were found to have no capacity. An application may get a tenant's record
+   * store for every call, so the answer is kept for as long as the {@code Kv} lives.
+   */
+  private static final Map<Kv, Set<String>> CHECKED =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  private static final int MAX_ATTEMPTS_IN_TRANSACTION = 1_000;
+
+  /** Returns the key that consists of this store's prefix and a first component. */
+  Bytes key(String first) {
+    return utf8("{" + name + "}").concat(Keys.TEXT.encode(first));
+  }
+
+  Source source() {
+    return new Source(keyspace::getAll, keyspace::scan);
+  }
+
+  Source source(Transaction tx) {
+    tx.checkSameStore(keyspace);
+    return new Source(
+        keys -> tx.getAll(keyspace.name(), keys), scan -> tx.scan(keyspace.name(), scan));
+  }
+
+  Source source(ReadView view) {
+    view.checkSameStore(keyspace);
+    return new Source(
+        keys -> view.getAll(keyspace.name(), keys), scan -> view.scan(keyspace.name(), scan));
+  }
+
+  /**
+   * Applies a change atomically, in {@code tx} or alone if that is null. Alone, it first tries a
+   * draft that guesses instead of reading. After a wrong guess or a conflict, an ordinary
+   * transaction does the retries.
+   *
+   * @param subject names the row or job in an error message
+   */
+  <T> T write(@Nullable Transaction tx, Supplier<String> subject, Function<Draft, T> change) {
+    checkNoCapacity();
+    if (tx != null) {
+      return writeIn(tx, change);
+    }
+    try {
+      Draft draft = Draft.guessing(this);
+      T result = change.apply(draft);
+      if (commit(draft, subject)) {
+        return result;
+      }
+    } catch (DuplicateException unconfirmed) {
+      // The draft's reads were made at different times. The transaction validates its own.
+    }
+    return kv.transact(own -> writeIn(own, change));
+  }
+
+  private static boolean commit(Draft draft, Supplier<String> subject) {
+    try {
+      return draft.commit();
+    } catch (KvException e) {
+      throw e.code() == ErrorCode.TOO_LARGE
+          ? new KvException(e.code(), e.outcome(), subject.get() + ": " + e.getMessage(), e)
+          : e;
+    }
+  }
+
+  private <T> T writeIn(Transaction tx, Function<Draft, T> change) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS_IN_TRANSACTION; attempt++) {
+      Draft draft = Draft.reading(this, source(tx));
+      T result = change.apply(draft);
+      if (draft.addTo(tx)) {
+        return result;
+      }
+    }
+    throw KvException.notApplied(
+        ErrorCode.CONFLICT,
+        "record store %s: the transaction keeps changing a row during an update of that row; do not write in the function of an update"
+            .formatted(name));
+  }
+
+  private void checkNoCapacity() {
+    Set<String> checked = CHECKED.computeIfAbsent(kv, first -> ConcurrentHashMap.newKeySet());
+    if (!checked.contains(keyspace.name())) {
+      if (hasCapacity()) {
+        throw KvException.notApplied(
+            ErrorCode.INVALID_ARGUMENT,
+            "keyspace %s has a capacity, so it would evict rows, index entries and jobs; remove the capacity, or use another keyspace for record store %s"
+                .formatted(keyspace.name(), name));
+      }
+      checked.add(keyspace.name());
+    }
+  }
+
+  private boolean hasCapacity() {
+    try {
+      return !kv.capacity(keyspace.name()).equals(Capacity.UNLIMITED);
+    } catch (KvException e) {
+      if (e.isUnsupportedOperation()) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  long nanos() {
+    return platform.clock().nanos();
+  }
+
+  long wallMillis() {
+    return platform.clock().wallMillis();
+  }
+
+  void sleep(Duration time) throws InterruptedException {
+    await(new CompletableFuture<>(), time);
+  }
+
+  /** Waits until {@code event} has completed, or completes it when the time is over. */
+  void await(CompletableFuture<@Nullable Void> event, Duration time) throws InterruptedException {
+    if (!event.isDone()) {
+      Scheduler.Cancellable timer = platform.scheduler().schedule(() -> event.complete(null), time);
+      try {
+        platform.scheduler().await(event);
+      } finally {
+        timer.cancel();
+      }
+    }
+  }
+}

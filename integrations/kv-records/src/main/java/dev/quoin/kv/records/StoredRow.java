@@ -1,0 +1,50 @@
+package dev.quoin.kv.records;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Codec;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A row as it is stored, or its absence, decoded on demand. Not thread-safe.
+ *
+ * <p>Index functions get the decoded row, also during a write. A codec may round or normalize a
+ * field, and an entry that was computed from the caller's object would then never match its row.
+ */
+final class StoredRow<V> {
+  final Bytes id;
+
+  /** Null if the row does not exist. */
+  final @Nullable Bytes bytes;
+
+  private final Schema<?, V> schema;
+  private final Codec<V> codec;
+  private @Nullable V value;
+
+  StoredRow(Schema<?, V> schema, Codec<V> codec, Bytes id, @Nullable Bytes bytes) {
+    this.schema = schema;
+    this.codec = codec;
+    this.id = id;
+    this.bytes = bytes;
+  }
+
+  /** Returns the row, which must exist. A failure names the index that needs it, if any. */
+  V value(@Nullable IndexId index) {
+    if (value == null) {
+      Bytes existing = requireNonNull(bytes);
+      try {
+        value = requireNonNull(codec.decode(existing), "the codec returned null");
+      } catch (RuntimeException e) {
+        throw KvException.notApplied(
+            ErrorCode.INVALID_ARGUMENT,
+            schema.describe(index, id)
+                + ": the codec cannot decode the row; correct the codec, or replace or delete the row",
+            e);
+      }
+    }
+    return value;
+  }
+}

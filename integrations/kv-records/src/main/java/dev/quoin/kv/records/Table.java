@@ -1,0 +1,123 @@
+package dev.quoin.kv.records;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.ReadView;
+import dev.quoin.kv.Transaction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Rows by key, with indexes that every write keeps up to date. Obtain one from {@link
+ * RecordStore#table}. Thread-safe.
+ *
+ * <p>Processes may declare different indexes for the same table, as during a rolling deployment. An
+ * index that the table does not have yet is built in the background, from the first write or lookup
+ * on; see {@link #awaitIndexes}. An index that this process does not declare stays correct until
+ * {@link #dropIndex} removes it.
+ *
+ * @param <K> the type of keys
+ * @param <V> the type of rows
+ */
+public final class Table<K, V> extends TableWriter<K, V> {
+  /** The time limit for work that grows with the table. It is the longest life of a snapshot. */
+  private static final Duration BULK_TIMEOUT = Duration.ofHours(1);
+
+  Table(Schema<K, V> schema) {
+    super(schema, null);
+  }
+
+  /**
+   * Returns a view whose reads and writes belong to a transaction of the same store. Calls on the
+   * table itself never do, even inside the transaction function.
+   */
+  public TableWriter<K, V> in(Transaction transaction) {
+    return new TableWriter<>(schema, requireNonNull(transaction, "transaction"));
+  }
+
+  /**
+   * Returns this table in the state of a snapshot that includes its keyspace; see {@link Kv#read}.
+   */
+  public TableReader<K, V> in(ReadView view) {
+    return new TableReader<>(schema, schema.storage.source(view));
+  }
+
+  /**
+   * Builds the declared indexes, and catches up with the writes of processes that lack them. If
+   * there is nothing to do, this takes one read for each index. It retries transient failures of
+   * the store.
+   *
+   * @throws KvException with {@link ErrorCode#CONDITION_FAILED} and their keys if some rows cannot
+   *     be indexed; {@link ErrorCode#DEADLINE_EXCEEDED} after the timeout, while the build
+   *     continues in the background; or {@link ErrorCode#CANCELLED} if the thread is interrupted
+   */
+  public void awaitIndexes(Duration timeout) {
+    long beganNanos = schema.storage.nanos();
+    List<String> problems = new ArrayList<>();
+    for (Indexer<V> indexer : schema.indexers.values()) {
+      IndexMaintenance.await(indexer, timeout.minusNanos(schema.storage.nanos() - beganNanos))
+          .ifPresent(problems::add);
+    }
+    if (!problems.isEmpty()) {
+      throw KvException.notApplied(ErrorCode.CONDITION_FAILED, String.join("\n", problems));
+    }
+  }
+
+  /**
+   * Compares the declared indexes with the rows, in one snapshot and without writing. To repair an
+   * index, raise its {@linkplain Index#version(int) version}.
+   *
+   * @return a description of each problem, up to 100 for each index; empty if there is none
+   */
+  public List<String> verify() {
+    Storage storage = schema.storage;
+    return storage
+        .kv()
+        .read(
+            Set.of(storage.keyspace().name()),
+            BULK_TIMEOUT,
+            view ->
+                schema.indexers.values().stream()
+                    .flatMap(
+                        indexer -> new IndexCheck<>(indexer, storage.source(view)).run().stream())
+                    .toList());
+  }
+
+  /**
+   * Deletes one version of an index for all processes. Those that still declare it stop maintaining
+   * it, and their lookups in it fail. That version cannot be added again. If this call fails,
+   * repeat it to delete the remaining entries.
+   *
+   * @return false if the table has never had that version, in which case nothing is changed
+   */
+  public boolean dropIndex(String name, int version) {
+    IndexId index = new IndexId(name, version);
+    boolean isListed =
+        schema.storage.write(
+            null,
+            schema::toString,
+            draft -> {
+              IndexList list = schema.parse(draft.stored(schema.listKey));
+              if (!list.items().containsKey(index)) {
+                return false;
+              }
+              if (list.state(index) != IndexList.State.DROPPED) {
+                draft.put(schema.listKey, list.with(index, IndexList.State.DROPPED).encode());
+                draft.delete(schema.progressKey(index));
+              }
+              return true;
+            });
+    if (isListed) {
+      Keyspace keyspace = schema.storage.keyspace().withTimeout(BULK_TIMEOUT);
+      keyspace.deleteRange(Keys.under(schema.entries(index)));
+      keyspace.deleteRange(Keys.under(schema.notes(index)));
+    }
+    return isListed;
+  }
+}

@@ -1,0 +1,90 @@
+package dev.quoin.kv.records;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The reads of a {@link Table}, made directly, in a transaction or in a snapshot. Thread-safe.
+ * Reading a row that cannot be decoded fails with {@link ErrorCode#INVALID_ARGUMENT}.
+ *
+ * @param <K> the type of keys
+ * @param <V> the type of rows
+ */
+public class TableReader<K, V> {
+  final Schema<K, V> schema;
+  private final Source source;
+
+  TableReader(Schema<K, V> schema, Source source) {
+    this.schema = schema;
+    this.source = source;
+  }
+
+  /** Returns the row with a key, or empty if there is none. */
+  public Optional<V> get(K key) {
+    return Optional.ofNullable(source.get(schema.rowKey(schema.id(key))))
+        .map(entry -> schema.stored(entry).value(null));
+  }
+
+  /** Returns the rows that exist for the given keys, in the iteration order of the keys. */
+  public Map<K, V> getAll(Collection<? extends K> keys) {
+    List<Bytes> rowKeys = keys.stream().map(key -> schema.rowKey(schema.id(key))).toList();
+    Map<K, V> rows = new LinkedHashMap<>();
+    for (Entry entry : source.getAll(rowKeys).values()) {
+      Row<K, V> row = schema.decode(schema.stored(entry));
+      rows.put(row.key(), row.value());
+    }
+    return rows;
+  }
+
+  /**
+   * Returns a lookup of rows by their values in an index.
+   *
+   * @throws IllegalArgumentException if the table was not declared with this index
+   */
+  public <I> Lookup<I, K, V> by(Index<V, I> index) {
+    Indexer<V> indexer = schema.indexers.get(index.id);
+    if (indexer == null || !indexer.index.type.equals(index.type)) {
+      throw new IllegalArgumentException(
+          "%s does not declare %s; pass it to RecordStore.table".formatted(schema, index));
+    }
+    return new Lookup<>(
+        schema,
+        indexer.entries,
+        index.type,
+        index.codec,
+        (window, count) -> new IndexSearch<>(indexer, source, window, count).run());
+  }
+
+  /** Returns a lookup of rows by their keys, for pages, prefixes and ranges. */
+  public Lookup<K, K, V> byKey() {
+    return new Lookup<>(schema, schema.rows, schema.keyType, schema.keys, this::findByKey);
+  }
+
+  /** Returns all rows in key order; see {@link Selection#stream}. */
+  public Stream<Row<K, V>> stream() {
+    return byKey().all().stream();
+  }
+
+  private List<Selection.Hit<V>> findByKey(Window window, long count) {
+    return source.list(window.scan(count)).stream()
+        .map(
+            entry ->
+                new Selection.Hit<>(
+                    new Window.Position(entry.key(), Bytes.EMPTY), schema.stored(entry)))
+        .filter(hit -> window.isAhead(hit.position()))
+        .limit(count)
+        .toList();
+  }
+
+  @Override
+  public String toString() {
+    return schema.toString();
+  }
+}

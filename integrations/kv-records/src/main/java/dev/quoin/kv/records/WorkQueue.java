@@ -1,0 +1,137 @@
+package dev.quoin.kv.records;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Codec;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.ResultPage;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.Transaction;
+import dev.quoin.kv.records.JobState.Status;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue of jobs that can be added and completed in the application's transactions. Obtain one
+ * from {@link RecordStore#queue}. Thread-safe.
+ *
+ * <p>Every job runs at least once, or becomes a dead letter. It can run again after a failure, but
+ * the writes of a transaction that calls {@link Job#complete} take effect exactly once. Jobs start
+ * roughly in the order in which they are due, and any number of processes may run workers.
+ *
+ * @param <T> the type of payloads
+ */
+public final class WorkQueue<T> extends QueueWriter<T> {
+  WorkQueue(QueueLayout layout, Codec<T> codec) {
+    super(layout, codec, null);
+  }
+
+  /**
+   * Returns a view whose writes belong to a transaction of the same store. Calls on the queue
+   * itself never do, even inside the transaction function.
+   */
+  public QueueWriter<T> in(Transaction transaction) {
+    return new QueueWriter<>(layout, codec, requireNonNull(transaction, "transaction"));
+  }
+
+  /** Starts workers with {@linkplain WorkerOptions#DEFAULT default options}. */
+  public Workers start(int concurrency, JobHandler<T> handler) {
+    return start(concurrency, WorkerOptions.DEFAULT, handler);
+  }
+
+  /**
+   * Starts workers, which run until they or the store are closed. The store need not be reachable
+   * yet.
+   *
+   * @param concurrency the most jobs that they run at once
+   * @throws IllegalArgumentException if the concurrency is not positive
+   */
+  public Workers start(int concurrency, WorkerOptions options, JobHandler<T> handler) {
+    if (concurrency < 1) {
+      throw new IllegalArgumentException("concurrency: " + concurrency + " (expected: > 0)");
+    }
+    requireNonNull(handler, "handler");
+    Dispatcher dispatcher =
+        new Dispatcher(
+            layout,
+            concurrency,
+            requireNonNull(options, "options"),
+            claim ->
+                handler.handle(
+                    new Job<>(claim, layout.decodePayload(codec, claim.id, claim.payload))));
+    layout.storage.platform().scheduler().executeBlocking(dispatcher::run);
+    return new Workers(dispatcher);
+  }
+
+  /** Counts the jobs, in time proportional to their number. The result is not a snapshot. */
+  public QueueCounts counts() {
+    Map<Status, Long> counts = new EnumMap<>(Status.class);
+    layout
+        .storage
+        .source()
+        .forEachBatch(
+            Scan.range(Keys.under(layout.states)),
+            batch -> {
+              for (Entry entry : batch) {
+                counts.merge(
+                    layout.decodeState(id(layout.states, entry), entry.value()).status(),
+                    1L,
+                    Long::sum);
+              }
+            });
+    return new QueueCounts(
+        counts.getOrDefault(Status.WAITING, 0L),
+        counts.getOrDefault(Status.RUNNING, 0L),
+        counts.getOrDefault(Status.DEAD, 0L));
+  }
+
+  /**
+   * Returns a page of the dead letters, sorted by ID; see {@link Keyspace#page}. It is shorter if
+   * some are {@linkplain #retry retried} or {@linkplain #delete deleted} during the call.
+   */
+  public ResultPage<DeadLetter<T>> deadLetters(int size, @Nullable String token) {
+    ResultPage<Entry> page =
+        layout.storage.keyspace().page(Scan.range(Keys.under(layout.dead)), size, token);
+    Draft reads = Draft.reading(layout.storage, layout.storage.source());
+    for (Entry entry : page.entries()) {
+      reads.prefetch(layout.stateKey(id(layout.dead, entry)));
+      reads.prefetch(layout.payloadKey(id(layout.dead, entry)));
+    }
+    List<DeadLetter<T>> letters = new ArrayList<>();
+    for (Entry entry : page.entries()) {
+      String id = id(layout.dead, entry);
+      JobState state = layout.state(reads, id);
+      if (state != null && state.status() == Status.DEAD) {
+        Optional<T> payload = decodeIfPossible(id, reads.get(layout.payloadKey(id)));
+        letters.add(
+            new DeadLetter<>(
+                id,
+                payload,
+                state.attempts(),
+                Instant.ofEpochMilli(state.millis()),
+                entry.value().toUtf8()));
+      }
+    }
+    return new ResultPage<>(letters, page.nextToken());
+  }
+
+  private Optional<T> decodeIfPossible(String id, @Nullable Bytes payload) {
+    try {
+      return Optional.of(layout.decodePayload(codec, id, payload));
+    } catch (KvException undecodable) {
+      return Optional.empty();
+    }
+  }
+
+  private static String id(Bytes prefix, Entry entry) {
+    return Keys.TEXT.decode(Keys.withoutPrefix(prefix, entry.key()));
+  }
+}

@@ -1,0 +1,126 @@
+package dev.quoin.kv.records;
+
+import static java.util.Objects.requireNonNull;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Immutable options for {@link Workers}. Each method returns a changed copy, and throws {@link
+ * IllegalArgumentException} for a value out of range. No duration may exceed 100 years.
+ */
+public final class WorkerOptions {
+  /** The defaults, which retry a failing job for about half a day. */
+  public static final WorkerOptions DEFAULT =
+      new WorkerOptions(
+          25,
+          Duration.ofSeconds(1),
+          Duration.ofHours(1),
+          Duration.ofSeconds(30),
+          null,
+          Duration.ofSeconds(20),
+          null);
+
+  private static final Duration MAX_DURATION = Duration.ofDays(36_525);
+
+  final int maxAttempts;
+  private final Duration firstDelay;
+  private final Duration maxDelay;
+  final Duration claimTime;
+  final @Nullable Duration timeLimit;
+  final Duration closeTimeout;
+  final @Nullable Executor executor;
+
+  private WorkerOptions(
+      int maxAttempts,
+      Duration firstDelay,
+      Duration maxDelay,
+      Duration claimTime,
+      @Nullable Duration timeLimit,
+      Duration closeTimeout,
+      @Nullable Executor executor) {
+    this.maxAttempts = maxAttempts;
+    this.firstDelay = firstDelay;
+    this.maxDelay = maxDelay;
+    this.claimTime = claimTime;
+    this.timeLimit = timeLimit;
+    this.closeTimeout = closeTimeout;
+    this.executor = executor;
+  }
+
+  /** Sets after how many attempts a job becomes a dead letter. The default is 25. */
+  public WorkerOptions maxAttempts(int attempts) {
+    if (attempts < 1) {
+      throw new IllegalArgumentException("maxAttempts: " + attempts + " (expected: > 0)");
+    }
+    return new WorkerOptions(
+        attempts, firstDelay, maxDelay, claimTime, timeLimit, closeTimeout, executor);
+  }
+
+  /**
+   * Sets the delay after the first failure, which doubles with each further one up to {@code max}.
+   * Up to a tenth is added at random. The defaults are one second and one hour.
+   */
+  public WorkerOptions backoff(Duration first, Duration max) {
+    check("first delay", first, Duration.ZERO);
+    check("maximum delay", max, first);
+    return new WorkerOptions(maxAttempts, first, max, claimTime, timeLimit, closeTimeout, executor);
+  }
+
+  /**
+   * Sets how long a claim lasts unless it is extended, and so how soon the jobs of a dead process
+   * run again. Workers extend a claim after a third of this time, so it does not limit a handler.
+   * The default is 30 seconds, and the minimum 100 ms.
+   */
+  public WorkerOptions claimTime(Duration time) {
+    check("claimTime", time, Duration.ofMillis(100));
+    return new WorkerOptions(
+        maxAttempts, firstDelay, maxDelay, time, timeLimit, closeTimeout, executor);
+  }
+
+  /**
+   * Sets after how long a handler is interrupted and its attempt fails. By default there is no
+   * limit.
+   */
+  public WorkerOptions timeLimit(Duration time) {
+    check("timeLimit", time, Duration.ofMillis(1));
+    return new WorkerOptions(
+        maxAttempts, firstDelay, maxDelay, claimTime, time, closeTimeout, executor);
+  }
+
+  /** Sets how long {@link Workers#close} waits for running handlers. The default is 20 seconds. */
+  public WorkerOptions closeTimeout(Duration time) {
+    check("closeTimeout", time, Duration.ZERO);
+    return new WorkerOptions(
+        maxAttempts, firstDelay, maxDelay, claimTime, timeLimit, time, executor);
+  }
+
+  /**
+   * Runs handlers on the application's executor, which the workers never shut down. A job that it
+   * rejects returns to the queue without counting the attempt. So does one that it has not started
+   * within the {@linkplain #claimTime claim time}.
+   */
+  public WorkerOptions executor(Executor handlers) {
+    requireNonNull(handlers, "executor");
+    return new WorkerOptions(
+        maxAttempts, firstDelay, maxDelay, claimTime, timeLimit, closeTimeout, handlers);
+  }
+
+  Duration delayAfter(int attempt, long random) {
+    long millis =
+        (long)
+            Math.min(
+                Math.scalb((double) firstDelay.toMillis(), attempt - 1),
+                (double) maxDelay.toMillis());
+    return Duration.ofMillis(millis + Math.floorMod(random, millis / 10 + 1));
+  }
+
+  static Duration check(String name, Duration time, Duration min) {
+    if (time.compareTo(min) < 0 || time.compareTo(MAX_DURATION) > 0) {
+      throw new IllegalArgumentException(
+          "%s: %s (expected: %s to 100 years)".formatted(name, time, min));
+    }
+    return time;
+  }
+}

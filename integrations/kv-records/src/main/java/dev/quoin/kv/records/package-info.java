@@ -1,0 +1,12 @@
+/**
+ * Tables with indexes, and work queues, on any store. Start at {@link
+ * dev.quoin.kv.records.RecordStore}. The package uses only the public API, and {@code spi.runtime}
+ * for time, threads and randomness.
+ *
+ * <p>To read the implementation of tables, begin with {@code Schema} for the keys and {@code
+ * Indexer} for the invariants. For queues, begin with {@code QueueLayout} and {@code Dispatcher}.
+ */
+@NullMarked
+package dev.quoin.kv.records;
+
+import org.jspecify.annotations.NullMarked;

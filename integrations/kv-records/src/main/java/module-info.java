@@ -1,0 +1,10 @@
+/** Tables with indexes, and work queues. Start at {@link dev.quoin.kv.records.RecordStore}. */
+module dev.quoin.kv.records {
+  requires transitive dev.quoin.kv.spi;
+
+  exports dev.quoin.kv.records;
+
+  // TupleCodec reads and creates the records that a queue stores.
+  opens dev.quoin.kv.records to
+      dev.quoin.kv.api;
+}

@@ -1,0 +1,154 @@
+package dev.quoin.kv.records;
+
+import static dev.quoin.kv.records.Checks.MINUTE;
+import static dev.quoin.kv.records.Checks.assertFails;
+import static dev.quoin.kv.records.Checks.keys;
+import static dev.quoin.kv.records.Order.CUSTOMER;
+import static dev.quoin.kv.records.Order.REFERENCE;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.reference.VirtualTime;
+import dev.quoin.kv.testkit.TestKv;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class IndexChangeTest {
+  /**
+   * Returns a store whose background work never runs, so that the test decides when indexes are
+   * built.
+   */
+  private static RecordStore manual(Kv kv) {
+    return RecordStore.of(kv, "shop")
+        .withPlatform(Platform.system().withScheduler(new VirtualTime(1)));
+  }
+
+  private static Table<Long, Order> oldVersion(Kv kv) {
+    return manual(kv).table("orders", Long.class, Order.CODEC);
+  }
+
+  private static Table<Long, Order> newVersion(Kv kv) {
+    return manual(kv).table("orders", Long.class, Order.CODEC, CUSTOMER, REFERENCE);
+  }
+
+  private static void fill(Table<Long, Order> table, int rows) {
+    LongStream.range(0, rows).forEach(id -> table.put(id, Order.of("c" + id % 2, "r" + id)));
+  }
+
+  @Test
+  void lookupInALargeTableFailsUntilAnInterruptedBuildIsComplete(@TestKv Kv kv) throws Exception {
+    fill(oldVersion(kv), 1_500);
+    Table<Long, Order> orders = newVersion(kv);
+    assertFails(
+        ErrorCode.DEADLINE_EXCEEDED, () -> orders.awaitIndexes(Duration.ZERO), "index customer");
+    assertThat(new IndexPass<>(requireNonNull(orders.schema.indexers.get(CUSTOMER.id))).step())
+        .isTrue();
+    Scan built = Scan.range(Keys.under(orders.schema.entries(CUSTOMER.id)));
+    List<Entry> firstStep = kv.keyspace("shop").scan(built).entries();
+    assertFails(ErrorCode.UNAVAILABLE, () -> orders.by(CUSTOMER).find("c0"), "awaitIndexes");
+
+    newVersion(kv).awaitIndexes(MINUTE);
+
+    assertThat(firstStep)
+        .hasSize(Source.BATCH)
+        .isSubsetOf(kv.keyspace("shop").scan(built).entries());
+    assertThat(keys(orders.by(CUSTOMER).equalTo("c1"))).hasSize(750);
+    assertThat(orders.verify()).isEmpty();
+  }
+
+  @Test
+  void smallTableAnswersAtOnceAndIsBuiltInTheBackground(@TestKv Kv kv) throws Exception {
+    fill(oldVersion(kv), 4);
+    var orders = RecordStore.of(kv, "shop").table("orders", Long.class, Order.CODEC, CUSTOMER);
+    assertThat(keys(orders.by(CUSTOMER).equalTo("c1"))).containsExactly(1L, 3L);
+    Awaits.until(
+        "the index to be ready",
+        () ->
+            orders
+                    .schema
+                    .parse(orders.schema.storage.source().get(orders.schema.listKey))
+                    .state(CUSTOMER.id)
+                == IndexList.State.READY);
+    assertThat(orders.verify()).isEmpty();
+  }
+
+  @Test
+  void writesOfAnOldVersionAreFoundBeforeAndAfterCatchingUp(@TestKv Kv kv) {
+    Table<Long, Order> old = oldVersion(kv);
+    Table<Long, Order> orders = newVersion(kv);
+    fill(old, 3);
+    orders.awaitIndexes(MINUTE);
+    assertThat(keys(orders.by(CUSTOMER).equalTo("c1"))).containsExactly(1L);
+
+    old.insert(3L, Order.of("c1", "r3"));
+    old.put(0L, Order.of("c1", "x"));
+    old.put(0L, Order.of("c1", "y"));
+    old.delete(1L);
+    assertThat(keys(orders.by(CUSTOMER).equalTo("c1"))).containsExactly(0L, 3L);
+    orders.insert(4L, Order.of("c0", "r0"));
+    assertThat(orders.verify()).isEmpty();
+
+    orders.awaitIndexes(MINUTE);
+    assertThat(keys(orders.by(REFERENCE).all())).containsExactly(4L, 2L, 3L, 0L);
+    assertThat(kv.keyspace("shop").count(KeyRange.all())).isEqualTo(1 + 4 * 3);
+  }
+
+  @Test
+  void lookupFailsWhileTheIndexIsFarBehind(@TestKv Kv kv) {
+    Table<Long, Order> orders = newVersion(kv);
+    fill(orders, 1);
+    fill(oldVersion(kv), 10_001);
+    assertFails(ErrorCode.UNAVAILABLE, () -> orders.by(REFERENCE).find("r7"), "behind");
+    orders.awaitIndexes(MINUTE);
+    assertThat(orders.by(REFERENCE).find("r7")).isPresent();
+  }
+
+  @Test
+  void rowsThatCannotBeIndexedAreNamedAndStayUsable(@TestKv Kv kv) {
+    oldVersion(kv).put(1L, Order.of("ann", "same"));
+    oldVersion(kv).put(2L, Order.of("ann", "same"));
+    oldVersion(kv).put(3L, Order.of("ann", "x".repeat(500)));
+    Table<Long, Order> orders =
+        manual(kv).table("orders", Long.class, Order.CODEC, REFERENCE, CUSTOMER);
+
+    assertFails(
+        ErrorCode.CONDITION_FAILED,
+        () -> orders.awaitIndexes(MINUTE),
+        "key 2: the row with key 1",
+        "key 3");
+    orders.update(2L, Order::next);
+    assertThat(keys(orders.by(REFERENCE).all().reversed())).containsExactly(3L, 2L, 1L);
+    assertThat(orders.verify()).as("the other index is built").hasSize(2);
+
+    orders.delete(1L);
+    orders.delete(3L);
+    orders.awaitIndexes(MINUTE);
+    assertFails(ErrorCode.CONDITION_FAILED, () -> orders.put(4L, Order.of("bob", "same")), "key 2");
+    assertThat(orders.verify()).isEmpty();
+  }
+
+  @Test
+  void droppedVersionIsNotBuiltAgain(@TestKv Kv kv) {
+    var first = manual(kv).table("orders", Long.class, Order.CODEC, CUSTOMER);
+    var second = manual(kv).table("orders", Long.class, Order.CODEC, CUSTOMER.version(2));
+    fill(first, 3);
+    fill(second, 2);
+    assertThat(second.dropIndex("customer", 3)).isFalse();
+    assertThat(second.dropIndex("customer", 1)).isTrue();
+
+    assertFails(ErrorCode.NOT_FOUND, () -> first.by(CUSTOMER).find("c0"), "dropped");
+    first.insert(3L, Order.of("c0", ""));
+    first.awaitIndexes(MINUTE);
+    second.awaitIndexes(MINUTE);
+    assertThat(kv.keyspace("shop").count(KeyRange.all())).isEqualTo(1 + 4 * 2);
+  }
+}

@@ -1,0 +1,236 @@
+package dev.quoin.kv.records;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.records.Checks.assertFails;
+import static dev.quoin.kv.records.Checks.keys;
+import static dev.quoin.kv.records.Order.CUSTOMER;
+import static dev.quoin.kv.records.Order.REFERENCE;
+import static dev.quoin.kv.records.Order.TAG;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.Capacity;
+import dev.quoin.kv.Codec;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.testkit.TestKv;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class TableTest {
+  record CustomerAndNumber(String customer, long number) {}
+
+  private static Table<Long, Order> orders(Kv kv) {
+    return RecordStore.of(kv, "shop")
+        .table("orders", Long.class, Order.CODEC, CUSTOMER, REFERENCE, TAG);
+  }
+
+  @Test
+  void writesKeepIndexesInStepAndLeaveNothingBehind(@TestKv Kv kv) {
+    Table<Long, Order> orders = orders(kv);
+    assertThat(orders.by(CUSTOMER).find("ann")).isEmpty();
+    assertThat(orders.update(1L, Order::next)).isEmpty();
+    assertThat(orders.delete(1L)).isFalse();
+    assertThat(kv.keyspaces()).isEmpty();
+
+    orders.insert(1L, Order.of("ann", "a"));
+    orders.put(2L, Order.of("ann", "b"));
+    assertThat(orders.update(1L, old -> Order.of("bob", "c"))).contains(Order.of("bob", "c"));
+    orders.put(2L, Order.of("ann", "a"));
+
+    assertThat(keys(orders.by(CUSTOMER).all())).containsExactly(2L, 1L);
+    assertThat(orders.by(REFERENCE).find("a")).contains(new Row<>(2L, Order.of("ann", "a")));
+    assertThat(orders.getAll(List.of(2L, 3L, 1L)).keySet()).containsExactly(2L, 1L);
+    assertThat(orders.verify()).isEmpty();
+    assertThat(orders.delete(1L) && orders.delete(2L)).isTrue();
+    assertThat(kv.keyspace("shop").count(KeyRange.all())).as("only the list of indexes").isOne();
+  }
+
+  @Test
+  void selectsByValuePrefixAndRangeInBothDirections(@TestKv Kv kv) {
+    Index<Order, CustomerAndNumber> both =
+        Index.of(
+            "both",
+            CustomerAndNumber.class,
+            it -> new CustomerAndNumber(it.customer(), it.number()));
+    var orders =
+        RecordStore.of(kv, "shop")
+            .table("orders", long.class, Order.CODEC, CUSTOMER, REFERENCE, TAG, both);
+    orders.put(1L, new Order("ann", "", "xz", 10));
+    orders.put(2L, new Order("ann", "", "y", 9));
+    orders.put(3L, new Order("ann\0", "r", "", 1));
+    orders.put(-4L, new Order("bob", "", "yy", 1));
+
+    assertThat(keys(orders.by(CUSTOMER).equalTo("ann").reversed())).containsExactly(2L, 1L);
+    assertThat(keys(orders.by(CUSTOMER).prefix("an"))).containsExactly(1L, 2L, 3L);
+    assertThat(keys(orders.by(CUSTOMER).range("b", "a"))).isEmpty();
+    assertThat(keys(orders.by(CUSTOMER).equalTo("x".repeat(1_000)))).isEmpty();
+    assertThat(keys(orders.by(both).prefix("ann"))).containsExactly(2L, 1L);
+    assertThat(keys(orders.by(REFERENCE).all())).containsExactly(3L);
+    assertThat(keys(orders.by(TAG).all())).containsExactly(1L, -4L, 2L);
+    assertThat(keys(orders.by(TAG).all().reversed())).containsExactly(1L, 2L, -4L);
+    assertThat(keys(orders.by(TAG).range("y", null))).containsExactly(-4L, 2L, 1L);
+    assertThat(keys(orders.byKey().range(null, 3L).reversed())).containsExactly(2L, 1L, -4L);
+  }
+
+  @Test
+  void tokenBelongsToOneSelection(@TestKv Kv kv) {
+    Table<Long, Order> orders = orders(kv);
+    LongStream.range(0, 3).forEach(id -> orders.put(id, Order.of("ann", "")));
+    var lookup = orders.by(CUSTOMER);
+    String token = lookup.page("ann", 1, null).nextToken().orElseThrow();
+    orders.delete(0L);
+
+    assertThat(lookup.page("ann", 1, token).entries()).extracting(Row::key).containsExactly(1L);
+    for (String wrong : List.of("!", "AQ", token.substring(4), token + "AA")) {
+      assertFails(ErrorCode.INVALID_ARGUMENT, () -> lookup.page("ann", 1, wrong), "token");
+    }
+    assertFails(ErrorCode.INVALID_ARGUMENT, () -> lookup.page("bob", 1, token), "token");
+    assertFails(
+        ErrorCode.INVALID_ARGUMENT, () -> lookup.equalTo("ann").reversed().page(1, token), "token");
+    assertFails(ErrorCode.INVALID_ARGUMENT, () -> lookup.page("ann", 0, null), "orders");
+  }
+
+  @Test
+  void failedWriteNamesItsCauseAndWritesNothingEvenIfTheTransactionCommits(@TestKv Kv kv) {
+    Table<Long, Order> orders = orders(kv);
+    orders.insert(1L, Order.of("ann", "a"));
+    List<Entry> before = kv.keyspace("shop").scan(Scan.all()).entries();
+    Consumer<TableWriter<Long, Order>> badWrites =
+        table -> {
+          assertThatThrownBy(() -> table.insert(1L, Order.of("bob", "b")))
+              .isInstanceOfSatisfying(
+                  DuplicateException.class, e -> assertThat(e.index()).isEmpty());
+          assertThatThrownBy(() -> table.put(2L, Order.of("bob", "a")))
+              .isInstanceOfSatisfying(
+                  DuplicateException.class, e -> assertThat(e.index()).contains("reference"));
+          assertFails(
+              ErrorCode.TOO_LARGE,
+              () -> table.insert(2L, Order.of("bob", "b".repeat(480))),
+              "table orders",
+              "index reference",
+              "key 2");
+        };
+
+    badWrites.accept(orders);
+    kv.transact(
+        tx -> {
+          badWrites.accept(orders.in(tx));
+          return true;
+        });
+    assertFails(
+        ErrorCode.TOO_LARGE,
+        () -> orders.put(2L, new Order("bob", "", "x".repeat(1 << 20), 0)),
+        "table orders",
+        "key 2");
+    assertThat(kv.keyspace("shop").scan(Scan.all()).entries()).isEqualTo(before);
+  }
+
+  @Test
+  void badDeclarationsAreRejected(@TestKv Kv kv) {
+    RecordStore shop = RecordStore.of(kv, "shop");
+    assertThatThrownBy(() -> RecordStore.of(kv, "shop", "a}")).hasMessageContaining("braces");
+    assertThatThrownBy(() -> Index.of("price", Double.class, row -> 1.0))
+        .hasMessageContainingAll("index price", "Double");
+    assertThatThrownBy(() -> shop.table("a/b", Long.class, Order.CODEC))
+        .hasMessageContaining("a/b");
+    assertThatThrownBy(() -> shop.table("t", Object.class, Order.CODEC))
+        .hasMessageContaining("table t");
+    assertThatThrownBy(() -> shop.table("t", Long.class, Order.CODEC, TAG, TAG))
+        .hasMessageContaining("twice");
+    assertThatThrownBy(() -> shop.table("t", Long.class, Order.CODEC).by(TAG))
+        .hasMessageContaining("index tag");
+
+    orders(kv).put(1L, Order.of("ann", ""));
+    var changed =
+        shop.table(
+            "orders",
+            Long.class,
+            Order.CODEC,
+            Index.unique("customer", String.class, Order::customer));
+    assertFails(ErrorCode.INVALID_ARGUMENT, () -> changed.delete(1L), "raise its version");
+  }
+
+  @Test
+  void keyspaceWithACapacityIsRefused(@TestKv Kv kv) {
+    kv.setCapacity("shop", Capacity.ofEntries(100));
+    assertFails(
+        ErrorCode.INVALID_ARGUMENT, () -> orders(kv).put(1L, Order.of("ann", "")), "capacity");
+    assertFails(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> RecordStore.of(kv, "shop").queue("q", Codec.utf8()).add("x"),
+        "capacity");
+  }
+
+  @Test
+  void undecodableRowIsNamedAndItsStaleEntriesNeitherMatchNorBlock(@TestKv Kv kv) {
+    Table<Long, Order> orders = orders(kv);
+    orders.put(1L, Order.of("ann", "a"));
+    kv.keyspace("shop").put(orders.schema.rowKey(orders.schema.id(1L)), utf8("junk"));
+    assertFails(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> orders.by(CUSTOMER).find("ann"),
+        "table orders",
+        "index customer",
+        "key 1");
+
+    orders.put(1L, Order.of("bob", "b"));
+    orders.insert(2L, Order.of("ann", "a"));
+    assertThat(keys(orders.by(CUSTOMER).equalTo("ann"))).containsExactly(2L);
+    assertThat(orders.verify()).singleElement().asString().contains("index customer", "key 1");
+
+    kv.keyspace("shop").deleteRange(Keys.under(orders.schema.entries(CUSTOMER.id)));
+    assertThat(orders.verify()).hasSize(2).allMatch(problem -> problem.contains("missing"));
+  }
+
+  @Test
+  void indexFollowsTheStoredRowAndNotTheCallersObject(@TestKv Kv kv) {
+    Codec<StringBuilder> stripped =
+        Codec.utf8().map(StringBuilder::new, text -> text.toString().strip());
+    Index<StringBuilder, String> text = Index.of("text", String.class, StringBuilder::toString);
+    var notes = RecordStore.of(kv, "shop").table("notes", Long.class, stripped, text);
+    notes.put(1L, new StringBuilder(" a "));
+    notes.update(1L, note -> note.append("b "));
+
+    assertThat(keys(notes.by(text).equalTo("ab"))).containsExactly(1L);
+    assertThat(notes.verify()).isEmpty();
+  }
+
+  @Test
+  void concurrentUpdatesAddUpAloneAndInASharedTransaction(@TestKv Kv kv) {
+    Table<Long, Order> orders = orders(kv);
+    orders.put(1L, Order.of("ann", ""));
+    IntStream.range(0, 500).parallel().forEach(i -> orders.update(1L, Order::next));
+    kv.transact(
+        tx -> {
+          IntStream.range(0, 500).parallel().forEach(i -> orders.in(tx).update(1L, Order::next));
+          return true;
+        });
+    assertThat(orders.get(1L).orElseThrow().number()).isEqualTo(1_000);
+  }
+
+  @Test
+  void lookupInATransactionConflictsWithANewMatch(@TestKv Kv kv) {
+    Table<Long, Order> orders = orders(kv);
+    orders.put(1L, Order.of("ann", ""));
+    List<Integer> seen = new ArrayList<>();
+    kv.transact(
+        tx -> {
+          orders.in(tx).insert(2L, Order.of("ann", ""));
+          seen.add(keys(orders.in(tx).by(CUSTOMER).equalTo("ann")).size());
+          if (seen.size() == 1) {
+            CompletableFuture.runAsync(() -> orders.put(3L, Order.of("ann", ""))).join();
+          }
+          return true;
+        });
+    assertThat(seen).containsExactly(2, 3);
+  }
+}

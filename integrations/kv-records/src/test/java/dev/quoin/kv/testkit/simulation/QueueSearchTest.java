@@ -1,0 +1,241 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Codec;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.TupleCodec;
+import dev.quoin.kv.records.Job;
+import dev.quoin.kv.records.QueueCounts;
+import dev.quoin.kv.records.WorkQueue;
+import dev.quoin.kv.records.WorkerOptions;
+import dev.quoin.kv.records.Workers;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.tck.internal.search.SeedSearch;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs producers and workers in processes that have skewed clocks, pause for longer than a claim,
+ * and are killed or closed. Odd seeds also have failovers.
+ *
+ * <p>The transaction that adds a job also creates a counter at 0, and the one that completes it
+ * increments that counter. So in the end, every counter is 1, or 0 for a dead letter.
+ */
+class QueueSearchTest {
+  private static final int PROCESSES = 3;
+  private static final int EVENTS = 14;
+  private static final int CLAIM_MILLIS = 900;
+  private static final WorkerOptions OPTIONS =
+      WorkerOptions.DEFAULT
+          .maxAttempts(4)
+          .backoff(Duration.ofMillis(20), Duration.ofMillis(200))
+          .claimTime(Duration.ofMillis(CLAIM_MILLIS))
+          .closeTimeout(Duration.ofMillis(300));
+
+  private static final class Run {
+    private final VirtualCluster cluster;
+    private final SplittableRandom random;
+    private final List<Application> all = new ArrayList<>();
+    private final Map<Application, Workers> workers = new HashMap<>();
+    private final Set<Long> acknowledged = new HashSet<>();
+    private final Map<Long, Long> dueMillis = new HashMap<>();
+
+    /** The jobs whose handlers have returned without using a transaction. */
+    private final Set<Long> returned = new HashSet<>();
+
+    private long numbers;
+    private boolean isOver;
+
+    Run(VirtualCluster cluster) {
+      this.cluster = cluster;
+      this.random = cluster.world().random().split();
+    }
+
+    private static WorkQueue<Long> queue(Application application) {
+      return application.store.queue("jobs", Codec.int64());
+    }
+
+    private static Bytes counter(long number) {
+      return utf8("counter{shop}" + number);
+    }
+
+    private static boolean usesTransaction(long number) {
+      return number % 3 != 0;
+    }
+
+    private Application start() {
+      Application application = new Application(cluster);
+      all.add(application);
+      if (random.nextInt(3) > 0) {
+        application.process.setSkew(random.nextInt(100));
+      }
+      application.repeat(200, () -> !isOver, () -> add(application));
+      workers.put(
+          application,
+          queue(application).start(random.nextInt(2, 9), OPTIONS, job -> handle(application, job)));
+      return application;
+    }
+
+    private void add(Application application) {
+      long number = ++numbers;
+      Duration delay = Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(2_000));
+      dueMillis.put(number, application.process.wallMillis() + delay.toMillis());
+      try {
+        boolean wasAdded =
+            application.kv.transact(
+                tx -> {
+                  // A few IDs are used again and again, so that late workers meet a new job under
+                  // an old ID.
+                  if (random.nextBoolean()) {
+                    queue(application).in(tx).add(number, delay);
+                  } else if (!queue(application)
+                      .in(tx)
+                      .addIfAbsent("id" + random.nextInt(10), number, delay)) {
+                    return false;
+                  }
+                  tx.put(Application.KEYSPACE, counter(number), utf8("0"));
+                  return true;
+                });
+        if (wasAdded) {
+          acknowledged.add(number);
+        }
+      } catch (KvException e) {
+        assertThat(e.code().isRetryable()).as("%s", e).isTrue();
+      }
+    }
+
+    private void handle(Application application, Job<Long> job) throws IOException {
+      long number = job.payload();
+      if (application.process.wallMillis() < requireNonNull(dueMillis.get(number))
+          || job.attempt() > 4) {
+        cluster.world().defect(new AssertionError(job + " started too early or too often"));
+      }
+      cluster.run(
+          Duration.ofMillis(random.nextInt(random.nextInt(6) == 0 ? 2 * CLAIM_MILLIS : 30)));
+      if (number % 20 == 1 || random.nextInt(10) == 0) {
+        throw new IOException("before the effect");
+      } else if (!usesTransaction(number)) {
+        returned.add(number);
+        return;
+      }
+      application.kv.transact(
+          tx -> {
+            job.complete(tx);
+            cluster.run(
+                Duration.ofMillis(random.nextInt(random.nextInt(6) == 0 ? CLAIM_MILLIS : 2)));
+            tx.increment(Application.KEYSPACE, counter(number), 1);
+            return true;
+          });
+      if (random.nextInt(10) == 0) {
+        throw new IOException("after the effect");
+      }
+    }
+
+    void search(boolean hasFaults) {
+      List<Application> live =
+          new ArrayList<>(Stream.generate(this::start).limit(PROCESSES).toList());
+      cluster.until("the first jobs", () -> returned.size() > 2);
+      RandomFaults faults = Application.faults(cluster);
+      if (hasFaults) {
+        faults.begin();
+      }
+      for (int i = 0; i < EVENTS; i++) {
+        cluster.run(Duration.ofMillis(random.nextInt(1_500)));
+        int victim = random.nextInt(PROCESSES);
+        Application application = live.get(victim);
+        switch (random.nextInt(4)) {
+          case 0 -> live.set(victim, start()).close();
+          case 1 -> {
+            live.set(victim, start());
+            application.process.executeBlocking(
+                () -> {
+                  requireNonNull(workers.get(application)).close();
+                  cluster.after(1, application::close);
+                });
+          }
+          default -> {
+            application.process.pause();
+            cluster.after(
+                random.nextInt(CLAIM_MILLIS, 4 * CLAIM_MILLIS), application.process::resume);
+          }
+        }
+      }
+      faults.end();
+      isOver = true;
+      cluster.run(Duration.ofSeconds(10));
+      check(new Application(cluster));
+    }
+
+    private void check(Application checker) {
+      WorkQueue<Long> queue = queue(checker);
+      KeyRange schedule =
+          KeyRange.prefix(
+              utf8("{shop}").concat(TupleCodec.ofComponent(String.class).encode("jobs#due")));
+      Keyspace keyspace = checker.kv.keyspace(Application.KEYSPACE);
+      for (int seconds = 0; keyspace.count(schedule) > 0; seconds++) {
+        assertThat(seconds).as("seconds until the queue is empty").isLessThan(150);
+        cluster.run(Duration.ofSeconds(1));
+      }
+      Set<Long> dead =
+          queue.deadLetters(10_000, null).entries().stream()
+              .map(letter -> letter.payload().orElseThrow())
+              .collect(Collectors.toSet());
+      Map<Bytes, Bytes> contents = cluster.contents(Application.KEYSPACE);
+      for (long number = 1; number <= numbers; number++) {
+        Bytes count = contents.remove(counter(number));
+        if (count == null) {
+          assertThat(number).isNotIn(acknowledged).isNotIn(returned);
+        } else if (usesTransaction(number)) {
+          assertThat(count.toUtf8())
+              .as("effects of job %s", number)
+              .isEqualTo(dead.contains(number) ? "0" : "1");
+        } else {
+          assertThat(returned.contains(number) || dead.contains(number))
+              .as("job %s ran", number)
+              .isTrue();
+        }
+      }
+      assertThat(queue.counts()).isEqualTo(new QueueCounts(0, 0, dead.size()));
+      assertThat(contents).as("only dead letters remain").hasSize(3 * dead.size());
+      assertThat(dead.size()).as("dead letters").isLessThan(acknowledged.size() / 2);
+    }
+  }
+
+  private static void run(long seed) {
+    try (VirtualCluster cluster =
+        Application.startCluster(seed, seed % 5 == 0 ? RouteRule.whole() : RouteRule.tag())) {
+      Run run = new Run(cluster);
+      try {
+        run.search(seed % 2 != 0);
+      } finally {
+        run.all.forEach(Application::close);
+      }
+    }
+  }
+
+  @Test
+  void everyJobTakesEffectOnceOrBecomesADeadLetter() {
+    run(1);
+  }
+
+  @SeedSearch(seeds = 10)
+  void guaranteeHoldsInManySeeds(long seed) {
+    run(seed);
+  }
+}

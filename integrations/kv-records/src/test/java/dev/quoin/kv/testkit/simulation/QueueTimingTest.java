@@ -1,0 +1,169 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.Codec;
+import dev.quoin.kv.records.Job;
+import dev.quoin.kv.records.JobHandler;
+import dev.quoin.kv.records.QueueCounts;
+import dev.quoin.kv.records.WorkQueue;
+import dev.quoin.kv.records.WorkerOptions;
+import dev.quoin.kv.records.Workers;
+import dev.quoin.kv.spi.routing.RouteRule;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** When jobs run, with default options and simulated time. */
+class QueueTimingTest {
+  private final VirtualCluster cluster = Application.startCluster(1, RouteRule.single());
+  private final List<Application> applications = new ArrayList<>();
+  private final Application first = start();
+  private final WorkQueue<String> mails = mails(start());
+  private final List<Long> startMillis = new ArrayList<>();
+
+  private Application start() {
+    Application application = new Application(cluster);
+    application.process.setSkew(0);
+    applications.add(application);
+    return application;
+  }
+
+  private static WorkQueue<String> mails(Application application) {
+    return application.store.queue("mails", Codec.utf8());
+  }
+
+  private long now() {
+    return first.process.wallMillis();
+  }
+
+  private JobHandler<String> taking(int seconds) {
+    return job -> {
+      startMillis.add(now());
+      cluster.run(Duration.ofSeconds(seconds));
+    };
+  }
+
+  private void awaitStarts(int count) {
+    cluster.until(count + " jobs to start", () -> startMillis.size() == count);
+  }
+
+  @AfterEach
+  void stop() {
+    applications.forEach(Application::close);
+    cluster.close();
+  }
+
+  @Test
+  void idleWorkersSendFewRequestsAndStartJobsOnTime() {
+    mails(first).start(8, taking(0));
+    cluster.run(Duration.ofSeconds(2));
+    first.requests.clear();
+    cluster.run(Duration.ofSeconds(10));
+    assertThat(first.requests).hasSizeBetween(1, 20);
+
+    for (long delay : List.of(0L, 300L, 0L, 2_500L)) {
+      startMillis.clear();
+      long added = now();
+      mails.add("a", Duration.ofMillis(delay));
+      awaitStarts(1);
+      assertThat(now() - added).isBetween(delay, delay + 50);
+      cluster.run(Duration.ofMillis(130));
+    }
+  }
+
+  @Test
+  void retriesBackOff() {
+    mails.add("a");
+    mails(first)
+        .start(
+            1,
+            job -> {
+              startMillis.add(now());
+              throw new IOException();
+            });
+    awaitStarts(3);
+    assertThat(startMillis.get(1) - startMillis.get(0)).isBetween(1_000L, 1_200L);
+    assertThat(startMillis.get(2) - startMillis.get(1)).isBetween(2_000L, 2_300L);
+  }
+
+  @Test
+  void claimIsExtendedWhileCloseWaitsForTheHandler() {
+    mails.add("a");
+    Workers workers =
+        mails(first)
+            .start(1, WorkerOptions.DEFAULT.closeTimeout(Duration.ofMinutes(1)), taking(45));
+    awaitStarts(1);
+    mails.start(1, taking(0));
+    cluster.runOnThread("close", workers::close);
+
+    assertThat(startMillis).hasSize(1);
+    assertThat(mails.counts()).isEqualTo(new QueueCounts(0, 0, 0));
+  }
+
+  @Test
+  void pausedWorkerIsInterruptedAndCannotComplete() {
+    mails.add("a");
+    CompletableFuture<Job<String>> interrupted = new CompletableFuture<>();
+    mails(first)
+        .start(
+            1,
+            job -> {
+              taking(35).handle(job);
+              if (Thread.interrupted()) {
+                interrupted.complete(job);
+              }
+            });
+    awaitStarts(1);
+    first.process.pause();
+    mails.start(1, taking(60));
+    awaitStarts(2);
+    assertThat(now() - startMillis.get(0)).isBetween(29_900L, 30_100L);
+    first.process.resume();
+
+    Job<String> job = cluster.await(interrupted);
+    assertThatThrownBy(
+            () ->
+                first.kv.transact(
+                    tx -> {
+                      job.complete(tx);
+                      return true;
+                    }))
+        .hasMessageContaining("the claim was lost");
+  }
+
+  @Test
+  void jobThatKillsItsProcessBecomesADeadLetter() {
+    WorkerOptions once = WorkerOptions.DEFAULT.maxAttempts(1).claimTime(Duration.ofSeconds(1));
+    mails.add("a");
+    mails(first).start(1, once, taking(60));
+    awaitStarts(1);
+    first.close();
+    mails.start(1, once, taking(0));
+    cluster.run(Duration.ofSeconds(2));
+
+    assertThat(startMillis).hasSize(1);
+    assertThat(mails.counts()).isEqualTo(new QueueCounts(0, 0, 1));
+  }
+
+  @Test
+  void workersOutlastAnOutageThatIsLongerThanAClaim() {
+    mails.add("finishes during the outage");
+    mails.add("is due during the outage", Duration.ofSeconds(20));
+    mails(first).start(2, taking(5));
+    awaitStarts(1);
+    cluster.nodes().forEach(cluster::kill);
+    cluster.run(Duration.ofSeconds(70));
+    cluster.nodes().forEach(cluster::restart);
+    awaitStarts(2);
+    cluster.run(Duration.ofSeconds(6));
+
+    assertThat(startMillis).hasSize(2);
+    assertThat(mails.counts()).isEqualTo(new QueueCounts(0, 0, 0));
+  }
+}

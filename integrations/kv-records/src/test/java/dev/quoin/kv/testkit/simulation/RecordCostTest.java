@@ -1,0 +1,80 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.records.Order.CUSTOMER;
+import static dev.quoin.kv.records.Order.REFERENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Codec;
+import dev.quoin.kv.records.Order;
+import dev.quoin.kv.records.WorkQueue;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.routing.RouteRule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Compares the requests, log entries and written keys of each call with {@code budgets.txt}. */
+class RecordCostTest {
+  private final List<String> measured = new ArrayList<>();
+
+  @Test
+  void callsMatchTheirBudgets() throws IOException {
+    try (VirtualCluster cluster = Application.startCluster(1, RouteRule.single());
+        Application app = new Application(cluster)) {
+      var orders = app.store.table("orders", Long.class, Order.CODEC, CUSTOMER, REFERENCE);
+      WorkQueue<String> mails = app.store.queue("mails", Codec.utf8());
+      orders.insert(0L, Order.of("ann", "a"));
+      orders.insert(1L, Order.of("ann", "b"));
+
+      measure(app, "insert", () -> orders.insert(2L, Order.of("ann", "c")));
+      measure(app, "put", () -> orders.put(2L, Order.of("bob", "d")));
+      measure(app, "update", () -> orders.update(2L, old -> Order.of("cy", "e")));
+      measure(app, "update of other fields", () -> orders.update(2L, Order::next));
+      measure(app, "delete", () -> orders.delete(2L));
+      measure(app, "get", () -> orders.get(1L));
+      measure(app, "page by key", () -> orders.byKey().all().page(1, null));
+      measure(app, "page by index", () -> orders.by(CUSTOMER).page("ann", 1, null));
+      measure(app, "add", () -> mails.add("x"));
+      measure(app, "addIfAbsent", () -> mails.addIfAbsent("id", "x"));
+      measure(
+          app,
+          "insert and add in a transaction",
+          () ->
+              app.kv.transact(
+                  tx -> {
+                    orders.in(tx).insert(3L, Order.of("ann", "f"));
+                    return mails.in(tx).add("x");
+                  }));
+    }
+    assertThat(String.join("\n", measured))
+        .isEqualTo(
+            Files.readAllLines(Path.of("budgets.txt")).stream()
+                .filter(line -> !line.startsWith("#"))
+                .collect(Collectors.joining("\n")));
+  }
+
+  private void measure(Application app, String name, Runnable call) {
+    long firstIndex = logIndex(app);
+    app.requests.clear();
+    call.run();
+    List<Request> sent = List.copyOf(app.requests);
+
+    int keys =
+        sent.stream()
+            .mapToInt(
+                request -> request instanceof Request.Transact write ? write.then().size() : 0)
+            .sum();
+    measured.add(
+        "%-32s %8s %8s %8s".formatted(name, sent.size(), logIndex(app) - firstIndex - 1, keys));
+  }
+
+  private static long logIndex(Application app) {
+    return app.kv.keyspace(Application.KEYSPACE).put(utf8("marker"), Bytes.EMPTY).index();
+  }
+}

@@ -1,0 +1,292 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static dev.quoin.kv.records.Order.CUSTOMER;
+import static dev.quoin.kv.records.Order.REFERENCE;
+import static dev.quoin.kv.records.Order.TAG;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.records.DuplicateException;
+import dev.quoin.kv.records.Order;
+import dev.quoin.kv.records.Row;
+import dev.quoin.kv.records.Table;
+import dev.quoin.kv.records.TableReader;
+import dev.quoin.kv.records.TableWriter;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.tck.internal.search.SeedSearch;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks lookups against a {@link RowHistory} during endless rolling deployments and rollbacks.
+ * Each version of the application has its own versions of three indexes, and processes are replaced
+ * by killing them. Odd seeds also have failovers; in the others, no call may fail.
+ */
+class TableSearchTest {
+  private static final int ROWS = 300;
+  private static final int HOT_ROWS = 12;
+  private static final int DEPLOYMENTS = 10;
+
+  private static final class Run {
+    private final VirtualCluster cluster;
+    private final boolean hasFaults;
+    private final SplittableRandom random;
+    private final RowHistory history = new RowHistory();
+    private final List<Application> applications = new ArrayList<>();
+    private long numbers;
+    private int droppedVersion;
+
+    Run(VirtualCluster cluster, boolean hasFaults) {
+      this.cluster = cluster;
+      this.hasFaults = hasFaults;
+      this.random = cluster.world().random().split();
+    }
+
+    /**
+     * Every version declares the first version of the unique index, so there are never duplicates.
+     */
+    private static Table<Long, Order> table(Application application, int version) {
+      return application.store.table(
+          "orders",
+          Long.class,
+          Order.CODEC,
+          REFERENCE,
+          CUSTOMER.version(version),
+          TAG.version(version),
+          REFERENCE.version(version + 1));
+    }
+
+    private String letter() {
+      return Character.toString('a' + random.nextInt(4));
+    }
+
+    private Order order() {
+      return new Order(
+          letter(),
+          random.nextBoolean() ? "" : letter() + random.nextInt(10),
+          letter() + letter(),
+          ++numbers);
+    }
+
+    private long key() {
+      return random.nextInt(random.nextInt(4) == 0 ? 2 * ROWS : HOT_ROWS);
+    }
+
+    private Application start(int version) {
+      Application application = new Application(cluster);
+      Table<Long, Order> orders = table(application, version);
+      // An object that only inserts learns of a new index from nothing but its own failed request.
+      Table<Long, Order> inserts = table(application, version);
+      application.repeat(60, () -> true, () -> write(application.kv, orders));
+      application.repeat(60, () -> true, () -> write(application.kv, orders));
+      application.repeat(
+          400,
+          () -> true,
+          () -> record(writes -> insert(inserts, ROWS + random.nextLong(ROWS), writes)));
+      application.repeat(120, () -> true, () -> lookUp(application.kv, orders, version));
+      return application;
+    }
+
+    private void write(Kv kv, Table<Long, Order> orders) {
+      record(
+          writes -> {
+            if (random.nextInt(4) > 0) {
+              change(orders, key(), writes);
+              return;
+            }
+            kv.transact(
+                tx -> {
+                  writes.forEach(RowHistory.Write::withdraw);
+                  writes.clear();
+                  long key = key();
+                  change(orders.in(tx), key, writes);
+                  change(orders.in(tx), key ^ 1, writes);
+                  return true;
+                });
+          });
+    }
+
+    private void record(Consumer<List<RowHistory.Write>> call) {
+      List<RowHistory.Write> writes = new ArrayList<>();
+      try {
+        call.accept(writes);
+        writes.forEach(RowHistory.Write::acknowledge);
+      } catch (KvException e) {
+        if (e.outcome() == Outcome.NOT_APPLIED) {
+          writes.forEach(RowHistory.Write::withdraw);
+        }
+        if (!(e instanceof DuplicateException)) {
+          excuse(e);
+        }
+      }
+    }
+
+    private void excuse(KvException e) {
+      if (!hasFaults || !(e.code().isRetryable() || e.code() == ErrorCode.HISTORY_GONE)) {
+        throw e;
+      }
+    }
+
+    private void insert(TableWriter<Long, Order> orders, long key, List<RowHistory.Write> writes) {
+      Order order = order();
+      writes.add(history.begin(key, order));
+      orders.insert(key, order);
+    }
+
+    private void change(TableWriter<Long, Order> orders, long key, List<RowHistory.Write> writes) {
+      switch (random.nextInt(5)) {
+        case 0 -> insert(orders, key, writes);
+        case 1 -> {
+          writes.add(history.begin(key, null));
+          orders.delete(key);
+        }
+        case 2 -> {
+          Deque<RowHistory.Write> attempts = new ArrayDeque<>();
+          Optional<Order> updated =
+              orders.update(
+                  key,
+                  old -> {
+                    attempts.add(history.begin(key, old.next()));
+                    return old.next();
+                  });
+          updated.ifPresent(row -> writes.add(attempts.removeLast()));
+          attempts.forEach(RowHistory.Write::withdraw);
+        }
+        default -> {
+          Order order = order();
+          writes.add(history.begin(key, order));
+          orders.put(key, order);
+        }
+      }
+    }
+
+    private void lookUp(Kv kv, Table<Long, Order> orders, int version) {
+      int which = random.nextInt(3);
+      var index =
+          List.of(CUSTOMER.version(version), TAG.version(version), REFERENCE.version(version + 1))
+              .get(which);
+      var field =
+          List.<Function<Order, String>>of(Order::customer, Order::tags, Order::reference)
+              .get(which);
+      String letter = letter();
+      Function<TableReader<Long, Order>, List<Row<Long, Order>>> read =
+          table -> {
+            var selection = table.by(index).prefix(letter);
+            return (random.nextBoolean() ? selection : selection.reversed()).stream().toList();
+          };
+      long began = history.tick();
+      try {
+        List<Row<Long, Order>> found;
+        if (random.nextInt(5) == 0) {
+          found =
+              kv.read(
+                  Set.of(Application.KEYSPACE),
+                  view -> {
+                    var all =
+                        orders.in(view).stream()
+                            .filter(row -> field.apply(row.value()).contains(letter))
+                            .toList();
+                    assertThat(read.apply(orders.in(view)))
+                        .as("a lookup in a snapshot")
+                        .containsExactlyInAnyOrderElementsOf(all);
+                    return all;
+                  });
+        } else {
+          found = read.apply(orders);
+        }
+        history.check(began, found, field, value -> value.contains(letter));
+      } catch (KvException e) {
+        if (e.code() != ErrorCode.NOT_FOUND || version > droppedVersion) {
+          excuse(e);
+        }
+      }
+    }
+
+    private void drop(Table<Long, Order> orders, int version) {
+      droppedVersion = version;
+      orders.dropIndex("customer", version);
+      orders.dropIndex("tag", version);
+      orders.dropIndex("reference", version + 1);
+    }
+
+    void search() {
+      Application operator = new Application(cluster);
+      applications.add(operator);
+      Table<Long, Order> first = table(operator, 1);
+      for (long key = 0; key < 2 * ROWS; key++) {
+        Order order = key < ROWS ? new Order(letter(), "", letter(), 0) : null;
+        history.begin(key, order).acknowledge();
+        if (order != null) {
+          first.insert(key, order);
+        }
+      }
+      Stream.generate(() -> start(1)).limit(2).forEach(applications::add);
+      RandomFaults faults = Application.faults(cluster);
+      if (hasFaults) {
+        faults.begin();
+      }
+      int version = 1;
+      for (int i = 0; i < DEPLOYMENTS; i++) {
+        cluster.run(
+            Duration.ofMillis(random.nextInt(1, List.of(30, 500, 3_000).get(random.nextInt(3)))));
+        applications.set(1 + random.nextInt(2), start(version + random.nextInt(2))).close();
+        if (random.nextInt(4) == 0) {
+          try {
+            drop(first, version++);
+          } catch (KvException e) {
+            excuse(e);
+          }
+        }
+      }
+      faults.end();
+      applications.subList(1, 3).forEach(Application::close);
+      cluster.run(Duration.ofSeconds(10));
+      for (int last : List.of(version, version + 1)) {
+        Table<Long, Order> orders = table(operator, last);
+        cluster.runOnThread("build", () -> orders.awaitIndexes(Duration.ofMinutes(1)));
+        assertThat(orders.verify()).isEmpty();
+        history.check(
+            history.tick(),
+            orders.by(CUSTOMER.version(last)).all().stream().toList(),
+            Order::customer,
+            any -> true);
+      }
+      assertThat(history.requiredRows()).isGreaterThan(ROWS);
+    }
+  }
+
+  private static void run(long seed) {
+    try (VirtualCluster cluster =
+        Application.startCluster(seed, seed % 5 == 0 ? RouteRule.whole() : RouteRule.tag())) {
+      Run run = new Run(cluster, seed % 2 != 0);
+      try {
+        run.search();
+      } finally {
+        run.applications.forEach(Application::close);
+      }
+    }
+  }
+
+  @Test
+  void lookupsKeepTheirGuarantee() {
+    run(1);
+  }
+
+  @SeedSearch(seeds = 10)
+  void guaranteeHoldsInManySeeds(long seed) {
+    run(seed);
+  }
+}
