@@ -14,7 +14,6 @@ import dev.quoin.kv.storage.mmap.log.MmapLogFactory;
 import dev.quoin.kv.testkit.TestCluster;
 import dev.quoin.kv.testkit.TestClusterOptions;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,15 +31,13 @@ class OrderServiceTest {
 
   @Test
   @Tag("integration")
-  void runsOnAClusterWithSpreadKeyspaces() {
+  void runsOnACluster() {
     TestClusterOptions options =
         TestClusterOptions.of(new MmapEngineFactory(), new MmapLogFactory())
             .shards(3)
             .directory(directory);
     try (TestCluster cluster = TestCluster.start(options)) {
-      for (String name : List.of("orders", "orders-by-customer", "stock")) {
-        cluster.createKeyspace(name, RouteRule.whole());
-      }
+      cluster.createKeyspace("shop", RouteRule.tag());
       check(new OrderService(cluster.client()));
     }
   }

@@ -1,0 +1,45 @@
+package dev.quoin.kv.examples;
+
+import static dev.quoin.kv.Bytes.utf8;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.Expiry;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.Transaction;
+import dev.quoin.kv.TransactionRequest;
+import dev.quoin.kv.TransactionRequest.Operation;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The rate limiter and the idempotency keys of the manual's page "Recipes". */
+public final class Recipes {
+  private Recipes() {}
+
+  /** Returns whether a user may make another call. A window begins with the user's first call. */
+  public static boolean tryAcquire(Kv kv, String user, long limit, Duration window) {
+    Bytes key = utf8(user);
+    TransactionRequest count =
+        TransactionRequest.builder()
+            .ifAbsent("limits", key)
+            .then(Operation.put("limits", key, utf8("1"), Expiry.after(window)))
+            .otherwise(Operation.increment("limits", key, 1))
+            .build();
+    return kv.transact(count).counters().get(0).orElse(1) <= limit;
+  }
+
+  /** Runs {@code work} once for a key, and returns the same response for a day. */
+  public static String once(Kv kv, String key, Function<Transaction, String> work) {
+    return kv.transact(
+        tx -> {
+          Optional<Entry> earlier = tx.get("responses", utf8(key));
+          if (earlier.isPresent()) {
+            return earlier.get().value().toUtf8();
+          }
+          String response = work.apply(tx);
+          tx.put("responses", utf8(key), utf8(response), Expiry.after(Duration.ofDays(1)));
+          return response;
+        });
+  }
+}
