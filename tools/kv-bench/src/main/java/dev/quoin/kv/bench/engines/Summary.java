@@ -52,6 +52,7 @@ record Summary(List<String> contenders, List<Line> lines) {
           new Measure("scan of 20 entries", Row.SHORT_SCAN, Metric.RATE),
           new Measure("getAll after writes", Row.GET_ALL_AFTER_WRITES, Metric.RATE),
           new Measure("scan of 20 after writes", Row.SCAN_AFTER_WRITES, Metric.RATE),
+          new Measure("queue: put, scan, delete", Row.QUEUE, Metric.RATE),
           new Measure("scan", Row.SCAN, Metric.RATE),
           new Measure("%s%% reads, %s threads", Row.MIXED, Metric.RATE),
           new Measure("reopen after close", Row.REOPEN, Metric.SECONDS),

@@ -88,7 +88,7 @@ final class LoadedStore {
       trial.attempt(
           Row.SCAN_AFTER_WRITES,
           () -> {
-            requireOrder();
+            trial.requireOrder();
             afterWrites(
                 Row.SCAN_AFTER_WRITES,
                 SHORT_SCAN_ENTRIES,
@@ -122,14 +122,8 @@ final class LoadedStore {
     trial.emit(row, totals.result(1, entries * array(data.valueBytes())));
   }
 
-  private void requireOrder() throws Trial.Skipped {
-    if (!trial.kind.ordered()) {
-      throw new Trial.Skipped("the store does not order its keys");
-    }
-  }
-
   private void shortScans(Permutation order) throws Exception {
-    requireOrder();
+    trial.requireOrder();
     Phase.Totals scans =
         new Phase(1, Math.max(1, trial.chunk() / SHORT_SCAN_ENTRIES), plan.capNanos() / 2)
             .run(

@@ -63,6 +63,8 @@ public enum Row {
   SCAN_AFTER_WRITES("after-writes", null),
   /** Deletes of up to half of the keys, in random order. */
   DELETE("delete", null),
+  /** Puts a last entry, scans for the first and deletes it; see {@link QueueCalls}. */
+  QUEUE("queue", null),
 
   /** The time to reopen the store after a clean close and read the first value. */
   REOPEN("reopen", null),

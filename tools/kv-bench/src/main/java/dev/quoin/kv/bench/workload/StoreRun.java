@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  * Runs the selected workloads on one contender, sequentially, in this process.
  *
  * <p>One store is loaded in random order and then used for the reads, scans, compaction, mixed
- * workload, overwrites and reopening. Sequential puts, batches and durable puts each get a new,
- * empty store. Every value read is verified, and every write is read back.
+ * workload, overwrites and reopening. Sequential puts, batches, the queue and durable puts each get
+ * a new, empty store. Every value read is verified, and every write is read back.
  */
 public final class StoreRun {
   private static final int BATCH = 10;
@@ -79,6 +79,7 @@ public final class StoreRun {
       trial.attempt(Row.RUN, this::loadedStore);
     }
     attempt(Row.BATCH, this::batch);
+    attempt(Row.QUEUE, this::queue);
     attempt(Row.DURABLE_1, () -> durable(Row.DURABLE_1));
     attempt(Row.DURABLE_64, () -> durable(Row.DURABLE_64));
   }
@@ -111,6 +112,16 @@ public final class StoreRun {
                   (data.entries() + BATCH - 1) / BATCH,
                   t -> Calls.batches(store, data, ledger, BATCH, order));
       emitVerified(Row.BATCH, flushed(store, batches.result(BATCH, 0)), store, ledger);
+    }
+  }
+
+  private void queue() throws Exception {
+    trial.requireOrder();
+    Ledger ledger = new Ledger(data);
+    try (Contender store = trial.create(plan.durability())) {
+      QueueCalls calls = new QueueCalls(store, data, ledger);
+      Phase.Totals jobs = new Phase(1, 1, plan.capNanos()).run(calls.fill(), t -> calls);
+      emitVerified(Row.QUEUE, jobs.result(1, 0), store, ledger);
     }
   }
 

@@ -138,6 +138,12 @@ public final class Trial {
     }
   }
 
+  void requireOrder() throws Skipped {
+    if (!kind.ordered()) {
+      throw new Skipped("the store does not order its keys");
+    }
+  }
+
   void step(String step) {
     lastStep = step;
     progress.accept(step);

@@ -44,6 +44,7 @@ class ScenariosTest {
   void transactionBenchmarkReportsRatioToPlainPuts() {
     assertThat(run(TransactionsCommand::new))
         .containsPattern("one-shard transaction / put +\\d\\S*x")
+        .contains("2 clients insert a row", "2 clients look up", "2 clients add jobs")
         .containsPattern("increment one key: slowest client / mean +\\d\\S*x");
   }
 

@@ -57,7 +57,7 @@ class StoreRunTest {
     for (Result row : rows) {
       String name = row.get(Label.WORKLOAD);
       boolean refused = name.startsWith("durable") && !kind.supports(Durability.SYNC);
-      if (List.of("short-scan", "scan-after-writes").contains(name) && !kind.ordered()) {
+      if (List.of("queue", "short-scan", "scan-after-writes").contains(name) && !kind.ordered()) {
         assertThat(row.problem()).isEqualTo("the store does not order its keys");
         continue;
       }
@@ -76,7 +76,7 @@ class StoreRunTest {
         .filteredOn(name -> !name.equals("get-while-compacting"))
         .containsExactlyInAnyOrderElementsOf(
             Stream.of(
-                    "seqput put delete short-scan get-all-after-writes scan-after-writes get miss scan scan-reverse settle scan-settled scan-reverse-settled mixed batch durable-1 durable-64 overwrite get-while-overwriting get-at-rest settle-overwritten reopen"
+                    "seqput put queue delete short-scan get-all-after-writes scan-after-writes get miss scan scan-reverse settle scan-settled scan-reverse-settled mixed batch durable-1 durable-64 overwrite get-while-overwriting get-at-rest settle-overwritten reopen"
                         .split(" "))
                 .filter(name -> kind.ordered() || !name.contains("reverse"))
                 .toList());

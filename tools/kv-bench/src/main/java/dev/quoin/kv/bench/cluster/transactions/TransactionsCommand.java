@@ -15,12 +15,15 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-/** {@code kv bench transactions}: compares transactions with plain writes, also on one key. */
+/**
+ * {@code kv bench transactions}: compares transactions with plain writes, and measures tables and
+ * queues.
+ */
 @Command(
     name = "transactions",
     description = {
       "Compares one-shard and two-shard transactions with plain writes, and measures many clients"
-          + " incrementing one key.",
+          + " incrementing one key, using a table, and using a work queue.",
       "Starts three nodes on this machine."
     })
 public final class TransactionsCommand extends ScenarioCommand {
@@ -32,7 +35,10 @@ public final class TransactionsCommand extends ScenarioCommand {
     PUT("1 client puts"),
     TWO_SHARDS("1 client puts to two shards in a transaction"),
     READING("%s clients read and write one key"),
-    ADDING("%s clients increment one key");
+    ADDING("%s clients increment one key"),
+    INSERTS("%s clients insert a row with two indexes"),
+    LOOKUPS("%s clients look up ten rows by an index"),
+    JOBS("%s clients add jobs, and as many workers run them");
 
     final String text;
 
@@ -52,18 +58,21 @@ public final class TransactionsCommand extends ScenarioCommand {
 
   private void rounds(QuoinStore store, Runner runner) throws IOException, InterruptedException {
     runner.fill(store);
+    RecordLoads records =
+        new RecordLoads(
+            store.client(), runner.payload().valueBytes(0), clients, timing.warmupSeconds());
     rounds.run(
         0,
         timing.rounds(),
         round -> {
           for (Work work : Work.values()) {
             rounds.progress(describe(work));
-            add(describe(work), run(work, store, runner, round));
+            add(describe(work), run(work, store, runner, records, round));
           }
         });
   }
 
-  private Result run(Work work, QuoinStore store, Runner runner, int round)
+  private Result run(Work work, QuoinStore store, Runner runner, RecordLoads records, int round)
       throws IOException, InterruptedException {
     double seconds = timing.seconds(round);
     double warmup = timing.warmupSeconds();
@@ -79,6 +88,9 @@ public final class TransactionsCommand extends ScenarioCommand {
           new HotKey(store.client(), "read", HotKey::byReading).run(clients, warmup, seconds);
       case ADDING ->
           new HotKey(store.client(), "added", HotKey::byAdding).run(clients, warmup, seconds);
+      case INSERTS -> records.inserts(seconds);
+      case LOOKUPS -> records.lookups(seconds);
+      case JOBS -> records.jobs(seconds);
     };
   }
 
@@ -103,6 +115,8 @@ public final class TransactionsCommand extends ScenarioCommand {
             Metric.P50,
             of(Work.TWO_SHARDS),
             of(Work.PUT)),
+        Ratio.of("insert / put", Metric.RATE, of(Work.INSERTS), of(Work.PUTS)),
+        Ratio.of("job / put", Metric.RATE, of(Work.JOBS), of(Work.PUTS)),
         fairness(Work.READING),
         fairness(Work.ADDING));
   }
