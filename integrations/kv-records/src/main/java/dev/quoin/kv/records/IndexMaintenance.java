@@ -1,8 +1,6 @@
 package dev.quoin.kv.records;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import java.lang.System.Logger;
@@ -11,8 +9,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Runs {@linkplain IndexPass passes} over an index until it is ready. A call that finds an index
@@ -22,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class IndexMaintenance {
   private static final Logger LOG = System.getLogger(Table.class.getName());
 
-  private static final Duration MIN_PAUSE = Duration.ofMillis(50);
+  static final Duration MIN_PAUSE = Duration.ofMillis(50);
   private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
 
   /**
@@ -32,34 +28,18 @@ final class IndexMaintenance {
    */
   private static final Duration QUIET_PAUSE = Duration.ofSeconds(1);
 
-  private record Target(Kv kv, String keyspace, Bytes entries) {}
-
-  /** An application may create many objects for one table, which must not each start a build. */
-  private static final Set<Target> RUNNING = ConcurrentHashMap.newKeySet();
-
   private final Indexer<?> indexer;
-  private final Target target;
+  private IndexPass<?> pass;
   private Duration pause = MIN_PAUSE;
+  private long dueNanos;
   private boolean hasLoggedProblems;
   private boolean isFailing;
+  private boolean isOver;
 
-  private IndexMaintenance(Indexer<?> indexer, Target target) {
+  IndexMaintenance(Indexer<?> indexer) {
     this.indexer = indexer;
-    this.target = target;
-  }
-
-  /** Starts the work in the background, unless it is running. */
-  static void start(Indexer<?> indexer) {
-    Storage storage = indexer.schema.storage;
-    Target target = new Target(storage.kv(), storage.keyspace().name(), indexer.entries);
-    if (RUNNING.add(target)) {
-      try {
-        storage.platform().scheduler().executeBlocking(new IndexMaintenance(indexer, target)::run);
-      } catch (RuntimeException | Error e) {
-        RUNNING.remove(target);
-        throw e;
-      }
-    }
+    this.pass = new IndexPass<>(indexer);
+    this.dueNanos = indexer.schema.storage.nanos();
   }
 
   /** Runs one pass on the calling thread, and describes the rows that it cannot index. */
@@ -83,11 +63,14 @@ final class IndexMaintenance {
           storage.sleep(MIN_PAUSE);
         }
         if (Duration.ofNanos(storage.nanos() - beganNanos).compareTo(timeout) > 0) {
-          start(indexer);
+          indexer.schema.indexers.values().forEach(MaintenanceLoop::add);
           throw new KvException(
               ErrorCode.DEADLINE_EXCEEDED,
               Outcome.NOT_APPLIED,
-              indexer + " is not complete yet; wait again, or use a longer timeout",
+              indexer
+                  + (failure == null
+                      ? " is not complete yet; wait again, or use a longer timeout"
+                      : " could not be completed in time: " + failure.getMessage()),
               failure);
         }
       }
@@ -97,40 +80,37 @@ final class IndexMaintenance {
           ErrorCode.CANCELLED, "interrupted while waiting for " + indexer, e);
     }
     if (!pass.isFinal()) {
-      start(indexer);
+      MaintenanceLoop.add(indexer);
     }
     return pass.problems();
   }
 
-  private void run() {
-    try {
-      while (runPass()) {
-        indexer.schema.storage.sleep(pause);
-        pause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      RUNNING.remove(target);
-    }
+  boolean isDue() {
+    return indexer.schema.storage.nanos() - dueNanos >= 0;
   }
 
-  /** Returns whether another pass is needed. */
-  private boolean runPass() throws InterruptedException {
-    IndexPass<?> pass = new IndexPass<>(indexer);
+  boolean isOver() {
+    return isOver;
+  }
+
+  /**
+   * Does one step for the {@link MaintenanceLoop}. After a pass or a failure, the next is due
+   * later.
+   */
+  void step() throws InterruptedException {
     try {
-      while (pass.step()) {
+      if (pass.step()) {
         isFailing = false;
-      }
-      if (pass.hasResolvedNotes()) {
+        return;
+      } else if (pass.hasResolvedNotes()) {
         pause = MIN_PAUSE;
       } else if (pause.compareTo(QUIET_PAUSE) >= 0) {
         pass.markReady();
       }
+      isOver = pass.isFinal();
     } catch (KvException e) {
-      if (e.code() == ErrorCode.CLOSED) {
-        return false;
-      } else if (!isFailing) {
+      isOver = e.code() == ErrorCode.CLOSED;
+      if (!isOver && !isFailing) {
         isFailing = true;
         LOG.log(Level.WARNING, "Updating " + indexer + " failed, and will be retried.", e);
       }
@@ -139,6 +119,8 @@ final class IndexMaintenance {
       hasLoggedProblems = true;
       LOG.log(Level.WARNING, pass.problems().get());
     }
-    return !pass.isFinal();
+    pass = new IndexPass<>(indexer);
+    dueNanos = indexer.schema.storage.nanos() + pause.toNanos();
+    pause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
   }
 }

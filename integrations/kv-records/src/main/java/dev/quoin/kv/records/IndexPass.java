@@ -225,7 +225,7 @@ final class IndexPass<V> {
     return problems.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "%s cannot include %s of the rows; replace or delete them:\n  %s"
+            "%s cannot include %s of the rows; replace or delete them, or correct the index and raise its version:\n  %s"
                 .formatted(indexer, problemCount, String.join("\n  ", problems)));
   }
 }

@@ -80,7 +80,9 @@ final class IndexSearch<V> {
       return true;
     } else if (state == State.NOTED || alwaysReadsNotes) {
       readRowsListedUnder(
-          indexer.notes, MAX_NOTES, "is behind by more than " + MAX_NOTES + " rows");
+          indexer.notes,
+          MAX_NOTES,
+          "is behind by more than " + MAX_NOTES + " rows, or cannot index them");
       return scanEntries(now -> schema.parse(now).state(index) != State.DROPPED);
     }
     return scanEntries(now -> Objects.equals(now, list.entry()));
@@ -91,7 +93,8 @@ final class IndexSearch<V> {
     if (listed.size() > max) {
       throw KvException.notApplied(
           ErrorCode.UNAVAILABLE,
-          "%s %s; try again later, or wait with Table.awaitIndexes".formatted(indexer, otherwise));
+          "%s %s; Table.awaitIndexes waits for it, and reports any obstacle"
+              .formatted(indexer, otherwise));
     }
     List<Bytes> keys =
         listed.stream().map(each -> schema.rowKey(Keys.withoutPrefix(prefix, each.key()))).toList();

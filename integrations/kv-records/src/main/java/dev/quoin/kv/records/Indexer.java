@@ -125,8 +125,14 @@ final class Indexer<V> {
     }
     Set<Bytes> wanted = old;
     if (!Objects.equals(before.bytes, after.bytes)) {
-      wanted = entriesOf(after);
-      problem = null;
+      try {
+        wanted = entriesOf(after);
+        problem = null;
+      } catch (KvException e) {
+        if (problem == null) {
+          throw e;
+        }
+      }
     }
 
     Set<Bytes> stale = entriesOrNone(schema.stored(after.id, NO_ROW.equals(note) ? null : note));

@@ -160,7 +160,7 @@ final class Schema<K, V> {
     IndexList list = parse(entry);
     for (Indexer<V> indexer : indexers.values()) {
       if (list.needsWork(indexer.index.id)) {
-        IndexMaintenance.start(indexer);
+        MaintenanceLoop.add(indexer);
       }
     }
     return list;

@@ -1,5 +1,6 @@
 package dev.quoin.kv.records;
 
+import static dev.quoin.kv.Bytes.utf8;
 import static dev.quoin.kv.records.Checks.MINUTE;
 import static dev.quoin.kv.records.Checks.assertFails;
 import static dev.quoin.kv.records.Checks.keys;
@@ -8,6 +9,7 @@ import static dev.quoin.kv.records.Order.REFERENCE;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Codec;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
@@ -19,6 +21,9 @@ import dev.quoin.kv.tck.reference.VirtualTime;
 import dev.quoin.kv.testkit.TestKv;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -134,6 +139,53 @@ class IndexChangeTest {
     orders.awaitIndexes(MINUTE);
     assertFails(ErrorCode.CONDITION_FAILED, () -> orders.put(4L, Order.of("bob", "same")), "key 2");
     assertThat(orders.verify()).isEmpty();
+  }
+
+  @Test
+  void rowOnWhichANewFunctionThrowsCanStillBeUpdated(@TestKv Kv kv) {
+    oldVersion(kv).put(1L, Order.of("", ""));
+    Index<Order, String> initial =
+        Index.of("initial", String.class, order -> order.customer().substring(0, 1));
+    var orders = manual(kv).table("orders", Long.class, Order.CODEC, initial);
+
+    assertThat(orders.update(1L, Order::next)).isPresent();
+    assertFails(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> orders.put(2L, Order.of("", "")),
+        "index initial",
+        "key 2");
+    assertFails(ErrorCode.CONDITION_FAILED, () -> orders.awaitIndexes(MINUTE), "key 1");
+  }
+
+  @Test
+  void indexesOfManyTenantsAreBuiltOnOneThread(@TestKv Kv kv) throws Exception {
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    Thread caller = Thread.currentThread();
+    CompletableFuture<Boolean> allStarted = new CompletableFuture<>();
+    Index<String, String> index =
+        Index.of(
+            "text",
+            String.class,
+            row -> {
+              if (!Thread.currentThread().equals(caller) && allStarted.join()) {
+                threads.add(Thread.currentThread());
+              }
+              return row;
+            });
+    for (int tenant = 0; tenant < 50; tenant++) {
+      RecordStore store = RecordStore.of(kv, "shop", "tenant" + tenant);
+      store.table("notes", Long.class, Codec.utf8()).put(1L, "a");
+      store.table("notes", Long.class, Codec.utf8(), index).by(index).find("a");
+    }
+    allStarted.complete(true);
+
+    Awaits.until(
+        () ->
+            kv.keyspace("shop").scan(Scan.all()).entries().stream()
+                    .filter(entry -> entry.value().equals(utf8("1\ntext 1 plain READY")))
+                    .count()
+                == 50);
+    assertThat(threads).hasSize(1);
   }
 
   @Test

@@ -1,0 +1,79 @@
+package dev.quoin.kv.records;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one thread that maintains the indexes of a store, in turns of one step. A deployment may add
+ * an index for thousands of tenants at once, and an application may create many objects for one
+ * table. The thread ends when no work is left.
+ */
+record MaintenanceLoop(Kv kv, Platform platform) {
+  private record Target(String keyspace, Bytes entries) {}
+
+  /** The work of each running loop. Guarded by itself. */
+  private static final Map<MaintenanceLoop, Map<Target, IndexMaintenance>> WORK = new HashMap<>();
+
+  /** Maintains an index in the background until it is ready, unless that is already happening. */
+  static void add(Indexer<?> indexer) {
+    Storage storage = indexer.schema.storage;
+    MaintenanceLoop loop = new MaintenanceLoop(storage.kv(), storage.platform());
+    synchronized (WORK) {
+      WORK.computeIfAbsent(loop, absent -> loop.start(storage))
+          .computeIfAbsent(
+              new Target(storage.keyspace().name(), indexer.entries),
+              absent -> new IndexMaintenance(indexer));
+    }
+  }
+
+  private Map<Target, IndexMaintenance> start(Storage storage) {
+    Map<Target, IndexMaintenance> work = new LinkedHashMap<>();
+    platform.scheduler().executeBlocking(() -> run(storage, work.values()));
+    return work;
+  }
+
+  private void run(Storage storage, Collection<IndexMaintenance> work) {
+    try {
+      for (List<IndexMaintenance> due = due(work); due != null; due = due(work)) {
+        if (due.isEmpty()) {
+          storage.sleep(IndexMaintenance.MIN_PAUSE);
+        }
+        for (IndexMaintenance each : due) {
+          each.step();
+        }
+      }
+    } catch (InterruptedException e) {
+      abandon();
+      Thread.currentThread().interrupt();
+    } catch (RuntimeException | Error e) {
+      abandon();
+      throw e;
+    }
+  }
+
+  /** Returns null if the loop has ended. */
+  private @Nullable List<IndexMaintenance> due(Collection<IndexMaintenance> work) {
+    synchronized (WORK) {
+      work.removeIf(IndexMaintenance::isOver);
+      if (work.isEmpty()) {
+        abandon();
+        return null;
+      }
+      return work.stream().filter(IndexMaintenance::isDue).toList();
+    }
+  }
+
+  /** Lets the next call that finds an index incomplete start a new loop. */
+  private void abandon() {
+    synchronized (WORK) {
+      WORK.remove(this);
+    }
+  }
+}
