@@ -27,6 +27,7 @@ final class Claim {
   final @Nullable Bytes payload;
   private final QueueLayout layout;
   private final WorkerOptions options;
+  private final boolean isSuspect;
 
   /** The stored state of the job for as long as this claim holds. It contains the token. */
   private final Bytes state;
@@ -39,7 +40,14 @@ final class Claim {
   private long extendAtNanos;
 
   /** Adds the writes that claim a job to a draft. */
-  Claim(QueueLayout layout, WorkerOptions options, Draft draft, String id, int attempt) {
+  Claim(
+      QueueLayout layout,
+      WorkerOptions options,
+      Draft draft,
+      String id,
+      int attempt,
+      boolean isSuspect) {
+    this.isSuspect = isSuspect;
     this.layout = layout;
     this.options = options;
     this.id = id;
@@ -54,6 +62,14 @@ final class Claim {
 
   private long nextExtension() {
     return layout.storage.nanos() + options.claimTime.toNanos() / 3;
+  }
+
+  /**
+   * Returns whether the job may have killed a process, and has only just started; see {@link
+   * Round}.
+   */
+  boolean isNewSuspect() {
+    return isSuspect && !wasExtended;
   }
 
   long nanosUntilExtension() {

@@ -147,7 +147,7 @@ final class Dispatcher {
     } else {
       exchange(attempts, candidates);
     }
-    if (isFailing) {
+    if (isFailing && !isClosing) {
       isFailing = false;
       LOG.log(Level.INFO, "The workers of " + layout + " have resumed.");
     }
@@ -198,7 +198,12 @@ final class Dispatcher {
   }
 
   private void exchange(List<Attempt> attempts, List<Slot> candidates) throws InterruptedException {
-    Round round = new Round(layout, options, due);
+    Round round =
+        new Round(
+            layout,
+            options,
+            due,
+            held.values().stream().anyMatch(attempt -> attempt.claim.isNewSuspect()));
     try {
       wasLastRoundWritten = round.run(attempts, candidates);
     } catch (RuntimeException | Error e) {

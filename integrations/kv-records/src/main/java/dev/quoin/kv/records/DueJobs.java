@@ -221,7 +221,9 @@ final class DueJobs implements AutoCloseable {
       }
       position = KeyRange.after(entry.key());
     }
-    if (!due.isEmpty()) {
+    if (entries.isEmpty()) {
+      position = Collections.max(List.of(position, layout.scheduleAt(now)));
+    } else if (!due.isEmpty()) {
       // While jobs keep arriving, scanning again is quicker than waiting for the watch.
       nextDueMillis = now;
     }

@@ -14,6 +14,10 @@ import java.util.concurrent.TimeoutException;
 /**
  * One read and one conditional write, which together store the results of attempts, extend claims,
  * and claim further jobs. An instance is used once.
+ *
+ * <p>A job that kills its process ends the claims of the jobs beside it too. If they were always
+ * claimed together again, all would become dead letters. So a job whose retry has ended with its
+ * claim is a <em>suspect</em>, and a process starts one suspect at a time.
  */
 final class Round {
   private static final Logger LOG = System.getLogger(Workers.class.getName());
@@ -36,8 +40,10 @@ final class Round {
   private final Set<Bytes> irrelevant = new HashSet<>();
 
   private boolean hasMetRival;
+  private boolean runsSuspect;
 
-  Round(QueueLayout layout, WorkerOptions options, DueJobs due) {
+  Round(QueueLayout layout, WorkerOptions options, DueJobs due, boolean runsSuspect) {
+    this.runsSuspect = runsSuspect;
     this.due = due;
     this.layout = layout;
     this.options = options;
@@ -108,12 +114,23 @@ final class Round {
       return;
     }
     irrelevant.remove(layout.stateKey(slot.id()));
+    boolean isSuspect = false;
     if (state.status() == JobState.Status.RUNNING) {
       // The claim has ended, unless its holder extends it first, which changes only the schedule.
       irrelevant.remove(slotKey);
       String error =
           "the worker stopped, or could not reach the store, during attempt " + state.attempts();
       boolean wasLast = state.attempts() >= options.maxAttempts;
+      isSuspect = !wasLast && state.attempts() > 1;
+      if (isSuspect && runsSuspect) {
+        long later =
+            layout.storage.wallMillis()
+                + 1
+                + Math.floorMod(layout.random(), options.claimTime.toMillis() / 3);
+        draft.put(layout.slotKey(new Slot(later, slot.id(), slot.token())), Bytes.EMPTY);
+        return;
+      }
+      runsSuspect |= isSuspect;
       afterCommit.add(
           () ->
               LOG.log(
@@ -124,6 +141,6 @@ final class Round {
         return;
       }
     }
-    claims.add(new Claim(layout, options, draft, slot.id(), state.attempts() + 1));
+    claims.add(new Claim(layout, options, draft, slot.id(), state.attempts() + 1, isSuspect));
   }
 }

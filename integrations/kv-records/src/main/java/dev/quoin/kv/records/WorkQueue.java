@@ -17,6 +17,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,6 +92,17 @@ public final class WorkQueue<T> extends QueueWriter<T> {
         counts.getOrDefault(Status.WAITING, 0L),
         counts.getOrDefault(Status.RUNNING, 0L),
         counts.getOrDefault(Status.DEAD, 0L));
+  }
+
+  /**
+   * Returns the IDs of the waiting jobs in sorted order, which for generated IDs is oldest first.
+   * The stream is lazy.
+   */
+  public Stream<String> waitingIds() {
+    return layout.storage.keyspace().typed(Codec.bytes(), JobState.CODEC).stream(
+            Scan.range(Keys.under(layout.states)))
+        .filter(entry -> entry.value().status() == Status.WAITING)
+        .map(entry -> Keys.TEXT.decode(Keys.withoutPrefix(layout.states, entry.key())));
   }
 
   /**

@@ -64,6 +64,7 @@ class WorkQueueTest {
         () -> kv.transact(tx -> List.of(mails.in(tx).add("aborted"), mails.in(tx).delete(""))),
         "job ID");
     assertThat(mails.counts()).isEqualTo(new QueueCounts(4, 0, 0));
+    assertThat(mails.waitingIds()).hasSize(4).startsWith("0");
 
     drain(kv, WorkerOptions.DEFAULT);
     assertThat(ran).containsExactly("a1", "b1", "c1", "d1");
@@ -127,6 +128,7 @@ class WorkQueueTest {
                 this::swallowInterrupt)) {
       Awaits.until(() -> !ran.isEmpty() && mails(kv).counts().running() == 2);
       assertThat(mails(kv).delete(id)).isFalse();
+      assertThat(mails(kv).waitingIds()).isEmpty();
     }
     assertThat(mails(kv).counts()).isEqualTo(new QueueCounts(2, 0, 0));
     oneThread.shutdown();

@@ -138,17 +138,26 @@ class QueueTimingTest {
   }
 
   @Test
-  void jobThatKillsItsProcessBecomesADeadLetter() {
-    WorkerOptions once = WorkerOptions.DEFAULT.maxAttempts(1).claimTime(Duration.ofSeconds(1));
-    mails.add("a");
-    mails(first).start(1, once, taking(60));
-    awaitStarts(1);
-    first.close();
-    mails.start(1, once, taking(0));
-    cluster.run(Duration.ofSeconds(2));
+  void onlyTheJobThatKillsItsProcessBecomesADeadLetter() {
+    WorkerOptions thrice = WorkerOptions.DEFAULT.maxAttempts(3).claimTime(Duration.ofSeconds(1));
+    List.of("a", "b", "poison", "c").forEach(mails::add);
+    for (int restarts = 0; restarts < 4; restarts++) {
+      Application worker = start();
+      mails(worker)
+          .start(
+              8,
+              thrice,
+              job -> {
+                if (job.payload().equals("poison")) {
+                  cluster.after(10, worker::close);
+                }
+                cluster.run(Duration.ofMillis(50));
+              });
+      cluster.run(Duration.ofSeconds(3));
+    }
 
-    assertThat(startMillis).hasSize(1);
     assertThat(mails.counts()).isEqualTo(new QueueCounts(0, 0, 1));
+    assertThat(mails.deadLetters(1, null).entries().get(0).payload()).contains("poison");
   }
 
   @Test
