@@ -110,7 +110,8 @@ public final class ListenerServer implements AutoCloseable {
     return KvException.notApplied(
         BindFailure.codeOf(reason, endpoint),
         "cannot listen on " + endpoint + ": " + reason.getMessage(),
-        failure);
+        // Callers look for a BindException, which the native transport does not throw.
+        new BindException(reason.getMessage()).initCause(failure));
   }
 
   public Endpoint endpoint() {

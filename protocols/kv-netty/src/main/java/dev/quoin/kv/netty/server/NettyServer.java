@@ -14,6 +14,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -119,6 +120,8 @@ public final class NettyServer {
     } else if (why.contains("assign requested address")) {
       code = ErrorCode.INVALID_ARGUMENT;
     }
-    return KvException.notApplied(code, "cannot listen at " + where + ": " + why, cause);
+    // Callers look for a BindException, which the native transport does not throw.
+    return KvException.notApplied(
+        code, "cannot listen at " + where + ": " + why, new BindException(why).initCause(cause));
   }
 }

@@ -4,8 +4,10 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.cluster.DamagedNodeException;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.runtime.FileInUseException;
 import java.io.IOException;
+import java.net.BindException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -266,12 +268,10 @@ public final class Failures {
 
   /** A directory or a port needs advice. The error for a backup location includes its own. */
   private static String inUseAdvice(KvException failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof FileInUseException) {
-        return "reach a node or a served store with --endpoints, or else stop that process or choose another directory";
-      }
+    if (Futures.hasCause(failure, FileInUseException.class)) {
+      return "reach a node or a served store with --endpoints, or else stop that process or choose another directory";
     }
-    return String.valueOf(failure.getMessage()).contains("cannot listen")
+    return Futures.hasCause(failure, BindException.class)
         ? "stop the process that has the port, or choose another port"
         : "";
   }

@@ -8,6 +8,7 @@ import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
@@ -223,7 +224,8 @@ record DevNode(String name, Path config, int port) {
       if (!isFree(endpoint)) {
         throw KvException.notApplied(
             ErrorCode.IN_USE,
-            "%s cannot listen on %s: the port is in use".formatted(name, endpoint));
+            "%s cannot listen on %s: the port is in use".formatted(name, endpoint),
+            new BindException("the port is in use"));
       }
     }
   }

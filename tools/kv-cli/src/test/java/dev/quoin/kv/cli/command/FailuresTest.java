@@ -10,6 +10,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.net.BindException;
 import java.net.ConnectException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -63,6 +64,13 @@ class FailuresTest {
     assertReported(new UnsatisfiedLinkError("no x"), 3, "no x", "-Djava.io.tmpdir=DIR");
     assertReported(new IllegalStateException("odd"), 3, "KV_STACKTRACE=1");
     assertReported(new UsageException("--x: 1 (expected: 2)"), 2, "--x: 1 (expected: 2)\n");
+  }
+
+  @Test
+  void adviceForAPortFollowsTheCauseAndNotTheMessage() {
+    assertReported(
+        KvException.notApplied(ErrorCode.IN_USE, "taken", new BindException()), 3, "another port");
+    assertReported(KvException.notApplied(ErrorCode.IN_USE, "cannot listen"), 3, "listen\n");
   }
 
   @Test

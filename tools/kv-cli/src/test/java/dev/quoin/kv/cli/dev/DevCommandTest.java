@@ -186,7 +186,7 @@ class DevCommandTest {
       assertThat(dev.code()).isEqualTo(3);
       assertThat(dev.err())
           .contains("n2 cannot listen on localhost:" + other.getLocalPort())
-          .contains("the port is in use");
+          .contains("the port is in use", "choose another port");
     }
   }
 
