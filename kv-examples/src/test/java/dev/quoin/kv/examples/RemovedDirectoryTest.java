@@ -128,6 +128,7 @@ class RemovedDirectoryTest {
     Table table = engine.table("orders");
     clock.advance(Duration.ofSeconds(1));
     put(engine, table, Durability.SYNC);
+    assertThat(engine.deviceFailure()).isEmpty();
 
     removeStore();
     clock.advance(Duration.ofSeconds(1));
@@ -136,6 +137,7 @@ class RemovedDirectoryTest {
     assertFailsAsRemoved(() -> put(engine, table, Durability.BUFFERED));
     Awaits.until("the listener to be called", () -> !failedDevices.isEmpty());
     assertThat(failedDevices).containsExactly(store());
+    assertThat(engine.deviceFailure()).isPresent();
     assertThat(engine.get(table, utf8("order"))).isEqualTo(utf8("paid"));
     closeFailed(engine::close);
     // Closing has released the lock.

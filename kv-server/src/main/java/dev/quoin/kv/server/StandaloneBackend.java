@@ -61,7 +61,9 @@ final class StandaloneBackend implements NodeBackend {
     } else if (NodeLink.directory(store).isEmpty()) {
       DataDirectories.create(parts.platform().files(), config.store().data());
     }
-    closers.add(new DirectoryMonitor(config.store().data(), parts.platform(), device)::close);
+    closers.add(
+        new DeviceMonitor(config.store().data(), NodeLink.engine(store), parts.platform(), device)
+            ::close);
     StoreService service = StoreService.open(store, config.sessions(), sessions);
     closers.add(service::close);
     // On an application's store, the limit would also reject the application's own writes.
@@ -165,39 +167,44 @@ final class StandaloneBackend implements NodeBackend {
   }
 
   /**
-   * Reports a device failure if the data directory is removed. Writes to open files would still
-   * succeed after that, but would be lost when the process exits.
+   * Polls for the device failures that reach the node through no listener. An engine that the
+   * application has opened notifies only the application. And if the data directory is removed,
+   * writes to open files still succeed, but would be lost when the process exits.
    */
-  private static final class DirectoryMonitor implements AutoCloseable {
+  private static final class DeviceMonitor implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
     private final Path directory;
+    private final StorageEngine engine;
     private final Platform platform;
     private final StorageListener listener;
     private Scheduler.Cancellable next;
     private boolean closed;
 
-    DirectoryMonitor(Path directory, Platform platform, StorageListener listener) {
+    DeviceMonitor(
+        Path directory, StorageEngine engine, Platform platform, StorageListener listener) {
       this.directory = directory;
+      this.engine = engine;
       this.platform = platform;
       this.listener = listener;
       this.next = platform.scheduler().schedule(this::check, PERIOD);
     }
 
     private void check() {
-      boolean directoryExists = platform.files().exists(directory);
+      KvException failure =
+          platform.files().exists(directory)
+              ? engine.deviceFailure().orElse(null)
+              : new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "the directory was removed");
       synchronized (this) {
         if (closed) {
           return;
         }
-        if (directoryExists) {
+        if (failure == null) {
           next = platform.scheduler().schedule(this::check, PERIOD);
           return;
         }
       }
-      listener.deviceFailed(
-          directory,
-          new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "the directory was removed"));
+      listener.deviceFailed(directory, failure);
     }
 
     @Override

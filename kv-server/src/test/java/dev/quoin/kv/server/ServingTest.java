@@ -18,6 +18,8 @@ import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.fault.FaultyFiles;
+import dev.quoin.kv.tck.fault.FileOperation;
 import dev.quoin.kv.tck.reference.ReferenceEngineFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,6 +76,32 @@ final class ServingTest {
       assertThatThrownBy(() -> nodes.connect(client, node)).hasCauseInstanceOf(KvException.class);
       assertThatThrownBy(serving(kv, "")::start).hasMessage("the store is closed");
     }
+  }
+
+  @Test
+  @Tag("integration")
+  void failedSyncOfADirectWriteStopsTheNodeAndLeavesTheStoreOpen() throws Exception {
+    FaultyFiles files = new FaultyFiles(Platform.system().files());
+    EmbeddedOptions options =
+        EmbeddedOptions.defaults()
+            .durability(Durability.SYNC)
+            .platform(Platform.system().withFiles(files));
+    EmbeddedKv kv = EmbeddedKv.open(directory, options);
+    try (Node node = serving(kv, "").start();
+        ClientTransport client = nodes.network.client()) {
+      kv.keyspace("default").put(utf8("key"), utf8("stored"));
+      assertThat(node.isReady()).isTrue();
+      files.fail(FileOperation.SYNC);
+      assertThatThrownBy(() -> kv.keyspace("default").put(utf8("other"), utf8("in doubt")))
+          .isInstanceOf(KvException.class);
+
+      Awaits.until("the node has stopped", () -> !Files.exists(directory.resolve("served-at")));
+      assertThat(node.isReady()).isFalse();
+      assertThat(node.deviceFailure()).isDone();
+      assertThatThrownBy(() -> nodes.connect(client, node)).hasCauseInstanceOf(KvException.class);
+      assertThat(kv.keyspace("default").get(utf8("key"))).isPresent();
+    }
+    assertThatThrownBy(kv::close).isInstanceOf(KvException.class);
   }
 
   @Test

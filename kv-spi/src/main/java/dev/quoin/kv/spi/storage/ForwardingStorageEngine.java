@@ -1,6 +1,7 @@
 package dev.quoin.kv.spi.storage;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KvException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,6 +42,11 @@ public abstract class ForwardingStorageEngine implements StorageEngine {
   @Override
   public Optional<Path> dataDirectory() {
     return delegate.dataDirectory();
+  }
+
+  @Override
+  public Optional<KvException> deviceFailure() {
+    return delegate.deviceFailure();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.quoin.kv.spi.storage;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KvException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -103,6 +104,16 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
    * store records its address there. This may still answer after {@link #close}.
    */
   default Optional<Path> dataDirectory() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the failure that the engine has reported to {@link
+   * dev.quoin.kv.spi.event.StorageListener#deviceFailed}, if any. A node that serves an embedded
+   * store cannot add a listener to its open engine, and calls this once a second instead. This must
+   * not block, and must not fail after {@link #close}.
+   */
+  default Optional<KvException> deviceFailure() {
     return Optional.empty();
   }
 

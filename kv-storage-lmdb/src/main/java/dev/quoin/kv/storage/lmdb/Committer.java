@@ -12,6 +12,7 @@ import dev.quoin.kv.spi.storage.RemovalCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import jnr.constants.platform.Errno;
 import org.lmdbjava.Dbi;
@@ -135,6 +136,10 @@ final class Committer {
           KvException.inDoubt(ErrorCode.IO_ERROR, String.valueOf(failure.getMessage()), e));
     }
     listener.synced(clock.nanos() - begin, waiting);
+  }
+
+  Optional<KvException> deviceFailure() {
+    return Optional.ofNullable(latch.failure());
   }
 
   boolean isBroken() {

@@ -90,6 +90,11 @@ public final class LmdbEngine implements StorageEngine, NeighbourReader {
   }
 
   @Override
+  public Optional<KvException> deviceFailure() {
+    return store.committer().deviceFailure();
+  }
+
+  @Override
   public Table table(String name) {
     environment.checkOpen();
     LmdbTable known = tables.find(name);

@@ -131,6 +131,11 @@ public final class MmapEngine implements StorageEngine {
   }
 
   @Override
+  public Optional<KvException> deviceFailure() {
+    return Optional.ofNullable(parts.log().failure());
+  }
+
+  @Override
   public Table table(String name) {
     int ticket = gate.enter();
     try {

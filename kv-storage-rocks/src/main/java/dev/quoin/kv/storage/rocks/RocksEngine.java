@@ -148,6 +148,11 @@ public final class RocksEngine implements StorageEngine {
   }
 
   @Override
+  public Optional<KvException> deviceFailure() {
+    return health.deviceFailure();
+  }
+
+  @Override
   public Table table(String name) {
     int ticket = gate.enter();
     try {

@@ -7,6 +7,7 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.FailureLatch;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import java.io.IOException;
+import java.util.Optional;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -47,6 +48,10 @@ final class WriteHealth {
       throw directory.readOnlyFailure();
     }
     latch.check(Outcome.NOT_APPLIED);
+  }
+
+  Optional<KvException> deviceFailure() {
+    return Optional.ofNullable(latch.failure()).filter(it -> it.code() == ErrorCode.IO_ERROR);
   }
 
   boolean isWritable() {

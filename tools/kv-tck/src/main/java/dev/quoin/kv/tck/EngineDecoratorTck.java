@@ -50,8 +50,8 @@ public abstract class EngineDecoratorTck {
     int number = 0;
     for (Method method : StorageEngine.class.getMethods()) {
       // Without forwarding, readConsistently reads from the decorator's snapshot, which is correct.
-      // An engine need not report its directory, so neither does a decorator.
-      if (!Set.of("readConsistently", "dataDirectory").contains(method.getName())
+      // An engine need not return its directory or its failure, so neither does a decorator.
+      if (!Set.of("readConsistently", "dataDirectory", "deviceFailure").contains(method.getName())
           && !answeredByItself().contains(method.getName())
           && !reaches(method, directory.resolve("engine" + number++))) {
         forgotten.add(method.getName());

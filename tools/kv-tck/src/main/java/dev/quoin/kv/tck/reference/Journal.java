@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -51,7 +52,7 @@ final class Journal {
   private volatile long synced;
   private long rewritten = -1;
   private final AtomicBoolean broken = new AtomicBoolean();
-  private volatile @Nullable Throwable failure;
+  private volatile @Nullable KvException failure;
 
   private Journal(
       Path directory, Platform platform, StorageListener listener, StorageFile file, long end) {
@@ -199,11 +200,15 @@ final class Journal {
     }
   }
 
+  Optional<KvException> deviceFailure() {
+    return Optional.ofNullable(failure);
+  }
+
   private KvException failed(String what, IOException e) {
     KvException error =
         KvException.inDoubt(ErrorCode.IO_ERROR, what + " of " + file.path() + " failed: " + e, e);
     if (broken.compareAndSet(false, true)) {
-      failure = e;
+      failure = error;
       listener.deviceFailed(directory, error);
     }
     return error;

@@ -114,6 +114,11 @@ public final class ReferenceEngine implements StorageEngine {
   }
 
   @Override
+  public Optional<KvException> deviceFailure() {
+    return journal.deviceFailure();
+  }
+
+  @Override
   public Table table(String name) {
     if (!TABLE_NAME.matcher(name).matches()) {
       throw invalid(
