@@ -11,11 +11,14 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.ServiceConfigurationError;
+import java.util.logging.LogManager;
 import picocli.CommandLine;
 import picocli.CommandLine.IDefaultValueProvider;
 
 /** The entry point of the {@code kv} command. */
 public final class Main {
+  private static final String LOG_FORMAT = "java.util.logging.SimpleFormatter.format";
+
   private Main() {}
 
   /** Runs one command and exits with its exit code. */
@@ -24,10 +27,8 @@ public final class Main {
     Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
     System.getProperties().putIfAbsent("java.util.logging.manager", LastingLogs.class.getName());
     // This property would override the format in the user's own logging configuration.
-    if (System.getProperty("java.util.logging.config.file") == null
-        && System.getProperty("java.util.logging.config.class") == null) {
-      System.getProperties()
-          .putIfAbsent("java.util.logging.SimpleFormatter.format", "%1$tT %5$s%6$s%n");
+    if (!hasOwnLogFormat()) {
+      System.getProperties().putIfAbsent(LOG_FORMAT, "%1$tT %5$s%6$s%n");
     }
     // No application shares this heap.
     ProcessMemory.setLimitBytes(Share.SERVER_BUDGET.ofHeap());
@@ -45,6 +46,13 @@ public final class Main {
       code = Failures.report(e, terminal);
     }
     System.exit(code);
+  }
+
+  private static boolean hasOwnLogFormat() {
+    boolean isConfigured =
+        System.getProperty("java.util.logging.config.file") != null
+            || System.getProperty("java.util.logging.config.class") != null;
+    return isConfigured && LogManager.getLogManager().getProperty(LOG_FORMAT) != null;
   }
 
   private static Terminal terminalFor(String[] arguments) {

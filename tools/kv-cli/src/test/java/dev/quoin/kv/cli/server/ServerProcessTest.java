@@ -109,6 +109,16 @@ final class ServerProcessTest {
   }
 
   @Test
+  void loggingFileWithoutAFormatGetsOneLineForEachRecord() throws Exception {
+    Files.writeString(
+        directory.resolve("log.properties"), "handlers = java.util.logging.ConsoleHandler");
+    start(
+        "JAVA_TOOL_OPTIONS=-Djava.util.logging.config.file=log.properties kv server --config node.conf");
+    Awaits.until("the node is ready", () -> output().contains("is ready"));
+    assertThat(output()).containsPattern("(?m)^\\d\\d:\\d\\d:\\d\\d node included is ready");
+  }
+
+  @Test
   void nodeStopsCleanlyAlthoughStandardErrorIsAFullPipe() throws Exception {
     Process node = start("mkfifo pipe; kv server --config node.conf 2<>pipe");
     Awaits.until("the node listens", () -> output().contains("included listens at"));
