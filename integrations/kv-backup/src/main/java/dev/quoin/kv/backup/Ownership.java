@@ -259,8 +259,9 @@ final class Ownership {
 
   /**
    * Returns what the location remembers of this store, or empty if the store has no id or is an
-   * embedded or standalone original. Claims of earlier releases lack an original's id, so it could
-   * be recorded as refused by its own claim.
+   * embedded or standalone original. A copy of an original's directory has the same id, which the
+   * claims of earlier releases lack. Such a copy could not tell that it shares the owner's id, and
+   * the record of its refusal would lock out the original too.
    */
   private Optional<RestoredCopy> copy(Layout layout) {
     return Optional.of(copyId())
