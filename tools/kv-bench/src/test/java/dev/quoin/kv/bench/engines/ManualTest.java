@@ -97,6 +97,30 @@ class ManualTest {
     expectTable("cluster.json", rows);
   }
 
+  @Test
+  void performancePageHasTheCostOfScansAfterDeletes() throws Exception {
+    expectTable(
+        "queue.json", Summary.of(results("queue.json"), 1024, Durability.BUFFERED, false).table());
+  }
+
+  @Test
+  void performancePageHasTransactionsTablesAndQueues() throws Exception {
+    Rounds rounds = new Rounds(step -> {});
+    results("transactions.json").forEach(rounds::add);
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("load", "ops/s", "p50, ms", "p95, ms", "p99, ms"));
+    for (Result result : rounds.medians()) {
+      rows.add(
+          List.of(
+              result.get(Label.LOAD),
+              Numbers.count(result.get(Metric.RATE)),
+              Numbers.digits(result.get(Metric.P50) / 1e3),
+              Numbers.digits(result.get(Metric.P95) / 1e3),
+              Numbers.digits(result.get(Metric.P99) / 1e3)));
+    }
+    expectTable("transactions.json", rows);
+  }
+
   private static void expectTable(String source, List<List<String>> rows) throws IOException {
     List<String> lines = new ArrayList<>();
     rows.forEach(
