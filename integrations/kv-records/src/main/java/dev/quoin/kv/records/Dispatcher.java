@@ -114,8 +114,8 @@ final class Dispatcher {
     }
     Throwable rejected = rejection.getAndSet(null);
     if (!wasLastRoundWritten || rejected != null) {
-      // New claims can keep colliding, and a full store accepts only deletes. Neither must block
-      // the rest.
+      // New claims can keep colliding, and a full store accepts only deletes. So completions are
+      // written first, and the other results and extensions next.
       exchange(toSettle(attempt -> attempt.result() == Result.COMPLETED), List.of());
       exchange(toSettle(attempt -> true), List.of());
       wasLastRoundWritten = true;
@@ -138,8 +138,8 @@ final class Dispatcher {
             ? List.of()
             : due.take(free).stream().filter(slot -> !held.containsKey(slot.token())).toList();
     // Storing a result needs a read, so results wait for the few rounds that need none. Those of
-    // retries do not, or a job that kills the process would use up the attempts of the jobs before
-    // it.
+    // retries do not wait: a job that kills the process would otherwise use up the attempts of
+    // the jobs that ran before it.
     boolean needsNoRead = due.isReadAhead(candidates);
     List<Attempt> attempts = toSettle(attempt -> !needsNoRead || attempt.claim.attempt > 1);
     if (attempts.isEmpty() && candidates.isEmpty()) {

@@ -83,8 +83,7 @@ final class JavaBlocksTest {
               "io.opentelemetry.api",
               "java.nio.file",
               "java.time",
-              "java.util",
-              "java.util.concurrent")
+              "java.util")
           .map(name -> "import " + name + ".*;")
           .collect(Collectors.joining(" ", "import static dev.quoin.kv.Bytes.utf8; ", ""));
 
