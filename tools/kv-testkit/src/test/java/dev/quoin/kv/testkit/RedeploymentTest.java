@@ -16,6 +16,7 @@ import java.io.File;
 import java.lang.ref.WeakReference;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,8 +48,33 @@ class RedeploymentTest {
     }
   }
 
+  /**
+   * When a copy of Netty is unloaded, the copy on the class path loses its native methods too. That
+   * would break later tests, so this one has its own JVM.
+   */
   @Test
   void classLoaderIsCollectedOnceItsIdleThreadsHaveEnded(@TempDir Path directory) throws Exception {
+    Path output = directory.resolve("output");
+    Process child =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx512m",
+                "-cp",
+                System.getProperty("java.class.path"),
+                getClass().getName(),
+                directory.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(child.waitFor()).as("%s", Files.readString(output)).isZero();
+    } finally {
+      child.destroyForcibly();
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    Path directory = Path.of(arguments[0]);
     NodeSettings settings =
         NodeSettings.parse(
             "quoin.listeners.main { endpoint = \"127.0.0.1:0\", transport = netty }",
