@@ -116,9 +116,9 @@ public final class StoreRun {
   }
 
   private void queue() throws Exception {
-    trial.requireOrder();
     Ledger ledger = new Ledger(data);
     try (Contender store = trial.create(plan.durability())) {
+      trial.requireOrder();
       QueueCalls calls = new QueueCalls(store, data, ledger);
       Phase.Totals jobs = new Phase(1, 1, plan.capNanos()).run(calls.fill(), t -> calls);
       emitVerified(Row.QUEUE, jobs.result(1, 0), store, ledger);
