@@ -1,9 +1,11 @@
 package dev.quoin.kv.cli;
 
 import dev.quoin.kv.cli.command.ClassPath;
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.ExitCodes;
+import dev.quoin.kv.cli.command.FailureReport;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.cli.command.UsageReport;
 import dev.quoin.kv.cli.logging.LastingLogs;
 import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
@@ -43,7 +45,7 @@ public final class Main {
               terminal,
               isBatch ? BatchArguments.ofProcess() : ProcessArguments.ofProcess(arguments));
     } catch (UsageException e) {
-      code = Failures.report(e, terminal);
+      code = FailureReport.print(e, terminal);
     }
     System.exit(code);
   }
@@ -70,18 +72,18 @@ public final class Main {
   static int run(Terminal terminal, IDefaultValueProvider defaults, String... arguments) {
     CommandLine line = configure(CommandTree.forCommand(terminal, arguments), terminal);
     line.setDefaultValueProvider(defaults);
-    line.setParameterExceptionHandler(Failures::usage);
+    line.setParameterExceptionHandler(UsageReport::print);
     line.setExecutionExceptionHandler(
-        (failure, command, parsed) -> Failures.report(failure, terminal));
+        (failure, command, parsed) -> FailureReport.print(failure, terminal));
     int code;
     try {
       code = line.execute(arguments);
     } catch (LinkageError | OutOfMemoryError | ServiceConfigurationError e) {
-      code = Failures.report(e, terminal);
+      code = FailureReport.print(e, terminal);
     }
     if (terminal.isOutputBroken() && !Terminal.isOutputPiped()) {
       terminal.err().println("kv: cannot write to standard output; check whether the disk is full");
-      return Failures.UNAVAILABLE;
+      return ExitCodes.UNAVAILABLE;
     }
     return code;
   }

@@ -1,6 +1,6 @@
 package dev.quoin.kv.cli;
 
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.FailureReport;
 import dev.quoin.kv.cli.command.KeyspaceOptionsCommand;
 import dev.quoin.kv.cli.command.ShellStore;
 import dev.quoin.kv.cli.command.Terminal;
@@ -114,7 +114,7 @@ final class ShellCommand extends KeyspaceOptionsCommand {
   }
 
   private int reject(String commandName) {
-    return Failures.report(
+    return FailureReport.print(
         new UsageException(
             commandName + " cannot run inside 'kv shell'; run it in a separate terminal"),
         terminal());

@@ -2,7 +2,7 @@ package dev.quoin.kv.cli.admin;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.FailureReport;
 import dev.quoin.kv.cli.command.NodeAdminCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
@@ -78,6 +78,6 @@ final class CompareCommand extends NodeAdminCommand {
   }
 
   private static RuntimeException failure(ErrorCode code, String what, String advice) {
-    return new Failures.WithAdvice(KvException.notApplied(code, what), advice);
+    return new FailureReport.WithAdvice(KvException.notApplied(code, what), advice);
   }
 }

@@ -3,7 +3,8 @@ package dev.quoin.kv.cli.admin;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.ExitCodes;
+import dev.quoin.kv.cli.command.FailureReport;
 import dev.quoin.kv.cli.command.JsonOutput;
 import dev.quoin.kv.cli.command.OutputFormat;
 import dev.quoin.kv.cli.command.Progress;
@@ -109,7 +110,7 @@ public final class SalvageCommand extends TerminalCommand implements Callable<In
                     "harmless", report.harmless())));
     terminal().out().flush();
     return report.entries() == 0 && report.lost() + report.unidentified() > 0
-        ? Failures.DAMAGED
+        ? ExitCodes.DAMAGED
         : 0;
   }
 
@@ -117,9 +118,9 @@ public final class SalvageCommand extends TerminalCommand implements Callable<In
   static RuntimeException withAdvice(KvException failure) {
     return switch (failure.code()) {
       case DAMAGED ->
-          new Failures.WithAdvice(failure, "nothing can be salvaged, so restore a backup");
+          new FailureReport.WithAdvice(failure, "nothing can be salvaged, so restore a backup");
       case WRONG_ENGINE ->
-          new Failures.WithAdvice(
+          new FailureReport.WithAdvice(
               failure, "a damaged replica is rebuilt from the other nodes of its cluster");
       default -> failure;
     };

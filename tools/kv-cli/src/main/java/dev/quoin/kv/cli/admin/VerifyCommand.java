@@ -3,7 +3,7 @@ package dev.quoin.kv.cli.admin;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.ExitCodes;
 import dev.quoin.kv.cli.command.KeyspaceOptionsCommand;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.OutputFormat;
@@ -62,7 +62,7 @@ public final class VerifyCommand extends KeyspaceOptionsCommand {
         .printf(
             "kv: any damage can keep the store from opening after a crash; save everything readable with '%s salvage --data %s --to NEW_DIR'%n",
             Terminal.commandName(), store.data == null ? "DIR" : store.data);
-    return Failures.DAMAGED;
+    return ExitCodes.DAMAGED;
   }
 
   /** Verifies the store that the enclosing shell has open. */

@@ -6,7 +6,7 @@ import dev.quoin.kv.backup.BackupInfo;
 import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.backup.Retention;
 import dev.quoin.kv.cli.command.DurationConverter;
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.ExitCodes;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.OutputFormat;
 import dev.quoin.kv.cli.command.ResultPrinter;
@@ -219,7 +219,7 @@ public final class BackupCommand {
       List<BackupInfo> all = backups.list();
       if (all.isEmpty()) {
         terminal().err().println("kv: no backups found in " + location);
-        return Failures.NOT_FOUND;
+        return ExitCodes.NOT_FOUND;
       }
       List<Backups.Window> windows = backups.windows();
       RowPrinter rows =
@@ -293,7 +293,7 @@ public final class BackupCommand {
               found.bytes(),
               "damaged",
               damaged));
-      return damaged == 0 ? 0 : Failures.DAMAGED;
+      return damaged == 0 ? 0 : ExitCodes.DAMAGED;
     }
   }
 

@@ -4,7 +4,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.Confirmation;
 import dev.quoin.kv.cli.command.Engines;
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.ExitCodes;
+import dev.quoin.kv.cli.command.FailureReport;
 import dev.quoin.kv.cli.command.OutputFormat;
 import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.Terminal;
@@ -86,7 +87,7 @@ public final class RecoverCommand extends TerminalCommand implements Callable<In
       report(recovery);
       if (!yes && !Confirmation.ask(terminal(), "Create the new cluster in " + data + "?")) {
         terminal().err().println("kv: recovery canceled; answer yes or use --yes to proceed");
-        return Failures.NOT_FOUND;
+        return ExitCodes.NOT_FOUND;
       }
       List<String> names = nodes == null ? recovery.layout().nodes() : nodes;
       NodeStorage storage = Engines.storage(recovery.layout().engine(), Map.of());
@@ -97,7 +98,7 @@ public final class RecoverCommand extends TerminalCommand implements Callable<In
       return 0;
     } catch (KvException e) {
       throw e.code() == ErrorCode.IN_USE
-          ? new Failures.WithAdvice(e, "stop all surviving nodes first")
+          ? new FailureReport.WithAdvice(e, "stop all surviving nodes first")
           : e;
     }
   }

@@ -9,7 +9,7 @@ import dev.quoin.kv.backup.Restore;
 import dev.quoin.kv.cli.command.AdminCommand;
 import dev.quoin.kv.cli.command.DurationConverter;
 import dev.quoin.kv.cli.command.Engines;
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.FailureReport;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.RouteOption;
 import dev.quoin.kv.cli.command.StoreOptions;
@@ -164,7 +164,7 @@ public final class RestoreCommand extends AdminCommand {
     } catch (KvException e) {
       throw e.code() != ErrorCode.DAMAGED
           ? e
-          : new Failures.WithAdvice(
+          : new FailureReport.WithAdvice(
               e, "choose another --at, or add --skip-damaged to restore the rest");
     }
   }
@@ -239,7 +239,7 @@ public final class RestoreCommand extends AdminCommand {
         restore.into(opened.kv().keyspace(name), source, keys);
       } catch (KvException e) {
         if (e.code() == ErrorCode.CONDITION_FAILED) {
-          throw new Failures.WithAdvice(e, "use --as NAME to restore under another name");
+          throw new FailureReport.WithAdvice(e, "use --as NAME to restore under another name");
         }
         terminal()
             .err()

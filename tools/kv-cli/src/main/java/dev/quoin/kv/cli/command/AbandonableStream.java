@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 /**
  * A standard stream that cannot keep the process from exiting. Thread-safe.
  *
- * <p>A write to a pipe that nobody reads blocks and cannot be interrupted, so a node that logs
+ * <p>A write to a pipe that no process reads blocks and cannot be interrupted, so a node that logs
  * while it stops would never close its store. Here another thread writes while the caller waits. If
  * a write stalls once the process is exiting, the caller continues, and later output is discarded.
  */

@@ -37,7 +37,7 @@ public abstract class KeyCommand extends StoreCommand {
         .err()
         .println(
             "kv: key " + (readable ? KeyFormatter.format(key) : key) + " not found" + where + hint);
-    return Failures.NOT_FOUND;
+    return ExitCodes.NOT_FOUND;
   }
 
   /** Points out a prefix that has probably matched nothing because the option is missing. */

@@ -220,7 +220,7 @@ public final class StoreOptions {
       return OpenStore.of(opener.embed(directory, factory, effective, new HintPrinter(terminal)));
     } catch (KvException e) {
       if (readOnly && e.code() == ErrorCode.UNSUPPORTED) {
-        throw new Failures.WithAdvice(
+        throw new FailureReport.WithAdvice(
             e, "if the store's creation was interrupted, 'kv put' or 'kv load' completes it");
       }
       throw e;

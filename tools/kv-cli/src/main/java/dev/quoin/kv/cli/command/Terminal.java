@@ -85,7 +85,7 @@ public record Terminal(
     return of(buffered(FileDescriptor.out), new FileOutputStream(FileDescriptor.err));
   }
 
-  /** Like {@link #ofProcess}, for a node, which must stop even if nobody reads its output. */
+  /** Like {@link #ofProcess}, for a node, which must stop even if no process reads its output. */
   public static Terminal ofNodeProcess() {
     return of(
         new BufferedOutputStream(AbandonableStream.of(new FileOutputStream(FileDescriptor.out))),

@@ -2,7 +2,7 @@ package dev.quoin.kv.cli.data;
 
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.Lease;
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.ExitCodes;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class LockedProcess implements AutoCloseable {
   }
 
   /**
-   * Runs a command and returns its exit code, or {@link Failures#LOCK_LOST} if the lease is lost.
+   * Runs a command and returns its exit code, or {@link ExitCodes#LOCK_LOST} if the lease is lost.
    */
   int run(List<String> command, Lease lease, Hold hold) throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
@@ -65,7 +65,7 @@ final class LockedProcess implements AutoCloseable {
                     + " deleted; "
                     + command.get(0)
                     + " was stopped");
-        return Failures.LOCK_LOST;
+        return ExitCodes.LOCK_LOST;
       }
       return code;
     } finally {

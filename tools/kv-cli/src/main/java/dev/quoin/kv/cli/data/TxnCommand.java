@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.ExitCodes;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.StoreCommand;
 import dev.quoin.kv.cli.command.Terminal;
@@ -85,7 +85,7 @@ public final class TxnCommand extends StoreCommand {
       json.writeEndObject();
     }
     terminal().out().write('\n');
-    return result.succeeded() ? 0 : Failures.NOT_FOUND;
+    return result.succeeded() ? 0 : ExitCodes.NOT_FOUND;
   }
 
   @Override

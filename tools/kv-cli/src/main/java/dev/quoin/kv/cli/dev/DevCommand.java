@@ -3,7 +3,7 @@ package dev.quoin.kv.cli.dev;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.Engines;
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.FailureReport;
 import dev.quoin.kv.cli.command.StoreOptions;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.TerminalCommand;
@@ -202,7 +202,7 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
     try {
       return new RunningNode(terminal()).run(config);
     } catch (KvException e) {
-      return Failures.report(e, terminal());
+      return FailureReport.print(e, terminal());
     }
   }
 
@@ -249,7 +249,7 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               } catch (KvException e) {
-                Failures.report(e, terminal());
+                FailureReport.print(e, terminal());
               } finally {
                 clientLog.setLevel(usual);
               }

@@ -1,6 +1,6 @@
 package dev.quoin.kv.cli.dev;
 
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.ExitCodes;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.server.ServerCommand;
 import java.io.BufferedReader;
@@ -107,7 +107,7 @@ final class DevProcesses implements AutoCloseable {
    */
   int await() {
     CompletableFuture.allOf(exits.toArray(CompletableFuture[]::new)).join();
-    return stopping ? 0 : Failures.UNAVAILABLE;
+    return stopping ? 0 : ExitCodes.UNAVAILABLE;
   }
 
   /** Asks all nodes to stop and waits for them to exit. */

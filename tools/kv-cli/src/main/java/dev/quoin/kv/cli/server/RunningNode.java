@@ -3,7 +3,7 @@ package dev.quoin.kv.cli.server;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.Engines;
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.ExitCodes;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.logging.ServerLog;
 import dev.quoin.kv.opentelemetry.OpenTelemetryTracer;
@@ -65,7 +65,7 @@ public final class RunningNode {
                   await(stopped);
                   if (isRunning && !clean.get()) {
                     // Override the signal's exit code, which would imply a clean shutdown.
-                    Runtime.getRuntime().halt(Failures.UNAVAILABLE);
+                    Runtime.getRuntime().halt(ExitCodes.UNAVAILABLE);
                   }
                 },
                 "kv-stop"));
@@ -89,7 +89,7 @@ public final class RunningNode {
         if (!failedBefore) {
           LOG.log(Level.ERROR, describe(failure));
         }
-        return Failures.UNAVAILABLE;
+        return ExitCodes.UNAVAILABLE;
       }
       clean.set(true);
       ServerLog.flush();

@@ -2,7 +2,8 @@ package dev.quoin.kv.cli.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.ExitCodes;
+import dev.quoin.kv.cli.command.FailureReport;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.TerminalCommand;
 import dev.quoin.kv.cli.command.UsageException;
@@ -93,7 +94,8 @@ public final class ServerCommand extends TerminalCommand implements Callable<Int
       ByteArrayOutputStream text = new ByteArrayOutputStream();
       PrintStream err = new PrintStream(text, true, StandardCharsets.UTF_8);
       int code =
-          Failures.report(e, new Terminal(terminal().in(), terminal().out(), err, false, false));
+          FailureReport.print(
+              e, new Terminal(terminal().in(), terminal().out(), err, false, false));
       System.getLogger(ServerCommand.class.getName())
           .log(
               Level.ERROR, text.toString(StandardCharsets.UTF_8).strip().replaceFirst("^kv: ", ""));
@@ -116,8 +118,8 @@ public final class ServerCommand extends TerminalCommand implements Callable<Int
                               .formatted(setting.source(), setting.name()))));
     }
     if (!problems.isEmpty()) {
-      problems.forEach(problem -> Failures.report(problem, terminal()));
-      return Failures.USAGE;
+      problems.forEach(problem -> FailureReport.print(problem, terminal()));
+      return ExitCodes.USAGE;
     }
     terminal().out().println("OK: " + config + " is valid");
     terminal().out().flush();

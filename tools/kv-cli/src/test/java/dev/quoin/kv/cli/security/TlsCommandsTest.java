@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import dev.quoin.kv.cli.TestNodes;
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.ExitCodes;
 import dev.quoin.kv.server.Node;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,7 +64,7 @@ class TlsCommandsTest {
             "--transport",
             transport,
             options);
-    assertThat(answer.code()).as(answer.err()).isIn(Failures.USAGE, Failures.UNAVAILABLE);
+    assertThat(answer.code()).as(answer.err()).isIn(ExitCodes.USAGE, ExitCodes.UNAVAILABLE);
     return answer.err();
   }
 
@@ -166,7 +166,7 @@ class TlsCommandsTest {
     byte[] key = Files.readAllBytes(others.resolve("node.key"));
     byte[] ca = Files.readAllBytes(others.resolve("ca.pem"));
     Answer again = KV.run("certs", "create", "--dir", others);
-    assertThat(again.code()).isEqualTo(Failures.USAGE);
+    assertThat(again.code()).isEqualTo(ExitCodes.USAGE);
     assertThat(again.err())
         .contains("node.pem already exists; use --force to overwrite it, or choose another --dir");
     assertThat(others.resolve("node.key")).hasBinaryContent(key);

@@ -13,7 +13,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.cli.NodeProcess;
 import dev.quoin.kv.cli.TestNodes;
-import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.ExitCodes;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.logging.ServerLog;
 import dev.quoin.kv.client.KvClient;
@@ -123,7 +123,7 @@ class FailedDeviceTest {
       keyspace.put(utf8("a"), utf8("1"));
       files.fail(FileOperation.SYNC);
       assertInDoubt(keyspace);
-      assertThat(code.get(60, TimeUnit.SECONDS)).isEqualTo(Failures.UNAVAILABLE);
+      assertThat(code.get(60, TimeUnit.SECONDS)).isEqualTo(ExitCodes.UNAVAILABLE);
     }
     assertOneErrorLine(err.toString(UTF_8));
   }
@@ -146,7 +146,7 @@ class FailedDeviceTest {
       keyspace.put(utf8("a"), utf8("1"));
       Files.createFile(failing);
       assertInDoubt(keyspace);
-      assertThat(node.await(Duration.ofSeconds(60))).isEqualTo(Failures.UNAVAILABLE);
+      assertThat(node.await(Duration.ofSeconds(60))).isEqualTo(ExitCodes.UNAVAILABLE);
     }
     assertOneErrorLine(Files.readString(err));
     Files.delete(failing);

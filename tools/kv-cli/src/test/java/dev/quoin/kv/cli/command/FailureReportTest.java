@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each failure gives users one line of advice, and scripts an exit code. */
-class FailuresTest {
+class FailureReportTest {
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
   private final Terminal terminal =
       new Terminal(
@@ -32,7 +32,7 @@ class FailuresTest {
 
   private void assertReported(Throwable failure, int code, String... parts) {
     err.reset();
-    assertThat(Failures.report(failure, terminal)).isEqualTo(code);
+    assertThat(FailureReport.print(failure, terminal)).isEqualTo(code);
     assertThat(err.toString(UTF_8)).startsWith("kv: ").endsWith("\n").contains(parts);
     assertThat(err.toString(UTF_8).lines()).hasSize(1);
   }
