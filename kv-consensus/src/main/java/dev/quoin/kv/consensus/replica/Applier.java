@@ -36,9 +36,23 @@ import org.jspecify.annotations.Nullable;
  * individually, because the log can replay them. Instead, the engine is synced periodically and the
  * durable index is reported to the log.
  *
- * <p>A full disk delays entries, and {@link Damage} in the engine parks the replica. Any other
- * failure stops the applier permanently, because the engine's contents are then unknown.
- * Thread-safe.
+ * <p>Every replica must apply the same entries, so an entry that fails cannot be skipped. Instead,
+ * the applier stops advancing. It is then in one or more of these states:
+ *
+ * <ul>
+ *   <li><em>Stalled:</em> the disk is full. {@link StalledEntries} keeps the batch, and the applier
+ *       retries it until there is room.
+ *   <li><em>Repairing:</em> a read has met {@link Damage}, and the replica is fetching a copy from
+ *       another one. The applier waits, because a copy that it had overtaken would be useless.
+ *   <li><em>Parked:</em> a batch or a sync has met damage, or the state is lost altogether. The
+ *       applier resumes only when {@link #replace} installs a copy.
+ *   <li><em>Stopped:</em> the replica has closed, or some other failure has left the engine's
+ *       contents unknown. This state is final.
+ * </ul>
+ *
+ * <p>Thread-safe. The work runs in <em>turns</em>, which never overlap. A turn first runs the tasks
+ * that need the engine to themselves, and then applies one batch. Syncs run beside the turns, so
+ * that a slow disk does not delay the results of committed writes.
  */
 final class Applier {
   /** The maximum number of entries per batch, which bounds the delay of their results. */
@@ -89,8 +103,6 @@ final class Applier {
   private volatile long syncedAtNanos;
   private volatile boolean stopped;
 
-  private volatile long readAtNanos;
-
   /**
    * Creates an applier that resumes at the applied index of {@code machine}.
    *
@@ -128,7 +140,6 @@ final class Applier {
     this.turns = new SerialTask(turn -> dispatch(turn, parts), this::turn);
     this.syncs = new SerialTask(parts.platform().scheduler()::execute, this::syncTurn);
     this.syncedAtNanos = clock.nanos();
-    this.readAtNanos = syncedAtNanos;
   }
 
   /** Queues a committed entry. Earlier entries that were never queued are read from the log. */
@@ -250,14 +261,6 @@ final class Applier {
 
   long applied() {
     return applied;
-  }
-
-  void recordRead() {
-    readAtNanos = clock.nanos();
-  }
-
-  boolean wasReadWithin(long nanos) {
-    return clock.nanos() - readAtNanos < nanos;
   }
 
   long durable() {

@@ -61,6 +61,7 @@ public final class Replica implements AutoCloseable {
   private final ReplicaMemory memory;
   private final AtomicBoolean failed = new AtomicBoolean();
   private volatile boolean leading;
+  private volatile long readAtNanos;
 
   /** Creates a replica that resumes at the applied index of {@code machine}. */
   public Replica(KeyspaceStateMachine machine, ReplicaParts parts) {
@@ -82,6 +83,7 @@ public final class Replica implements AutoCloseable {
     this.applier =
         new Applier(
             machine, parts, waiters, history, hybridClock, traces, () -> leading, this::fail);
+    this.readAtNanos = clock.nanos();
 
     this.memory = parts.memory();
     memory.add(this);
@@ -223,7 +225,7 @@ public final class Replica implements AutoCloseable {
    */
   public <T> CompletableFuture<T> readWhen(
       CompletableFuture<Long> ready, Executor executor, Function<KeyspaceStateMachine, T> read) {
-    applier.recordRead();
+    readAtNanos = clock.nanos();
     CompletableFuture<T> result = new CompletableFuture<>();
     var unused =
         ready.whenComplete(
@@ -409,7 +411,7 @@ public final class Replica implements AutoCloseable {
 
   /** Returns whether this replica is the leader, has a watch, or has served a read recently. */
   public boolean isInUse() {
-    return leading || history.hasWaiters() || applier.wasReadWithin(READ_RECENTLY_NANOS);
+    return leading || history.hasWaiters() || wasReadRecently();
   }
 
   /**
@@ -418,8 +420,12 @@ public final class Replica implements AutoCloseable {
    */
   public boolean needsFrequentTicks() {
     return history.hasWaiters()
-        || applier.wasReadWithin(READ_RECENTLY_NANOS)
+        || wasReadRecently()
         || proposals.hadOtherCommandWithin(READ_RECENTLY_NANOS);
+  }
+
+  private boolean wasReadRecently() {
+    return clock.nanos() - readAtNanos < READ_RECENTLY_NANOS;
   }
 
   /** Sets whether this replica is its group's leader. */
