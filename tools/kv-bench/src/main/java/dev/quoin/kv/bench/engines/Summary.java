@@ -76,13 +76,20 @@ record Summary(List<String> contenders, List<Line> lines) {
               sorted[sorted.length - 1]);
     }
 
-    /** Returns the median and half the range of the rounds. */
+    /**
+     * Returns the median and half the range of the rounds. After an outlier, that half can exceed
+     * the median and would suggest negative results, so the text then has the range itself.
+     */
     String text(Metric metric) {
       if (rounds < 2 || median == 0) {
         return failed ? "failed" : Numbers.of(metric, median);
       }
-      return "%s %4s"
-          .formatted(Numbers.of(metric, median), "±" + Math.round(50 * (max - min) / median) + "%");
+      long percent = Math.round(50 * (max - min) / median);
+      String spread =
+          percent < 100
+              ? "±" + percent + "%"
+              : "(" + Numbers.of(metric, min) + "–" + Numbers.of(metric, max) + ")";
+      return "%s %4s".formatted(Numbers.of(metric, median), spread);
     }
   }
 

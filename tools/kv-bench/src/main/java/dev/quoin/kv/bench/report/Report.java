@@ -141,7 +141,7 @@ public final class Report {
 
   /** A table. Numeric columns are right-aligned, and columns without any value are omitted. */
   record Table(List<List<String>> rows, boolean grouped) implements Part {
-    private static final Pattern NUMERIC = Pattern.compile("-?\\d\\S*( +±\\S+)?|—|failed|");
+    private static final Pattern NUMERIC = Pattern.compile("-?\\d\\S*( +[±(]\\S+)?|—|failed|");
 
     int[] shownColumns() {
       return IntStream.range(0, rows.get(0).size())

@@ -87,6 +87,15 @@ class EngineReportTest {
   }
 
   @Test
+  void summaryShowsTheRangeOfRoundsWithAnOutlier() {
+    rate("mmap", Row.GET, 100, 200, 900);
+    rate("rocks", Row.GET, 100, 200, 490);
+
+    assertThat(report().report(List.of()).toString())
+        .containsPattern("get +ops/s +200 \\(100–900\\) +200 ±98%");
+  }
+
+  @Test
   void overheadComparesEachEngineWithTheLibraryThatFlushesAsOften() {
     direct = false;
     rate("rocks", Row.GET, 80);
