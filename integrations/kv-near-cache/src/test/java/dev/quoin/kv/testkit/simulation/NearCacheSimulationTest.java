@@ -33,6 +33,7 @@ import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -232,14 +233,22 @@ class NearCacheSimulationTest {
             });
   }
 
+  /**
+   * Returns the first argument of a proxied call, if any. The mutants select calls by its type,
+   * because a match by name would stop injecting the defect once the cache used another method.
+   */
+  private static @Nullable Object firstOf(Object @Nullable [] arguments) {
+    return arguments == null ? null : arguments[0];
+  }
+
   /** Takes a poll that has failed for one without changes, as a plain watch would. */
   private static Keyspace withoutConfirmation(Keyspace keyspace) {
     return proxy(
         keyspace,
         (real, method, arguments) ->
-            method.getName().equals("send") && arguments[0] instanceof Request.Revalidate poll
+            firstOf(arguments) instanceof Request.Revalidate poll
                 ? ((RemoteKeyspace) real)
-                    .send(poll, BOUND.dividedBy(3))
+                    .sendInBackground(poll, BOUND.dividedBy(3))
                     .exceptionally(
                         failure ->
                             new Response.Invalidated(poll.token(), poll.ranges(), List.of(), false))
@@ -254,17 +263,16 @@ class NearCacheSimulationTest {
     return proxy(
         keyspace,
         (real, method, arguments) -> {
-          if (method.getName().equals("execute") && arguments[0] instanceof Request.Load load) {
+          if (firstOf(arguments) instanceof Request.Load load) {
             loading.add(load.key());
             try {
               return method.invoke(real, arguments);
             } finally {
               loading.remove(load.key());
             }
-          } else if (method.getName().equals("send")
-              && arguments[0] instanceof Request.Revalidate poll) {
+          } else if (firstOf(arguments) instanceof Request.Revalidate poll) {
             return ((RemoteKeyspace) real)
-                .send(poll, (Duration) arguments[1])
+                .sendInBackground(poll, (Duration) arguments[1])
                 .thenApply(Response.Invalidated.class::cast)
                 .thenApply(
                     it ->
@@ -273,8 +281,7 @@ class NearCacheSimulationTest {
                             it.ranges(),
                             it.keys().stream().filter(key -> !loading.contains(key)).toList(),
                             it.all()));
-          } else if (method.getName().equals("observe")) {
-            CallObserver observer = (CallObserver) arguments[0];
+          } else if (firstOf(arguments) instanceof CallObserver observer) {
             return ((RemoteKeyspace) real)
                 .observe(
                     (request, response) -> {
