@@ -62,7 +62,7 @@ public interface Kv extends AutoCloseable {
    * on a standalone node, writes help to evict from a fifth above the capacity, for at most half of
    * their timeout. Closing an embedded store finishes the eviction that is due, except for an
    * excess under a tenth in a large keyspace. A Raft pool does not delay writes; its leader deletes
-   * up to about 16,000 entries per round of replication.
+   * up to about 16,000 entries in two rounds of replication.
    *
    * @throws KvException with {@link ErrorCode#UNSUPPORTED} for a keyspace in an eventual pool, a
    *     read-only store, or a node or cluster that has not been upgraded; {@link

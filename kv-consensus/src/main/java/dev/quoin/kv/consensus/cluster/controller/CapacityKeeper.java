@@ -5,7 +5,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.hosting.HostedGroups;
-import dev.quoin.kv.consensus.cluster.membership.CatalogView;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.core.operation.Command;
@@ -19,7 +18,6 @@ import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Clock;
-import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,6 +35,11 @@ import org.jspecify.annotations.Nullable;
  * Evicts the entries of keyspaces that are above their capacity. The leader of each group runs an
  * {@link Evictor} on the group's share, and deletes the victims through the log. A new leader, and
  * each child of a split, starts by measuring. {@link #tick} must not be called concurrently.
+ *
+ * <p>This node's copy of the catalog can be out of date, as after a restart or behind a cut link.
+ * It may still have a capacity that a client has removed or raised, and the entries that the client
+ * has written since would count as excess. A round therefore chooses its victims, then refreshes
+ * the copy, and deletes them only if the capacity still applies.
  */
 final class CapacityKeeper {
   private static final System.Logger LOG = System.getLogger(CapacityKeeper.class.getName());
@@ -46,13 +49,12 @@ final class CapacityKeeper {
   /** The most steps whose victims share one round of replication. */
   private static final int STEPS_PER_ROUND = 32;
 
-  /** The number of victims that ends a round. It exceeds the puts that writers add in one. */
+  /** The number of victims that ends a round. Writers rarely add as many entries during one. */
   private static final int VICTIMS_PER_ROUND = 16_000;
 
-  private final Platform platform;
+  private final Remote remote;
   private final Clock clock;
   private final HostedGroups groups;
-  private final CatalogView view;
 
   /** The evictors whose rounds are in flight, or that wait for a retry. */
   private final Set<Evictor> busy = ConcurrentHashMap.newKeySet();
@@ -62,11 +64,10 @@ final class CapacityKeeper {
 
   private long loggedEpoch;
 
-  CapacityKeeper(Platform platform, HostedGroups groups, CatalogView view) {
-    this.platform = platform;
-    this.clock = platform.clock();
+  CapacityKeeper(Remote remote, HostedGroups groups) {
+    this.remote = remote;
+    this.clock = remote.platform().clock();
     this.groups = groups;
-    this.view = view;
   }
 
   List<EvictionLog.Summary> summaries() {
@@ -155,14 +156,16 @@ final class CapacityKeeper {
     private boolean isCurrent() {
       return replica.member().leads()
           && evictor.equals(machine.evictors().get(keyspace))
-          && evictor.capacity().equals(shares(view.state(), replica.member().id()).get(keyspace));
+          && evictor
+              .capacity()
+              .equals(shares(remote.view().state(), replica.member().id()).get(keyspace));
     }
 
     void startIfDue() {
       if (evictor.isDue() && isCurrent() && busy.add(evictor)) {
         var unused =
             CompletableFuture.completedFuture(this)
-                .thenComposeAsync(Round::run, platform.scheduler()::execute)
+                .thenComposeAsync(Round::run, remote.executor())
                 .whenComplete(
                     (isComplete, failure) -> {
                       if (failure == null && isComplete) {
@@ -184,6 +187,17 @@ final class CapacityKeeper {
       } while (evictor.isInPass()
           && ++steps < STEPS_PER_ROUND
           && victims.size() < VICTIMS_PER_ROUND);
+      if (victims.isEmpty()) {
+        return CompletableFuture.completedFuture(isCurrent());
+      }
+      return remote
+          .refreshView()
+          .thenComposeAsync(
+              isFresh -> isFresh ? delete(victims) : CompletableFuture.completedFuture(false),
+              remote.executor());
+    }
+
+    private CompletableFuture<Boolean> delete(List<Evictor.Victim> victims) {
       CompletableFuture<Boolean> all = CompletableFuture.completedFuture(isCurrent());
       long deadline = clock.nanos() + TIMEOUT.toNanos();
       int size = ExpirySweep.RECORDS_PER_COMMAND;
@@ -226,7 +240,7 @@ final class CapacityKeeper {
             "failed to evict entries; will retry",
             failure);
       }
-      platform.scheduler().schedule(() -> busy.remove(evictor), RETRY_DELAY);
+      remote.platform().scheduler().schedule(() -> busy.remove(evictor), RETRY_DELAY);
     }
   }
 }

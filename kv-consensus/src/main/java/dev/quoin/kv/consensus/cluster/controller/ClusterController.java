@@ -83,8 +83,8 @@ public final class ClusterController {
     Duration stablePeriod = options.heartbeat().multipliedBy(STABLE_HEARTBEATS);
     this.balancer = new LeaderBalancer(clock, stablePeriod, peerNodes, calls, replication, self);
     this.purger = new KeyspacePurger(clock, replication.groups());
-    this.capacities = new CapacityKeeper(parts.platform(), replication.groups(), view);
     Remote remote = new Remote(parts.platform(), view, catalog, shards);
+    this.capacities = new CapacityKeeper(remote, replication.groups());
     this.lost =
         new LostNodes(clock, options.layout().repairDelay(), options.node(), peerNodes, catalog);
     this.planner = new SplitPlanner(remote, usage, replication.comparisons());

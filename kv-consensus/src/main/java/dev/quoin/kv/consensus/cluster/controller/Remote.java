@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
 
-/** The catalog and the shards, as the tasks of the catalog's leader reach them. Thread-safe. */
+/** The catalog and the shards, as the controller's tasks reach them. Thread-safe. */
 record Remote(
     Platform platform, CatalogView view, CatalogClient catalog, LongFunction<Shard> shards) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -50,6 +50,15 @@ record Remote(
 
   CompletableFuture<CatalogResult.Accepted> change(CatalogCommand command) {
     return catalog.change(command, deadline());
+  }
+
+  /**
+   * Commits a catalog command that changes nothing, and returns whether {@link #view} has caught up
+   * with it. If so, the view has every change that was committed before this call.
+   */
+  CompletableFuture<Boolean> refreshView() {
+    return change(new CatalogCommand.RaiseFeatureLevel(view.state().featureLevel()))
+        .thenApply(accepted -> view.state().epoch() >= accepted.epoch());
   }
 
   /** Submits a command, and fails if the group refuses it. */

@@ -18,10 +18,21 @@ import dev.quoin.kv.Lease;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.tck.fault.CrashableFiles;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CapacityTest {
+  /** How often a test repeats a race, because a node's catalog is out of date only briefly. */
+  private static final int ROUNDS = 6;
+
+  private static final int SHARDS = 4;
+  private static final int KEYS = 16;
+
   private static long count(VirtualCluster cluster, Keyspace keyspace) {
     cluster.run(Duration.ofSeconds(4));
     return keyspace.count(KeyRange.all());
@@ -77,6 +88,76 @@ class CapacityTest {
       fill(cache, 20);
       assertThat(count(cluster, cache)).isEqualTo(20);
     }
+  }
+
+  /** A node starts from its saved copy of the catalog, which may still have the capacity. */
+  @Test
+  void removedCapacityEvictsNothingAfterAPowerLoss() throws IOException {
+    try (VirtualCluster cluster = start(3, SHARDS)) {
+      cluster.createKeyspace("cache", POOL, RouteRule.whole());
+      Kv kv = cluster.client();
+      Keyspace cache = kv.keyspace("cache");
+      for (int round = 0; round < ROUNDS; round++) {
+        kv.setCapacity("cache", Capacity.ofEntries(SHARDS));
+        putAtOnce(cluster, cache);
+        assertThat(count(cluster, cache)).isEqualTo(SHARDS);
+        byte[] bounded = cluster.node("n1").copyDisk().readAll(catalogFile("n1"));
+
+        kv.setCapacity("cache", Capacity.UNLIMITED);
+        putAtOnce(cluster, cache);
+        for (String node : cluster.nodes()) {
+          cluster.losePower(node);
+          // Nodes save the copy in the background. This is the disk of one that had not done so
+          // yet.
+          CrashableFiles disk = cluster.node(node).copyDisk();
+          disk.replace(catalogFile(node), bounded);
+          cluster.node(node).useDisk(disk);
+        }
+        cluster.nodes().forEach(cluster::restart);
+        // Slow disks widen the gap between a shard's election and the catalog's first commit.
+        cluster
+            .nodes()
+            .forEach(node -> cluster.node(node).slowSyncs(Duration.ofMillis(40).toNanos()));
+        cluster.until("the shards to serve", cluster::isServing);
+
+        assertThat(count(cluster, cache)).as("round %s", round).isEqualTo(KEYS);
+      }
+    }
+  }
+
+  /** A shard's leader that cannot reach the catalog's leader learns of a change late. */
+  @Test
+  void raisedCapacityAppliesAtOnceDespiteACutLink() {
+    try (VirtualCluster cluster = start(3, SHARDS)) {
+      cluster.createKeyspace("cache", POOL, RouteRule.whole());
+      cluster.run(Duration.ofSeconds(10));
+      String leader = BackupDrill.leader(cluster);
+      cluster.cutLink(leader, leader.equals("n1") ? "n2" : "n1");
+      cluster.run(Duration.ofSeconds(3));
+      Kv operator = new SimulatedKv(cluster.connect(Set.of(leader)), cluster);
+      Keyspace cache = cluster.client().keyspace("cache");
+      putAtOnce(cluster, cache);
+      for (int round = 0; round < ROUNDS; round++) {
+        operator.setCapacity("cache", Capacity.ofEntries(SHARDS));
+        assertThat(count(cluster, cache)).isEqualTo(SHARDS);
+
+        operator.setCapacity("cache", Capacity.ofEntries(1000));
+        putAtOnce(cluster, cache);
+
+        assertThat(count(cluster, cache)).as("round %s", round).isEqualTo(KEYS);
+      }
+    }
+  }
+
+  private static Path catalogFile(String node) {
+    return Path.of("/" + node, "catalog").toAbsolutePath();
+  }
+
+  private static void putAtOnce(VirtualCluster cluster, Keyspace keyspace) {
+    IntStream.range(0, KEYS)
+        .mapToObj(i -> keyspace.async().put(utf8("key-" + i), utf8("value")))
+        .toList()
+        .forEach(cluster::await);
   }
 
   @Test
