@@ -33,9 +33,9 @@ class ManualTest {
     return Summary.of(results("engines.json"), 1024, Durability.BUFFERED, false);
   }
 
-  private static Rounds cluster() throws IOException {
+  private static Rounds rounds(String file) throws IOException {
     Rounds rounds = new Rounds(step -> {});
-    results("cluster.json").forEach(rounds::add);
+    results(file).forEach(rounds::add);
     return rounds;
   }
 
@@ -81,7 +81,7 @@ class ManualTest {
             "p95, ms",
             "p99, ms",
             "servers' CPU time per operation, µs"));
-    for (Result result : cluster().medians()) {
+    for (Result result : rounds("cluster.json").medians()) {
       if (!result.get(Label.STORE).equals("floor")) {
         rows.add(
             List.of(
@@ -98,6 +98,33 @@ class ManualTest {
   }
 
   @Test
+  void performancePageComparesANodeWithRedis() throws Exception {
+    Rounds rounds = rounds("redis.json");
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(
+        List.of("load", "server", "relative to Redis", "ops/s", "p50, ms", "p95, ms", "p99, ms"));
+    for (Result result : rounds.medians()) {
+      String operation = result.get(Label.OPERATION);
+      int pipeline = Integer.parseInt(result.get(Label.PIPELINE));
+      String protocol = result.get(Label.PROTOCOL);
+      Result redis =
+          rounds.median(
+              Map.of(
+                  Label.OPERATION, operation, Label.PIPELINE, pipeline, Label.PROTOCOL, "redis"));
+      rows.add(
+          List.of(
+              operation + ", pipeline of " + pipeline,
+              protocol.equals("redis") ? protocol : "quoin, " + protocol,
+              Numbers.ratio(result.get(Metric.RATE) / redis.get(Metric.RATE)),
+              Numbers.count(result.get(Metric.RATE)),
+              Numbers.digits(result.get(Metric.P50) / 1e3),
+              Numbers.digits(result.get(Metric.P95) / 1e3),
+              Numbers.digits(result.get(Metric.P99) / 1e3)));
+    }
+    expectTable("redis.json", rows);
+  }
+
+  @Test
   void performancePageHasTheCostOfScansAfterDeletes() throws Exception {
     expectTable(
         "queue.json", Summary.of(results("queue.json"), 1024, Durability.BUFFERED, false).table());
@@ -105,8 +132,7 @@ class ManualTest {
 
   @Test
   void performancePageHasTransactionsTablesAndQueues() throws Exception {
-    Rounds rounds = new Rounds(step -> {});
-    results("transactions.json").forEach(rounds::add);
+    Rounds rounds = rounds("transactions.json");
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("load", "ops/s", "p50, ms", "p95, ms", "p99, ms"));
     for (Result result : rounds.medians()) {
@@ -176,6 +202,8 @@ class ManualTest {
   }
 
   private static double rate(String workload, String store) throws IOException {
-    return cluster().median(Map.of(Label.WORKLOAD, workload, Label.STORE, store)).get(Metric.RATE);
+    return rounds("cluster.json")
+        .median(Map.of(Label.WORKLOAD, workload, Label.STORE, store))
+        .get(Metric.RATE);
   }
 }
