@@ -36,7 +36,7 @@ final class Attempt {
   /** Completes when the handler has returned, or will never start. */
   final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
-  private final Storage storage;
+  private final StoreContext storage;
   private final WorkerOptions options;
   private final Runnable onChange;
   private final long claimedNanos;
@@ -47,7 +47,7 @@ final class Attempt {
   private @Nullable Throwable failure;
   private boolean wasInterrupted;
 
-  Attempt(Claim claim, Storage storage, WorkerOptions options, Runnable onChange) {
+  Attempt(Claim claim, StoreContext storage, WorkerOptions options, Runnable onChange) {
     this.claim = claim;
     this.storage = storage;
     this.options = options;

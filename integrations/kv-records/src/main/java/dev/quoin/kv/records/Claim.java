@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * conditional on the claim's token, so it is harmless after the claim was lost, and may be repeated
  * if it is in doubt.
  *
- * <p>Any thread may call {@link #complete}. The rest belongs to the {@link Dispatcher}.
+ * <p>Any thread may call {@link #complete}. The rest belongs to the {@link WorkerLoop}.
  */
 final class Claim {
   final String id;
@@ -66,7 +66,7 @@ final class Claim {
 
   /**
    * Returns whether the job may have killed a process, and has only just started; see {@link
-   * Round}.
+   * QueueRound}.
    */
   boolean isNewSuspect() {
     return isSuspect && !wasExtended;

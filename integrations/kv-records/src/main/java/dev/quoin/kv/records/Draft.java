@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Draft {
   private final Kv kv;
   private final String keyspace;
-  private final Source source;
+  private final RecordReads source;
   private final boolean guesses;
   private final Set<Bytes> unread = new LinkedHashSet<>();
   private final Map<Bytes, @Nullable Entry> reads = new LinkedHashMap<>();
@@ -33,18 +33,18 @@ final class Draft {
   /** Null stands for a delete. */
   private final Map<Bytes, @Nullable Bytes> writes = new LinkedHashMap<>();
 
-  private Draft(Storage storage, Source source, boolean guesses) {
+  private Draft(StoreContext storage, RecordReads source, boolean guesses) {
     this.kv = storage.kv();
     this.keyspace = storage.keyspace().name();
     this.source = source;
     this.guesses = guesses;
   }
 
-  static Draft guessing(Storage storage) {
+  static Draft guessing(StoreContext storage) {
     return new Draft(storage, storage.source(), true);
   }
 
-  static Draft reading(Storage storage, Source source) {
+  static Draft reading(StoreContext storage, RecordReads source) {
     return new Draft(storage, source, false);
   }
 

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Finds due jobs for the workers of one process. Only the {@link Dispatcher}'s thread uses it.
+ * Finds due jobs for the workers of one process. Only the {@link WorkerLoop}'s thread uses it.
  *
  * <p>The beginning of the schedule is full of deleted entries, and a scan on RocksDB has to pass
  * each of them. So every scan continues where the last one ended. A job can land behind that
@@ -44,7 +44,7 @@ final class DueJobs implements AutoCloseable {
   private static final int ROUNDS_AHEAD = 3;
 
   private final QueueLayout layout;
-  private final Storage storage;
+  private final StoreContext storage;
   private final ScheduleWatch watch;
   private final Deque<Slot> fetched = new ArrayDeque<>();
 
@@ -206,7 +206,7 @@ final class DueJobs implements AutoCloseable {
    */
   private void scan() {
     long now = storage.wallMillis();
-    int limit = Math.max(Source.BATCH, spread);
+    int limit = Math.max(RecordReads.BATCH, spread);
     KeyRange range = KeyRange.of(position, layout.scheduleAt(now + POLL.toMillis() + 1));
     List<Entry> entries = storage.source().list(Scan.range(range).limit(limit));
     List<Slot> due = new ArrayList<>();

@@ -18,12 +18,12 @@ final class IndexCheck<V> {
   private static final int MAX_PROBLEMS = 100;
 
   private final Indexer<V> indexer;
-  private final Schema<?, V> schema;
-  private final Source source;
+  private final TableLayout<?, V> schema;
+  private final RecordReads source;
   private final State state;
   private final List<String> problems = new ArrayList<>();
 
-  IndexCheck(Indexer<V> indexer, Source source) {
+  IndexCheck(Indexer<V> indexer, RecordReads source) {
     this.indexer = indexer;
     this.schema = indexer.schema;
     this.source = source;

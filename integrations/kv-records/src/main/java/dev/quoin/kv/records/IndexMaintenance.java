@@ -44,7 +44,7 @@ final class IndexMaintenance {
 
   /** Runs one pass on the calling thread, and describes the rows that it cannot index. */
   static Optional<String> await(Indexer<?> indexer, Duration timeout) {
-    Storage storage = indexer.schema.storage;
+    StoreContext storage = indexer.schema.storage;
     long beganNanos = storage.nanos();
     IndexPass<?> pass = new IndexPass<>(indexer);
     try {

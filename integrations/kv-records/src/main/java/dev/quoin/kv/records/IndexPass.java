@@ -35,9 +35,9 @@ final class IndexPass<V> {
   private static final Duration YIELD = Duration.ofMillis(200);
 
   private final Indexer<V> indexer;
-  private final Schema<?, V> schema;
+  private final TableLayout<?, V> schema;
   private final IndexId index;
-  private final Source source;
+  private final RecordReads source;
   private final List<String> problems = new ArrayList<>();
   private long problemCount;
   private long resolvedNotes;
@@ -105,7 +105,8 @@ final class IndexPass<V> {
   }
 
   private List<Entry> next(Bytes prefix, Bytes from) {
-    return source.firstPage(Scan.range(KeyRange.of(from, Keys.end(prefix))).limit(Source.BATCH));
+    return source.firstPage(
+        Scan.range(KeyRange.of(from, Keys.end(prefix))).limit(RecordReads.BATCH));
   }
 
   private static List<Bytes> ids(Bytes prefix, List<Entry> entries) {
@@ -195,7 +196,7 @@ final class IndexPass<V> {
             .kv()
             .transact(
                 tx -> {
-                  Source reads = schema.storage.source(tx);
+                  RecordReads reads = schema.storage.source(tx);
                   IndexList list = schema.parse(reads.get(schema.listKey));
                   if (list.state(index) != State.NOTED
                       || !reads

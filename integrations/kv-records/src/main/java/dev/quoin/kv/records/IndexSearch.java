@@ -8,8 +8,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.records.IndexList.State;
+import dev.quoin.kv.records.ScanWindow.Position;
 import dev.quoin.kv.records.Selection.Hit;
-import dev.quoin.kv.records.Window.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,14 +40,14 @@ final class IndexSearch<V> {
   private static final int MAX_RESTARTS = 2;
 
   private final Indexer<V> indexer;
-  private final Schema<?, V> schema;
+  private final TableLayout<?, V> schema;
   private final IndexId index;
-  private final Source source;
-  private final Window window;
+  private final RecordReads source;
+  private final ScanWindow window;
   private final long count;
   private final NavigableMap<Position, Hit<V>> found;
 
-  IndexSearch(Indexer<V> indexer, Source source, Window window, long count) {
+  IndexSearch(Indexer<V> indexer, RecordReads source, ScanWindow window, long count) {
     this.indexer = indexer;
     this.schema = indexer.schema;
     this.index = indexer.index.id;
@@ -98,7 +98,7 @@ final class IndexSearch<V> {
     }
     List<Bytes> keys =
         listed.stream().map(each -> schema.rowKey(Keys.withoutPrefix(prefix, each.key()))).toList();
-    Source.inBatches(
+    RecordReads.inBatches(
         keys,
         batch -> {
           for (Entry entry : source.getAll(batch).values()) {
@@ -113,7 +113,7 @@ final class IndexSearch<V> {
 
   private boolean scanEntries(Predicate<@Nullable Entry> isListValid) {
     long missing = count;
-    Scan scan = window.scan(Math.min(count, Source.BATCH));
+    Scan scan = window.scan(Math.min(count, RecordReads.BATCH));
     while (true) {
       List<Entry> entries = source.list(scan);
       List<Bytes> keys = new ArrayList<>(entries.size() + 1);
@@ -133,7 +133,8 @@ final class IndexSearch<V> {
         return true;
       }
       Bytes last = entries.get(entries.size() - 1).key();
-      scan = requireNonNull(scan.after(last, 0)).limit(Math.min(2 * scan.limit(), Source.BATCH));
+      scan =
+          requireNonNull(scan.after(last, 0)).limit(Math.min(2 * scan.limit(), RecordReads.BATCH));
     }
   }
 

@@ -32,12 +32,12 @@ final class Indexer<V> {
   /** The value of a note for a row that has no entries. The empty value could be a row. */
   private static final Bytes NO_ROW = utf8("\0no row\0");
 
-  final Schema<?, V> schema;
+  final TableLayout<?, V> schema;
   final Index<V, ?> index;
   final Bytes entries;
   final Bytes notes;
 
-  Indexer(Schema<?, V> schema, Index<V, ?> index) {
+  Indexer(TableLayout<?, V> schema, Index<V, ?> index) {
     this.schema = schema;
     this.index = index;
     this.entries = schema.entries(index.id);

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the type of rows
  */
 public final class Lookup<I, K, V> {
-  private final Schema<K, V> schema;
+  private final TableLayout<K, V> schema;
   private final Bytes base;
   private final Class<I> type;
   private final TupleCodec<I> codec;
   private final Selection.Finder<V> finder;
 
   Lookup(
-      Schema<K, V> schema,
+      TableLayout<K, V> schema,
       Bytes base,
       Class<I> type,
       TupleCodec<I> codec,
@@ -87,6 +87,6 @@ public final class Lookup<I, K, V> {
   }
 
   private Selection<K, V> select(KeyRange range) {
-    return new Selection<>(schema, finder, new Window(range, false, null));
+    return new Selection<>(schema, finder, new ScanWindow(range, false, null));
   }
 }

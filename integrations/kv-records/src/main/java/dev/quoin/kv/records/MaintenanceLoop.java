@@ -23,7 +23,7 @@ record MaintenanceLoop(Kv kv, Platform platform) {
 
   /** Maintains an index in the background until it is ready, unless that is already happening. */
   static void add(Indexer<?> indexer) {
-    Storage storage = indexer.schema.storage;
+    StoreContext storage = indexer.schema.storage;
     MaintenanceLoop loop = new MaintenanceLoop(storage.kv(), storage.platform());
     synchronized (WORK) {
       WORK.computeIfAbsent(loop, absent -> loop.start(storage))
@@ -33,13 +33,13 @@ record MaintenanceLoop(Kv kv, Platform platform) {
     }
   }
 
-  private Map<Target, IndexMaintenance> start(Storage storage) {
+  private Map<Target, IndexMaintenance> start(StoreContext storage) {
     Map<Target, IndexMaintenance> work = new LinkedHashMap<>();
     platform.scheduler().executeBlocking(() -> run(storage, work.values()));
     return work;
   }
 
-  private void run(Storage storage, Collection<IndexMaintenance> work) {
+  private void run(StoreContext storage, Collection<IndexMaintenance> work) {
     try {
       for (List<IndexMaintenance> due = due(work); due != null; due = due(work)) {
         if (due.isEmpty()) {

@@ -38,7 +38,7 @@ final class QueueLayout {
   /** An entry of the schedule. */
   record Slot(long dueMillis, String id, long token) {}
 
-  final Storage storage;
+  final StoreContext storage;
   final Bytes states;
   final Bytes schedule;
   final Bytes dead;
@@ -46,7 +46,7 @@ final class QueueLayout {
   private final String name;
   private final AtomicInteger generatedIds = new AtomicInteger();
 
-  QueueLayout(Storage storage, String name) {
+  QueueLayout(StoreContext storage, String name) {
     this.storage = storage;
     this.name = Keys.checkName("queue", name);
     this.payloads = storage.key(name + "#payload");

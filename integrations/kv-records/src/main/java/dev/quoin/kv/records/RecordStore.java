@@ -31,9 +31,9 @@ import java.util.List;
 public final class RecordStore {
   private static final int MAX_NAME_BYTES = 200;
 
-  private final Storage storage;
+  private final StoreContext storage;
 
-  private RecordStore(Storage storage) {
+  private RecordStore(StoreContext storage) {
     this.storage = storage;
   }
 
@@ -58,7 +58,7 @@ public final class RecordStore {
           "record store name: \"%s\" (expected: 1 to %s bytes without braces)"
               .formatted(name, MAX_NAME_BYTES));
     }
-    return new RecordStore(new Storage(kv, kv.keyspace(keyspace), name, Platform.system()));
+    return new RecordStore(new StoreContext(kv, kv.keyspace(keyspace), name, Platform.system()));
   }
 
   /**
@@ -66,7 +66,7 @@ public final class RecordStore {
    */
   public RecordStore withPlatform(Platform platform) {
     return new RecordStore(
-        new Storage(
+        new StoreContext(
             storage.kv(),
             storage.keyspace(),
             storage.name(),
@@ -86,7 +86,7 @@ public final class RecordStore {
   @SuppressWarnings("varargs") // The array is only copied.
   public final <K, V> Table<K, V> table(
       String name, Class<K> keyType, Codec<V> codec, Index<V, ?>... indexes) {
-    return new Table<>(new Schema<>(storage, name, keyType, codec, List.of(indexes)));
+    return new Table<>(new TableLayout<>(storage, name, keyType, codec, List.of(indexes)));
   }
 
   /**

@@ -35,18 +35,18 @@ public final class Selection<K, V> {
    */
   private static final int FIRST_BATCH = 16;
 
-  record Hit<V>(Window.Position position, StoredRow<V> row) {}
+  record Hit<V>(ScanWindow.Position position, StoredRow<V> row) {}
 
   interface Finder<V> {
     /** Returns the first rows of a window: fewer than {@code count} only if there are no more. */
-    List<Hit<V>> find(Window window, long count);
+    List<Hit<V>> find(ScanWindow window, long count);
   }
 
-  private final Schema<K, V> schema;
+  private final TableLayout<K, V> schema;
   private final Finder<V> finder;
-  private final Window window;
+  private final ScanWindow window;
 
-  Selection(Schema<K, V> schema, Finder<V> finder, Window window) {
+  Selection(TableLayout<K, V> schema, Finder<V> finder, ScanWindow window) {
     this.schema = schema;
     this.finder = finder;
     this.window = window;
@@ -54,7 +54,8 @@ public final class Selection<K, V> {
 
   /** Returns the same rows in the opposite order. */
   public Selection<K, V> reversed() {
-    return new Selection<>(schema, finder, new Window(window.range(), !window.isReverse(), null));
+    return new Selection<>(
+        schema, finder, new ScanWindow(window.range(), !window.isReverse(), null));
   }
 
   /** Reads the first rows, up to a positive number. */
@@ -72,7 +73,7 @@ public final class Selection<K, V> {
    *     token was changed or belongs to another selection
    */
   public ResultPage<Row<K, V>> page(int size, @Nullable String token) {
-    Window rest = token == null || token.isEmpty() ? window : window.resume(token);
+    ScanWindow rest = token == null || token.isEmpty() ? window : window.resume(token);
     if (rest == null) {
       throw invalid(
           "the page token was changed, or belongs to another lookup; start again without a token");
@@ -108,7 +109,7 @@ public final class Selection<K, V> {
   /** Fetches growing batches, of about one page of a scan at most. */
   private final class Batches extends Spliterators.AbstractSpliterator<Row<K, V>> {
     private final Deque<Hit<V>> fetched = new ArrayDeque<>();
-    private @Nullable Window rest = window;
+    private @Nullable ScanWindow rest = window;
     private long count = FIRST_BATCH;
 
     Batches() {
@@ -122,7 +123,7 @@ public final class Selection<K, V> {
         rest = fetched.size() < count ? null : window.after(fetched.getLast().position);
         long bytes =
             fetched.stream().mapToLong(hit -> requireNonNull(hit.row.bytes).length()).sum();
-        if (bytes < Scan.DEFAULT_PAGE_BYTES / 4 && count <= Source.BATCH) {
+        if (bytes < Scan.DEFAULT_PAGE_BYTES / 4 && count <= RecordReads.BATCH) {
           count *= 4;
         }
       }

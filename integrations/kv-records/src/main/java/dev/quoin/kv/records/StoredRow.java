@@ -20,11 +20,11 @@ final class StoredRow<V> {
   /** Null if the row does not exist. */
   final @Nullable Bytes bytes;
 
-  private final Schema<?, V> schema;
+  private final TableLayout<?, V> schema;
   private final Codec<V> codec;
   private @Nullable V value;
 
-  StoredRow(Schema<?, V> schema, Codec<V> codec, Bytes id, @Nullable Bytes bytes) {
+  StoredRow(TableLayout<?, V> schema, Codec<V> codec, Bytes id, @Nullable Bytes bytes) {
     this.schema = schema;
     this.codec = codec;
     this.id = id;

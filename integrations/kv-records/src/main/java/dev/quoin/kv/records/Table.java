@@ -29,7 +29,7 @@ public final class Table<K, V> extends TableWriter<K, V> {
   /** The time limit for work that grows with the table. It is the longest life of a snapshot. */
   private static final Duration BULK_TIMEOUT = Duration.ofHours(1);
 
-  Table(Schema<K, V> schema) {
+  Table(TableLayout<K, V> schema) {
     super(schema, null);
   }
 
@@ -76,7 +76,7 @@ public final class Table<K, V> extends TableWriter<K, V> {
    * @return a description of each problem, up to 100 for each index; empty if there is none
    */
   public List<String> verify() {
-    Storage storage = schema.storage;
+    StoreContext storage = schema.storage;
     return storage
         .kv()
         .read(

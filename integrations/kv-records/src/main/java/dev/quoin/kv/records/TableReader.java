@@ -18,10 +18,10 @@ import java.util.stream.Stream;
  * @param <V> the type of rows
  */
 public class TableReader<K, V> {
-  final Schema<K, V> schema;
-  private final Source source;
+  final TableLayout<K, V> schema;
+  private final RecordReads source;
 
-  TableReader(Schema<K, V> schema, Source source) {
+  TableReader(TableLayout<K, V> schema, RecordReads source) {
     this.schema = schema;
     this.source = source;
   }
@@ -72,12 +72,12 @@ public class TableReader<K, V> {
     return byKey().all().stream();
   }
 
-  private List<Selection.Hit<V>> findByKey(Window window, long count) {
+  private List<Selection.Hit<V>> findByKey(ScanWindow window, long count) {
     return source.list(window.scan(count)).stream()
         .map(
             entry ->
                 new Selection.Hit<>(
-                    new Window.Position(entry.key(), Bytes.EMPTY), schema.stored(entry)))
+                    new ScanWindow.Position(entry.key(), Bytes.EMPTY), schema.stored(entry)))
         .filter(hit -> window.isAhead(hit.position()))
         .limit(count)
         .toList();

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public class TableWriter<K, V> extends TableReader<K, V> {
   private final @Nullable Transaction tx;
 
-  TableWriter(Schema<K, V> schema, @Nullable Transaction tx) {
+  TableWriter(TableLayout<K, V> schema, @Nullable Transaction tx) {
     super(schema, tx == null ? schema.storage.source() : schema.storage.source(tx));
     this.tx = tx;
   }

@@ -60,8 +60,8 @@ public final class WorkQueue<T> extends QueueWriter<T> {
       throw new IllegalArgumentException("concurrency: " + concurrency + " (expected: > 0)");
     }
     requireNonNull(handler, "handler");
-    Dispatcher dispatcher =
-        new Dispatcher(
+    WorkerLoop dispatcher =
+        new WorkerLoop(
             layout,
             concurrency,
             requireNonNull(options, "options"),

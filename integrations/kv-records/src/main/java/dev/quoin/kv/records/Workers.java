@@ -5,9 +5,9 @@ package dev.quoin.kv.records;
  * of the store. Their own threads are daemon threads. Close them before the store. Thread-safe.
  */
 public final class Workers implements AutoCloseable {
-  private final Dispatcher dispatcher;
+  private final WorkerLoop dispatcher;
 
-  Workers(Dispatcher dispatcher) {
+  Workers(WorkerLoop dispatcher) {
     this.dispatcher = dispatcher;
   }
 

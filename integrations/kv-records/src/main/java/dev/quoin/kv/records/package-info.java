@@ -3,8 +3,8 @@
  * dev.quoin.kv.records.RecordStore}. The package uses only the public API, and {@code spi.runtime}
  * for time, threads and randomness.
  *
- * <p>To read the implementation of tables, begin with {@code Schema} for the keys and {@code
- * Indexer} for the invariants. For queues, begin with {@code QueueLayout} and {@code Dispatcher}.
+ * <p>To read the implementation of tables, begin with {@code TableLayout} for the keys and {@code
+ * Indexer} for the invariants. For queues, begin with {@code QueueLayout} and {@code WorkerLoop}.
  */
 @NullMarked
 package dev.quoin.kv.records;

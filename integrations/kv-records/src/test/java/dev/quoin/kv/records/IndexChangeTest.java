@@ -64,7 +64,7 @@ class IndexChangeTest {
     newVersion(kv).awaitIndexes(MINUTE);
 
     assertThat(firstStep)
-        .hasSize(Source.BATCH)
+        .hasSize(RecordReads.BATCH)
         .isSubsetOf(kv.keyspace("shop").scan(built).entries());
     assertThat(keys(orders.by(CUSTOMER).equalTo("c1"))).hasSize(750);
     assertThat(orders.verify()).isEmpty();

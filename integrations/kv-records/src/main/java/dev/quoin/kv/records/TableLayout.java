@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In this package, a row's {@code id} is its encoded key without the prefix of the table.
  */
-final class Schema<K, V> {
+final class TableLayout<K, V> {
   /** The version with which a transaction sees its own writes. */
   private static final Version UNCOMMITTED = new Version(0, 0);
 
@@ -38,7 +38,7 @@ final class Schema<K, V> {
    */
   private static final int NOTE_RESERVE_BYTES = 80;
 
-  final Storage storage;
+  final StoreContext storage;
   final Class<K> keyType;
   final TupleCodec<K> keys;
   final Bytes rows;
@@ -50,8 +50,12 @@ final class Schema<K, V> {
   /** Only a guess: whatever relies on it also checks that the stored list is still the same. */
   private volatile IndexList lastSeen = IndexList.ABSENT;
 
-  Schema(
-      Storage storage, String name, Class<K> keyType, Codec<V> codec, List<Index<V, ?>> indexes) {
+  TableLayout(
+      StoreContext storage,
+      String name,
+      Class<K> keyType,
+      Codec<V> codec,
+      List<Index<V, ?>> indexes) {
     this.storage = storage;
     this.name = Keys.checkName("table", name);
     this.keyType = keyType;

@@ -21,10 +21,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The loop behind {@link Workers}. It makes all their requests, so that one {@link Round} serves
- * many jobs, and the workers of a process never compete for one. Handlers run on other threads.
+ * The loop behind {@link Workers}. It makes all their requests, so that one {@link QueueRound}
+ * serves many jobs, and the workers of a process never compete for one. Handlers run on other
+ * threads.
  */
-final class Dispatcher {
+final class WorkerLoop {
   private static final Logger LOG = System.getLogger(Workers.class.getName());
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
@@ -35,7 +36,7 @@ final class Dispatcher {
   private static final Duration LINGER = Duration.ofMillis(1);
 
   private final QueueLayout layout;
-  private final Storage storage;
+  private final StoreContext storage;
   private final int concurrency;
   private final WorkerOptions options;
   private final Attempt.Work work;
@@ -59,7 +60,7 @@ final class Dispatcher {
   private boolean hasLoggedRejection;
   private boolean wasLastRoundWritten = true;
 
-  Dispatcher(QueueLayout layout, int concurrency, WorkerOptions options, Attempt.Work work) {
+  WorkerLoop(QueueLayout layout, int concurrency, WorkerOptions options, Attempt.Work work) {
     this.layout = layout;
     this.storage = layout.storage;
     this.concurrency = concurrency;
@@ -131,7 +132,7 @@ final class Dispatcher {
       return true;
     }
 
-    int free = isClosing ? 0 : Math.min(concurrency - running.size(), Source.BATCH);
+    int free = isClosing ? 0 : Math.min(concurrency - running.size(), RecordReads.BATCH);
     // After an outage, this process's own claims are due. They are extended, not claimed again.
     List<Slot> candidates =
         free == 0
@@ -181,7 +182,7 @@ final class Dispatcher {
     return held.values().stream()
         .filter(attempt -> attempt.result() != null || attempt.claim.nanosUntilExtension() <= 0)
         .filter(filter)
-        .limit(2L * Source.BATCH)
+        .limit(2L * RecordReads.BATCH)
         .toList();
   }
 
@@ -198,8 +199,8 @@ final class Dispatcher {
   }
 
   private void exchange(List<Attempt> attempts, List<Slot> candidates) throws InterruptedException {
-    Round round =
-        new Round(
+    QueueRound round =
+        new QueueRound(
             layout,
             options,
             due,

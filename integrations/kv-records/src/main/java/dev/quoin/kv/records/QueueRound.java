@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
  * claimed together again, all would become dead letters. So a job whose retry has ended with its
  * claim is a <em>suspect</em>, and a process starts one suspect at a time.
  */
-final class Round {
+final class QueueRound {
   private static final Logger LOG = System.getLogger(Workers.class.getName());
 
   /** The new claims. They are valid if the round commits, and may be if it is in doubt. */
@@ -42,7 +42,7 @@ final class Round {
   private boolean hasMetRival;
   private boolean runsSuspect;
 
-  Round(QueueLayout layout, WorkerOptions options, DueJobs due, boolean runsSuspect) {
+  QueueRound(QueueLayout layout, WorkerOptions options, DueJobs due, boolean runsSuspect) {
     this.runsSuspect = runsSuspect;
     this.due = due;
     this.layout = layout;

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The reads of a keyspace, made directly, in a transaction or in a snapshot. */
-record Source(Function<List<Bytes>, Map<Bytes, Entry>> getter, Function<Scan, Page> scanner) {
+record RecordReads(Function<List<Bytes>, Map<Bytes, Entry>> getter, Function<Scan, Page> scanner) {
   /** The most rows or jobs that one request handles. */
   static final int BATCH = 256;
 

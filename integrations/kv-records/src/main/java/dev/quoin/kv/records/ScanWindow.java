@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param last the position of the last row that was returned, or null at the start
  */
-record Window(KeyRange range, boolean isReverse, @Nullable Position last) {
+record ScanWindow(KeyRange range, boolean isReverse, @Nullable Position last) {
   private static final byte TOKEN_FORMAT = 1;
   private static final int TOKEN_HEADER_BYTES = 1 + 2 * Integer.BYTES;
   private static final Comparator<Position> ASCENDING =
@@ -30,8 +30,8 @@ record Window(KeyRange range, boolean isReverse, @Nullable Position last) {
     return isReverse ? ASCENDING.reversed() : ASCENDING;
   }
 
-  Window after(Position position) {
-    return new Window(range, isReverse, position);
+  ScanWindow after(Position position) {
+    return new ScanWindow(range, isReverse, position);
   }
 
   boolean isAhead(Position position) {
@@ -79,7 +79,7 @@ record Window(KeyRange range, boolean isReverse, @Nullable Position last) {
   }
 
   /** Returns the rest of this window after a token, or null if the token does not belong to it. */
-  @Nullable Window resume(String token) {
+  @Nullable ScanWindow resume(String token) {
     try {
       byte[] array = Base64.getUrlDecoder().decode(token);
       int keyEnd = TOKEN_HEADER_BYTES + ByteBuffer.wrap(array).getInt(1 + Integer.BYTES);

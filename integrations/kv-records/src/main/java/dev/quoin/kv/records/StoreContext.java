@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Where a record store keeps its entries, and how it reads and writes them. */
-record Storage(Kv kv, Keyspace keyspace, String name, Platform platform) {
+record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform) {
   /**
    * The keyspaces that were found to have no capacity. An application may get a tenant's record
    * store for every call, so the answer is kept for as long as the {@code Kv} lives.
@@ -39,19 +39,19 @@ record Storage(Kv kv, Keyspace keyspace, String name, Platform platform) {
     return utf8("{" + name + "}").concat(Keys.TEXT.encode(first));
   }
 
-  Source source() {
-    return new Source(keyspace::getAll, keyspace::scan);
+  RecordReads source() {
+    return new RecordReads(keyspace::getAll, keyspace::scan);
   }
 
-  Source source(Transaction tx) {
+  RecordReads source(Transaction tx) {
     tx.checkSameStore(keyspace);
-    return new Source(
+    return new RecordReads(
         keys -> tx.getAll(keyspace.name(), keys), scan -> tx.scan(keyspace.name(), scan));
   }
 
-  Source source(ReadView view) {
+  RecordReads source(ReadView view) {
     view.checkSameStore(keyspace);
-    return new Source(
+    return new RecordReads(
         keys -> view.getAll(keyspace.name(), keys), scan -> view.scan(keyspace.name(), scan));
   }
 
