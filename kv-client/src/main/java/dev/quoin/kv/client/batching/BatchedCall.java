@@ -27,7 +27,10 @@ final class BatchedCall implements Pending, Reply {
   private final Reply reply;
 
   /** Completes when this call has ended or been sent, so that its lane no longer delays it. */
-  final Release released = new Release();
+  final Release sent = new Release();
+
+  /** Completes when this call has ended or been sent by itself, so that no batch delays it. */
+  final Release unbatched = new Release();
 
   @GuardedBy("this")
   private boolean isWaiting = true;
@@ -81,23 +84,28 @@ final class BatchedCall implements Pending, Reply {
       }
       return false;
     }
-    Pending sent = next.call(context, request, this);
-    released.complete(true);
+    Pending pending = next.call(context, request, this);
+    release();
     synchronized (this) {
-      own = sent;
+      own = pending;
       if (!isCancelled) {
         return true;
       }
     }
-    sent.cancel();
+    pending.cancel();
     return true;
+  }
+
+  private void release() {
+    sent.complete(true);
+    unbatched.complete(true);
   }
 
   @Override
   public void cancel() {
     boolean wasWaiting;
     CallBatch sharedWith;
-    Pending sent;
+    Pending pending;
     synchronized (this) {
       if (isCancelled) {
         return;
@@ -105,12 +113,12 @@ final class BatchedCall implements Pending, Reply {
       isCancelled = true;
       wasWaiting = isWaiting;
       sharedWith = isAlone ? null : batch;
-      sent = own;
+      pending = own;
     }
     if (wasWaiting) {
       failed(cancellation(Outcome.NOT_APPLIED));
-    } else if (sent != null) {
-      sent.cancel();
+    } else if (pending != null) {
+      pending.cancel();
     } else if (sharedWith != null && !sharedWith.cancelIfLast()) {
       failed(cancellation(Outcomes.ifUnknown(request.isWrite())));
     }
@@ -118,6 +126,11 @@ final class BatchedCall implements Pending, Reply {
 
   private static KvException cancellation(Outcome outcome) {
     return new KvException(ErrorCode.CANCELLED, outcome, "the call was cancelled");
+  }
+
+  @Override
+  public Thread caller() {
+    return reply.caller();
   }
 
   @Override
@@ -146,7 +159,7 @@ final class BatchedCall implements Pending, Reply {
       }
       hasEnded = true;
     }
-    released.complete(true);
+    release();
     return true;
   }
 }

@@ -130,7 +130,7 @@ final class CallBatch extends StagedCall implements Reply {
           platform.scheduler().schedule(this::cancel, Duration.ofNanos(Math.max(0, leftNanos / 2)));
     }
     attach(nextStage(), chain.call(RequestContext.until(earliestNanos), request, this));
-    calls.forEach(call -> call.released.complete(true));
+    calls.forEach(call -> call.sent.complete(true));
     return true;
   }
 

@@ -14,7 +14,7 @@ record WriteBatching(BatcherOptions options, WriteAllSupport support, WriteOrder
     implements Batching {
   @Override
   public void waits(BatchedCall call) {
-    order.delayUntil(call.request, call.released);
+    order.add(call);
     support.askIfUnknown(String.valueOf(call.request.keyspace()));
   }
 

@@ -12,25 +12,33 @@ import dev.quoin.kv.spi.runtime.Platform;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a write from passing an earlier one of the same key that waits for a batch. It does not
- * wait for the response too, which would allow a busy key only one write for each round trip.
- * Thread-safe.
+ * Keeps a write from passing an earlier one of the same key that batching has delayed. Thread-safe.
+ *
+ * <p>A node takes longer to propose a batch than a single write, and may leave a write out of a
+ * batch, so being sent first is not enough to be applied first. A write therefore waits for the
+ * response to a batch that has an earlier write of its own thread, as in an import that awaits its
+ * calls only at the end. For the write of another thread, it waits only until that is sent.
+ * Otherwise threads that share a busy key would make only one write for each round trip.
  */
 final class WriteOrder {
-  /** A key, or with null all keys of a keyspace. */
-  private record Target(String keyspace, @Nullable Bytes key) {}
+  /** A key, or with null all keys of a keyspace, as written by one thread or, with null, by any. */
+  private record Target(String keyspace, @Nullable Bytes key, @Nullable Thread writer) {}
+
+  private static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
 
   private final Interceptor alone;
   private final Interceptor batched;
   private final Platform platform;
 
-  /** For each target of delayed writes, when all of them have ended or been sent. */
+  /** For each target of delayed writes, when its next write may start. */
   private final Map<Target, CompletableFuture<?>> delayed = new ConcurrentHashMap<>();
 
   /** {@code batched} returns a {@link BatchedCall} for a write that it delays. */
@@ -40,18 +48,29 @@ final class WriteOrder {
     this.platform = platform;
   }
 
-  /** Makes the later writes of a request's keys wait until {@code sent} completes. */
-  void delayUntil(Request write, CompletableFuture<?> sent) {
-    for (Target target : targets(write)) {
+  /** Makes the later writes of a key wait for a call that waits in its lane. */
+  void add(BatchedCall call) {
+    delayUntil(call.request, null, call.sent);
+    delayUntil(call.request, call.caller(), call.unbatched);
+  }
+
+  private void delayUntil(Request write, @Nullable Thread writer, CompletableFuture<?> free) {
+    for (Target target : targets(write, writer)) {
       CompletableFuture<?> all =
-          delayed.merge(target, sent, (earlier, own) -> CompletableFuture.allOf(earlier, own));
+          delayed.merge(target, free, (earlier, own) -> CompletableFuture.allOf(earlier, own));
       var unused = all.thenRun(() -> delayed.remove(target, all));
     }
   }
 
   /** Sends a write after the delayed ones of its keys. Returns null if there are none. */
   @Nullable Pending follow(RequestContext context, Request write, Reply reply) {
-    List<CompletableFuture<?>> earlier = delayed.isEmpty() ? List.of() : earlierThan(write);
+    if (delayed.isEmpty()) {
+      return null;
+    }
+    Thread caller = reply.caller();
+    List<CompletableFuture<?>> earlier = new ArrayList<>(0);
+    addEarlier(earlier, write, null);
+    addEarlier(earlier, write, caller);
     if (earlier.isEmpty()) {
       return null;
     }
@@ -59,16 +78,18 @@ final class WriteOrder {
     Pending pending = own.add(context, write, reply);
     // Only the second write of a key may be batched. Otherwise each would take a round trip.
     Interceptor chain =
-        earlier.size() == 1 && earlier.get(0) instanceof BatchedCall.Release ? batched : alone;
-    delayUntil(
-        write,
+        earlier.stream().allMatch(BatchedCall.Release.class::isInstance) ? batched : alone;
+    CompletableFuture<Optional<BatchedCall>> inLane =
         CompletableFuture.allOf(earlier.toArray(CompletableFuture<?>[]::new))
-            .thenCompose(free -> start(own, chain)));
+            .thenApply(free -> start(own, chain));
+    delayUntil(write, null, inLane.thenCompose(call -> call.isEmpty() ? DONE : call.get().sent));
+    delayUntil(
+        write, caller, inLane.thenCompose(call -> call.isEmpty() ? DONE : call.get().unbatched));
     return pending;
   }
 
-  /** Starts a call unless it has ended. The result completes once nothing delays the call. */
-  private static CompletableFuture<Boolean> start(WaitingCalls own, Interceptor chain) {
+  /** Starts a call unless it has ended, and returns it if it now waits in its lane. */
+  private static Optional<BatchedCall> start(WaitingCalls own, Interceptor chain) {
     AtomicReference<@Nullable Pending> started = new AtomicReference<>();
     own.startFirst(
         (context, request, reply) -> {
@@ -76,44 +97,44 @@ final class WriteOrder {
           started.set(pending);
           return pending;
         });
-    return started.get() instanceof BatchedCall waiting
-        ? waiting.released
-        : CompletableFuture.completedFuture(true);
+    return started.get() instanceof BatchedCall waiting ? Optional.of(waiting) : Optional.empty();
   }
 
-  private List<CompletableFuture<?>> earlierThan(Request write) {
-    List<CompletableFuture<?>> earlier = new ArrayList<>(0);
-    for (Target target : targets(write)) {
+  private void addEarlier(
+      List<CompletableFuture<?>> earlier, Request write, @Nullable Thread writer) {
+    for (Target target : targets(write, writer)) {
       if (target.key == null) {
         delayed.forEach(
-            (other, sent) ->
-                addIfPending(earlier, other.keyspace.equals(target.keyspace) ? sent : null));
+            (other, free) -> {
+              if (other.keyspace.equals(target.keyspace) && Objects.equals(other.writer, writer)) {
+                addIfPending(earlier, free);
+              }
+            });
       } else {
         addIfPending(earlier, delayed.get(target));
-        addIfPending(earlier, delayed.get(new Target(target.keyspace, null)));
+        addIfPending(earlier, delayed.get(new Target(target.keyspace, null, writer)));
       }
     }
-    return earlier;
   }
 
   private static void addIfPending(
-      List<CompletableFuture<?>> all, @Nullable CompletableFuture<?> sent) {
-    if (sent != null && !sent.isDone()) {
-      all.add(sent);
+      List<CompletableFuture<?>> all, @Nullable CompletableFuture<?> free) {
+    if (free != null && !free.isDone()) {
+      all.add(free);
     }
   }
 
-  private static List<Target> targets(Request write) {
+  private static List<Target> targets(Request write, @Nullable Thread writer) {
     String keyspace = write.keyspace();
     List<Target> targets = new ArrayList<>(1);
     if (keyspace != null && write.range() != null) {
-      targets.add(new Target(keyspace, null));
+      targets.add(new Target(keyspace, null, writer));
     } else if (keyspace != null) {
-      RequestType.keys(write).forEach(key -> targets.add(new Target(keyspace, key)));
+      RequestType.keys(write).forEach(key -> targets.add(new Target(keyspace, key, writer)));
     }
     for (Request part : RequestType.parts(write)) {
       if (part.isWrite()) {
-        targets.addAll(targets(part));
+        targets.addAll(targets(part, writer));
       }
     }
     return targets;

@@ -285,6 +285,11 @@ public final class Bulkhead implements Interceptor {
     }
 
     @Override
+    public Thread caller() {
+      return reply.caller();
+    }
+
+    @Override
     public void attemptFailed(KvException failure) {
       reply.attemptFailed(failure);
     }

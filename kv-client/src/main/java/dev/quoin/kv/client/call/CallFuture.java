@@ -37,12 +37,13 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   private final StagedCall call = new StagedCall();
   private final Function<Response, T> decoder;
   private final Executor callbacks;
+  private final Thread caller = Thread.currentThread();
 
   /**
    * The calling thread, until {@link #start} returns. It may complete the future directly, because
    * no dependent actions exist yet.
    */
-  private @Nullable Thread startingThread = Thread.currentThread();
+  private @Nullable Thread startingThread = caller;
 
   // Set before the call starts. Null if the call has no deadline.
   private @Nullable Clock clock;
@@ -140,6 +141,11 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
 
   private @Nullable KvException checkRoom() {
     return callbacks instanceof Callbacks queue ? queue.checkRoom() : null;
+  }
+
+  @Override
+  public Thread caller() {
+    return caller;
   }
 
   @Override

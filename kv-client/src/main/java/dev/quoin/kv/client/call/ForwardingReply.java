@@ -19,6 +19,11 @@ public abstract class ForwardingReply implements Reply {
   }
 
   @Override
+  public Thread caller() {
+    return delegate.caller();
+  }
+
+  @Override
   public void attemptFailed(KvException failure) {
     delegate.attemptFailed(failure);
   }

@@ -26,6 +26,11 @@ public interface Reply {
     return List.of(sent);
   }
 
+  /** Returns the thread that began the call. Another one sends it if it has waited in a queue. */
+  default Thread caller() {
+    return Thread.currentThread();
+  }
+
   /** Completes the call with a response. */
   void answered(Response response);
 

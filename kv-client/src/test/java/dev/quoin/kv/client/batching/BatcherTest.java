@@ -11,6 +11,7 @@ import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
+import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
@@ -20,6 +21,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.client.BatcherOptions;
+import dev.quoin.kv.client.BulkheadOptions;
 import dev.quoin.kv.client.ClientFixture;
 import dev.quoin.kv.client.ClusterFixture;
 import dev.quoin.kv.client.RetryOptions;
@@ -186,7 +188,9 @@ class BatcherTest {
     first.answer(WRITTEN);
     assertThat(sentKeys()).containsExactly(List.of(key(1), key(2), key(5)));
     fixture.node.take().answer(new Response.Many(List.of(WRITTEN, WRITTEN, WRITTEN)));
-    assertThat(sentKeys()).containsExactly(List.of(key(1), key(2)));
+    ScriptedCall delete = next();
+    assertThat(delete.request).isEqualTo(new Request.Delete("users", key(1), DeleteOptions.ALWAYS));
+    assertThat(keys(after(delete))).containsExactly(key(2));
   }
 
   @Test
@@ -209,13 +213,52 @@ class BatcherTest {
   }
 
   @Test
-  void writeDoesNotWaitForTheResponseToABatchWithItsKey() {
+  void writeWaitsForTheResponseToABatchWithAnEarlierWriteOfItsThread() {
     ScriptedCall batch = batchOf(2, this::puts);
     calls.add(fixture.keyspace().increment(key(1), 1));
+    CompletableFuture<?> hurried = fixture.withTimeout(Duration.ofMillis(100)).delete(key(2));
+    fixture.advanceMillis(100);
+    assertFailed(hurried, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
+    assertThat(sentKeys()).isEmpty();
+
+    batch.answer(new Response.Many(List.of(LEFT_OUT, WRITTEN)));
+    assertThat(next().request).isInstanceOf(Request.Put.class);
+    assertThat(next().request).isInstanceOf(Request.Update.class);
+    assertThat(sentKeys()).isEmpty();
+  }
+
+  @Test
+  void writeKeepsItsThreadWhileItWaitsForASlot() throws InterruptedException {
+    fixture.builder.bulkhead(new BulkheadOptions(3, 10));
+    ScriptedCall first = oneInFlight(this::puts);
+    puts(2);
+    calls.add(fixture.keyspace().increment(key(1), 1));
+    fixture.advanceMillis(2);
+    onAnotherThread(() -> first.answer(WRITTEN));
+    ScriptedCall batch = next();
+    assertThat(keys(batch)).containsExactly(key(1), key(2));
+    assertThat(sentKeys()).isEmpty();
+
+    batch.answer(new Response.Many(List.of(WRITTEN, WRITTEN)));
+    assertThat(next().request).isInstanceOf(Request.Update.class);
+  }
+
+  @Test
+  void writeOfAnotherThreadWaitsOnlyUntilTheBatchWithItsKeyIsSent() throws InterruptedException {
+    ScriptedCall first = oneInFlight(this::puts);
+    puts(2);
+    onAnotherThread(() -> calls.add(fixture.keyspace().increment(key(1), 1)));
+    assertThat(keys(after(first))).containsExactly(key(1), key(2));
     assertThat(next().request).isInstanceOf(Request.Update.class);
 
-    batch.answer(new Response.Many(List.of(WRITTEN, LEFT_OUT)));
-    assertThat(sentKeys()).containsExactly(List.of(key(2)));
+    onAnotherThread(() -> calls.add(fixture.keyspace().increment(key(2), 1)));
+    assertThat(next().request.key()).isEqualTo(key(2));
+  }
+
+  private static void onAnotherThread(Runnable action) throws InterruptedException {
+    Thread thread = new Thread(action);
+    thread.start();
+    thread.join();
   }
 
   @Test
