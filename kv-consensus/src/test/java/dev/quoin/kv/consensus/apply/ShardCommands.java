@@ -27,6 +27,7 @@ import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Precondition;
 import dev.quoin.kv.core.operation.PrepareMode;
 import dev.quoin.kv.core.operation.PutOperation;
+import dev.quoin.kv.core.operation.ReadExpiryOperation;
 import dev.quoin.kv.core.operation.ReadOperation;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.ShardRole;
@@ -59,6 +60,7 @@ final class ShardCommands {
                 this::put,
                 () -> new DeleteOperation(choices.keyspace(), choices.key(), condition()),
                 () -> new ReadOperation(choices.keyspace(), choices.key()),
+                () -> new ReadExpiryOperation(choices.keyspace(), choices.key()),
                 () -> new IncrementOperation(choices.keyspace(), choices.key(), choices.orEdge(1)),
                 () ->
                     new AppendOperation(

@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.internal.ExpiryRead;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
@@ -33,7 +34,8 @@ public interface Operation extends Command {
     LEASE(22, LeaseOperation::decode),
     EXPIRING_BATCH(25, BatchOperation::decodeExpiring),
     BOUNDED_DELETE_RANGE(32, in -> DeleteRangeOperation.decode(in, true)),
-    WRITE_ALL(35, WriteAllOperation::decode);
+    WRITE_ALL(35, WriteAllOperation::decode),
+    READ_EXPIRY(36, ReadExpiryOperation::decode);
 
     private static final @Nullable Type[] BY_NUMBER = new Type[256];
 
@@ -124,7 +126,10 @@ public interface Operation extends Command {
     return switch (Edit.Type.of(edit)) {
       case INCREMENT -> IncrementOperation.of(keyspace, key, (Edit.Increment) edit);
       case APPEND -> AppendOperation.of(keyspace, key, (Edit.Append) edit);
-      case EXPIRE -> ExpireOperation.of(keyspace, key, (Edit.Expire) edit);
+      case EXPIRE ->
+          edit.equals(ExpiryRead.EDIT)
+              ? new ReadExpiryOperation(keyspace.number(), key)
+              : ExpireOperation.of(keyspace, key, (Edit.Expire) edit);
       case LEASE -> new LeaseOperation(keyspace.number(), key, (Edit.Lease) edit);
     };
   }

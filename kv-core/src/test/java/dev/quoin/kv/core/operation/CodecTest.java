@@ -72,6 +72,7 @@ class CodecTest {
     golden.put(
         "0100" + "0907016b" + "8001" + "03" + "05",
         of(new ExpireOperation(7, K, 128, Edit.When.IF_LATER, 5)));
+    golden.put("0100" + "2407016b", of(new ReadExpiryOperation(7, K)));
     golden.put("0100" + "0a8001", of(new Command.RemoveExpired(128)));
     golden.put("0100" + "178001", of(new Command.Advance(128)));
     golden.put(

@@ -3,6 +3,7 @@ package dev.quoin.kv.server.access;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.spi.internal.ExpiryRead;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -126,8 +127,8 @@ final class Rights {
   }
 
   private static boolean revealsValue(Request write) {
-    return RequestType.of(write) == RequestType.UPDATE
-        && Edit.Type.of(((Request.Update) write).edit()).revealsValue();
+    return write instanceof Request.Update update
+        && (Edit.Type.of(update.edit()).revealsValue() || update.edit().equals(ExpiryRead.EDIT));
   }
 
   private @Nullable String missing(Permission permission, Request request) {

@@ -1,6 +1,7 @@
 package dev.quoin.kv.spi.message;
 
 import dev.quoin.kv.Expiry;
+import dev.quoin.kv.spi.internal.ExpiryRead;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.util.stream.Stream;
 
@@ -57,7 +58,9 @@ public enum Feature {
   /** Independent puts and deletes as one request, one log command and one result of a session. */
   WRITE_ALL(18, 4096, "batched puts and deletes"),
   /** A read-only transaction or a snapshot of one shard is a query, without a log entry. */
-  UNLOGGED_READS(19, 0, "consistent reads without log entries");
+  UNLOGGED_READS(19, 0, "consistent reads without log entries"),
+  /** A step of a transaction returns an entry's expiry. */
+  EXPIRY_READS(20, 0, "expiry reads in transactions");
 
   /** The feature level of preview 1. */
   public static final int FIRST_LEVEL = 1;
@@ -104,13 +107,19 @@ public enum Feature {
           case CREATE_POOL ->
               this == ELASTIC_POOLS && ((Request.CreatePool) request).replicas() != 0;
           case DELETE -> isNeededToAcknowledge(request);
-          case UPDATE -> Edit.Type.of(((Request.Update) request).edit()).feature() == this;
+          case UPDATE -> isNeededToApply(((Request.Update) request).edit());
           case MANY -> RequestType.parts(request).stream().anyMatch(this::isNeededBy);
           // Every node that supports transactions also supports updates.
           case TRANSACT ->
               this != UPDATES && RequestType.parts(request).stream().anyMatch(this::isNeededBy);
           default -> false;
         };
+  }
+
+  private boolean isNeededToApply(Edit edit) {
+    return this == EXPIRY_READS
+        ? ExpiryRead.EDIT.equals(edit)
+        : Edit.Type.of(edit).feature() == this;
   }
 
   private boolean isNeededToAcknowledge(Request request) {

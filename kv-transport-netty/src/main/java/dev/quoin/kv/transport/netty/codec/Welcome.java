@@ -66,7 +66,8 @@ public record Welcome(
   public boolean supports(Request request) {
     return features == ALL
         || Stream.of(Feature.values())
-            .noneMatch(feature -> (features & feature.bit()) == 0 && feature.isNeededBy(request));
+            .filter(feature -> (features & feature.bit()) != feature.bit())
+            .noneMatch(feature -> feature.isNeededBy(request));
   }
 
   /** Returns the error code of a refusal. */

@@ -27,13 +27,15 @@ record KeyState(@Nullable Bytes value, long expiresAtMillis) {
     return new Response.Lifetime(value != null, expiresAtMillis == NEVER ? 0 : expiresAtMillis);
   }
 
-  /** Returns the state after an unconditional part. */
+  /** Returns the state after a part. */
   KeyState after(Request part, long nowMillis) {
     if (part instanceof Request.Put put) {
       return written(put.value(), put.options().expiry(), nowMillis);
     } else if (part instanceof Request.Update update
         && update.edit() instanceof Edit.Expire expire) {
-      return value == null ? this : written(value, expire.expiry(), nowMillis);
+      return value != null && holds(expire, nowMillis)
+          ? written(value, expire.expiry(), nowMillis)
+          : this;
     } else if (part instanceof Request.Update update
         && update.edit() instanceof Edit.Increment increment) {
       try {
@@ -47,16 +49,14 @@ record KeyState(@Nullable Bytes value, long expiresAtMillis) {
     return part instanceof Request.Delete ? ABSENT : this;
   }
 
-  /** Returns whether the key exists and meets the condition of an edit. */
-  boolean allows(Edit.Expire edit, long nowMillis) {
-    return value != null
-        && switch (edit.when()) {
-          case ALWAYS -> true;
-          case IF_NONE -> expiresAtMillis == NEVER;
-          case IF_ANY -> expiresAtMillis != NEVER;
-          case IF_LATER -> end(edit.expiry(), nowMillis) > expiresAtMillis;
-          case IF_EARLIER -> end(edit.expiry(), nowMillis) < expiresAtMillis;
-        };
+  private boolean holds(Edit.Expire edit, long nowMillis) {
+    return switch (edit.when()) {
+      case ALWAYS -> true;
+      case IF_NONE -> expiresAtMillis == NEVER;
+      case IF_ANY -> expiresAtMillis != NEVER;
+      case IF_LATER -> end(edit.expiry(), nowMillis) > expiresAtMillis;
+      case IF_EARLIER -> end(edit.expiry(), nowMillis) < expiresAtMillis;
+    };
   }
 
   private KeyState written(Bytes newValue, Expiry expiry, long nowMillis) {

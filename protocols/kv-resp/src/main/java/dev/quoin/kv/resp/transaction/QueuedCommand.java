@@ -152,7 +152,6 @@ public record QueuedCommand(
       }
       case "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT" ->
           // With both XX and LT, these take two steps.
-
           RequestType.of(standalone.request()) == RequestType.UPDATE ? single(standalone) : null;
       default -> single(standalone);
     };
@@ -205,15 +204,6 @@ public record QueuedCommand(
                   RespWriter.integer(out, ((Response.Updated) responses.get(0)).number()));
     }
     RequestType type = RequestType.of(request);
-    if (type == RequestType.UPDATE) {
-      Request.Update update = (Request.Update) request;
-      // The reply depends on whether the key exists, so read it first.
-      return update.edit() instanceof Edit.Expire expire && expire.when() == Edit.When.ALWAYS
-          ? new QueuedCommand(
-              List.of(get(update.keyspace(), update.key()), update),
-              (responses, out) -> RespWriter.integer(out, value(responses.get(0)) == null ? 0 : 1))
-          : toEvaluate(standalone);
-    }
     PutOptions options =
         type == RequestType.PUT ? ((Request.Put) request).options() : PutOptions.ALWAYS;
     boolean hasCondition = !options.equals(PutOptions.ALWAYS.expires(options.expiry()));

@@ -16,6 +16,7 @@ import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespVersion;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.rewrite.Rewrite;
+import dev.quoin.kv.spi.internal.ExpiryRead;
 import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
@@ -25,12 +26,14 @@ import dev.quoin.kv.spi.runtime.Clock;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +42,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@link Rewrite}, such as HSET, needs the current value, and SET NX and TTL also depend on
  * the current entry. The plan reads those keys first, follows each through the queued commands, and
  * requires the keys to be unchanged at commit. If one has changed, a new plan starts over. If the
- * commands only read, that plan uses a single get or a snapshot, which no writer can disturb. Used
- * only on the connection's event loop.
+ * commands only read, that plan uses a single get or a snapshot, which no writer can disturb.
+ *
+ * <p>Such reads make the clients of a busy key conflict, so the commit itself returns the TTL of a
+ * key that it writes, as in a rate limiter's INCR and PTTL. Used only on the connection's event
+ * loop.
  */
 public final class TransactionPlan {
   /** A few bytes of commands can each put another copy of a large hash. */
@@ -57,6 +63,12 @@ public final class TransactionPlan {
   private final List<QueuedCommand> queued;
   private final Clock clock;
   private final RespVersion session;
+
+  /** Whether the node has refused a commit that reads, so that this plan reads every key first. */
+  private final boolean readsFirst;
+
+  /** The keys whose expiry the commit returns if a command asks for it. */
+  private final Set<Bytes> written = new HashSet<>();
 
   /** The state of each key that was read, after the parts so far. */
   private final Map<Bytes, KeyState> states = new HashMap<>();
@@ -88,12 +100,34 @@ public final class TransactionPlan {
       List<QueuedCommand> queued,
       Clock clock,
       RespVersion session) {
+    this(keyspace, watched, queued, clock, session, false);
+  }
+
+  private TransactionPlan(
+      String keyspace,
+      List<Check> watched,
+      List<QueuedCommand> queued,
+      Clock clock,
+      RespVersion session,
+      boolean readsFirst) {
     this.keyspace = keyspace;
     this.watched = watched;
     this.checks = new ArrayList<>(watched);
     this.queued = queued;
     this.clock = clock;
     this.session = session;
+    this.readsFirst = readsFirst;
+    if (!readsFirst) {
+      queuedParts().filter(Request::isWrite).forEach(part -> written.add(key(part)));
+    }
+  }
+
+  private TransactionPlan next(boolean nextReadsFirst) {
+    return new TransactionPlan(keyspace, watched, queued, clock, session, nextReadsFirst);
+  }
+
+  private Stream<Request> queuedParts() {
+    return queued.stream().flatMap(command -> command.parts().stream());
   }
 
   /** Returns the first step, which leads to the reply to EXEC. */
@@ -107,7 +141,7 @@ public final class TransactionPlan {
       return start();
     }
     Set<Bytes> keys = keysToEvaluate();
-    queued.forEach(command -> command.parts().forEach(part -> keys.add(key(part))));
+    queuedParts().forEach(part -> keys.add(key(part)));
     return keys.size() == 1 ? readSingleKey(keys.iterator().next()) : readInSnapshot(keys);
   }
 
@@ -173,11 +207,18 @@ public final class TransactionPlan {
     for (QueuedCommand command : queued) {
       if (command.rewrite() != null) {
         keys.add(key(command.rewrite().request()));
-      } else if (command.evaluated() != null) {
+      } else if (command.evaluated() != null && !isAnsweredByCommit(command.evaluated())) {
         keys.add(key(command.evaluated()));
       }
     }
+    if (readsFirst) {
+      queuedParts().filter(part -> !part.isWrite()).forEach(get -> keys.add(key(get)));
+    }
     return keys;
+  }
+
+  private boolean isAnsweredByCommit(Request evaluated) {
+    return evaluated instanceof Request.GetExpiry && written.contains(key(evaluated));
   }
 
   private Step read(Set<Bytes> keys) {
@@ -211,13 +252,19 @@ public final class TransactionPlan {
     Set<Bytes> timed = new LinkedHashSet<>();
     for (QueuedCommand command : queued) {
       Request request = command.evaluated();
-      if (request != null
-          && !(request instanceof Request.Put)
-          && entries.containsKey(key(request))) {
+      if (request instanceof Request.GetExpiry && !isAnsweredByCommit(request)) {
         timed.add(key(request));
       }
     }
+    queuedParts().filter(TransactionPlan::dependsOnExpiry).forEach(part -> timed.add(key(part)));
+    timed.retainAll(entries.keySet());
     return readExpiries(timed.iterator());
+  }
+
+  private static boolean dependsOnExpiry(Request part) {
+    return part instanceof Request.Update update
+        && update.edit() instanceof Edit.Expire expire
+        && expire.when() != Edit.When.ALWAYS;
   }
 
   /** The checks cover these later reads too, because a new expiry gives an entry a new version. */
@@ -250,8 +297,7 @@ public final class TransactionPlan {
       if (command.rewrite() != null) {
         apply(command.rewrite());
       } else if (command.evaluated() != null) {
-        Response evaluation = evaluate(command.evaluated());
-        own.add(responses -> evaluation);
+        own.add(evaluate(command.evaluated()));
       }
       if (rewrittenBytes > MAX_REWRITTEN_BYTES) {
         return failure(
@@ -270,9 +316,9 @@ public final class TransactionPlan {
         Response.class,
         (response, out) -> {
           if (!(response instanceof Response.Transacted done)) {
-            return failure(response);
+            return isRefusedForItsReads(response) ? next(true).start() : failure(response);
           } else if (done.failedCheck() >= watched.size()) {
-            return new TransactionPlan(keyspace, watched, queued, clock, session).startOver();
+            return next(readsFirst).startOver();
           } else if (done.failedCheck() == Response.Transacted.SUCCEEDED) {
             reply(done.responses(), out);
           } else {
@@ -282,27 +328,34 @@ public final class TransactionPlan {
         });
   }
 
-  /** Returns the response that the node would give, and adds the write if its condition holds. */
-  private Response evaluate(Request request) {
+  /**
+   * A commit may read only a limited number of bytes, and no expiry in a cluster whose upgrade is
+   * not finished.
+   */
+  private boolean isRefusedForItsReads(Response response) {
+    return !readsFirst
+        && response instanceof Response.Failed failed
+        && failed.outcome() == Outcome.NOT_APPLIED
+        && (failed.code() == ErrorCode.TOO_LARGE || failed.code() == ErrorCode.UNSUPPORTED);
+  }
+
+  /** Returns the response that the node would give to SET NX or TTL, and adds the part, if any. */
+  private KnownReads.Source evaluate(Request request) {
     Bytes key = key(request);
-    KeyState state = state(key);
-    if (request instanceof Request.Put put) {
-      if (state.value() != null) {
-        return new Response.ConditionFailed(QueuedCommand.WRITTEN.version());
-      }
-      add(
-          new Request.Put(
-              keyspace, key, put.value(), PutOptions.ALWAYS.expires(put.options().expiry())));
-      return QueuedCommand.WRITTEN;
-    } else if (request instanceof Request.Update update
-        && update.edit() instanceof Edit.Expire expire) {
-      if (!state.allows(expire, clock.wallMillis())) {
-        return new Response.Updated(null, 0);
-      }
-      add(new Request.Update(keyspace, key, new Edit.Expire(expire.expiry(), Edit.When.ALWAYS)));
-      return new Response.Updated(QueuedCommand.WRITTEN.version(), 0);
+    if (isAnsweredByCommit(request)) {
+      KnownReads.Source read = add(new Request.Update(keyspace, key, ExpiryRead.EDIT));
+      return responses -> ExpiryRead.lifetime((Response.Updated) read.from(responses));
     }
-    return state.lifetime();
+    KeyState state = state(key);
+    if (!(request instanceof Request.Put put)) {
+      return responses -> state.lifetime();
+    } else if (state.value() != null) {
+      return responses -> new Response.ConditionFailed(QueuedCommand.WRITTEN.version());
+    }
+    add(
+        new Request.Put(
+            keyspace, key, put.value(), PutOptions.ALWAYS.expires(put.options().expiry())));
+    return responses -> QueuedCommand.WRITTEN;
   }
 
   private void apply(Rewrite rewrite) {

@@ -75,4 +75,14 @@ final class BusyKeyTest {
     assertThat(store.execute(new Request.Get(Kv.DEFAULT_KEYSPACE, utf8("m"), ReadOptions.DEFAULT)))
         .isEqualTo(Response.Found.NOTHING);
   }
+
+  @Test
+  void rateLimiterNeedsOneRequestAndGetsTheExpiryAtItsPlace() {
+    assertThat(
+            ask(
+                "MULTI|INCR n|EXPIRETIME n|EXPIREAT n 9000000000 NX|EXPIREAT n 8000000000 NX"
+                    + "|EXPIRETIME n|PERSIST n|TTL n|DEL n|TTL n|EXPIRE n 60|EXEC|"))
+        .endsWith("*10|:2|:-1|:1|:0|:9000000000|:1|:-1|:1|:-2|:0|");
+    assertThat(store.requests()).singleElement().isInstanceOf(Request.Transact.class);
+  }
 }

@@ -2,13 +2,17 @@ package dev.quoin.kv.resp.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.resp.testing.EmbeddedClient;
 import dev.quoin.kv.resp.testing.ManualExecutor;
 import dev.quoin.kv.resp.testing.StoreHandler;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transport.RequestHandler;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -242,7 +246,7 @@ final class TransactionCommandsTest {
             EmbeddedClient.resp(
                 (context, request, responder) -> responder.answer(slow.execute(request), true))) {
       ask(other, "SET n 1|");
-      StringBuilder received = new StringBuilder(ask(limiter, "MULTI|INCR n|EXPIRETIME n|EXEC|"));
+      StringBuilder received = new StringBuilder(ask(limiter, "MULTI|INCR m|EXPIRETIME n|EXEC|"));
       for (int step = 0; executor.queued() > 0; step++) {
         if (step == 2) {
           assertThat(slow.requests()).last().isInstanceOf(Request.Transact.class);
@@ -251,7 +255,7 @@ final class TransactionCommandsTest {
         executor.runOne();
         received.append(limiter.receive());
       }
-      assertThat(received).endsWith("*2\r\n:2\r\n:9000000000\r\n");
+      assertThat(received).endsWith("*2\r\n:1\r\n:9000000000\r\n");
     }
   }
 
@@ -312,5 +316,37 @@ final class TransactionCommandsTest {
     assertThat(ask("MULTI|MGET" + " a".repeat(200) + "|INCR n|EXEC|"))
         .contains("*2|-ERR the reply to EXEC would exceed")
         .endsWith("|:1|");
+  }
+
+  @Test
+  void pipelineThatReadsMoreThanOneCommitMaySucceeds() {
+    String value = "x".repeat(10_000);
+    StringBuilder gets = new StringBuilder();
+    for (int i = 0; i < 40; i++) {
+      ask("SET k" + i + " " + value + "|");
+      gets.append("GET k").append(i).append('|');
+    }
+    String values = ("$10000|" + value + "|").repeat(40);
+    assertThat(ask("MULTI|" + gets + "EXEC|")).endsWith("*40|" + values);
+    assertThat(ask("MULTI|" + gets + "INCR n|EXEC|")).endsWith("*41|" + values + ":1|");
+    assertThat(ask("MULTI|" + gets + "INCRBY n " + Long.MAX_VALUE + "|EXEC|"))
+        .contains("-EXECABORT");
+  }
+
+  @Test
+  void expiryIsReadFirstIfTheClusterCannotReadItInACommit() {
+    RequestHandler earlierLevel =
+        (context, request, responder) -> {
+          if (Feature.EXPIRY_READS.isNeededBy(request)) {
+            responder.fail(KvException.notApplied(ErrorCode.UNSUPPORTED, "finish the upgrade"));
+          } else {
+            node.handle(context, request, responder);
+          }
+        };
+    try (EmbeddedClient earlier = EmbeddedClient.resp(earlierLevel)) {
+      ask("SET n 1 EXAT 9000000000|");
+      assertThat(ask(earlier, "MULTI|INCR n|EXPIREAT n 8000000000 NX|EXPIRETIME n|EXEC|"))
+          .endsWith("*3|:2|:0|:9000000000|");
+    }
   }
 }
