@@ -227,15 +227,21 @@ final class LostProperties {
     ignored.addAll(ofClass == null ? Set.of() : ofClass.getIgnored());
 
     BeanDescription written = mapper.getSerializationConfig().introspect(type);
+    Set<String> built = propertiesOfBuilder(read);
     Set<String> known = new HashSet<>(ignored);
     for (BeanPropertyDefinition property : written.findProperties()) {
-      if (property.hasField()) {
+      // Jackson also sets a private field that has a getter, but none if the class has a builder.
+      boolean isSettable =
+          built == null
+              ? property.couldDeserialize() || property.hasField()
+              : built.contains(property.getName());
+      if (isSettable && property.hasField()) {
         known.add(property.getField().getName());
       }
       if (!property.couldSerialize() || ignored.contains(property.getName())) {
         continue;
       }
-      if (property.couldDeserialize()) {
+      if (isSettable) {
         shape.settable.add(property.hasField() ? property.getField() : property.getAccessor());
       } else {
         shape.unsettable.put(property.getName(), property.getAccessor());
@@ -246,6 +252,22 @@ final class LostProperties {
         shape.unknownFields.add(field);
       }
     }
+  }
+
+  /** Returns the names that a class's builder accepts, or null if Jackson uses no builder. */
+  private @Nullable Set<String> propertiesOfBuilder(BeanDescription read) {
+    Class<?> builder = read.findPOJOBuilder();
+    if (builder == null) {
+      return null;
+    }
+    return mapper
+        .getDeserializationConfig()
+        .introspectForBuilder(mapper.constructType(builder), read)
+        .findProperties()
+        .stream()
+        .filter(property -> property.getMutator() != null)
+        .map(BeanPropertyDefinition::getName)
+        .collect(Collectors.toSet());
   }
 
   private static boolean isExcluded(AnnotatedField field) {

@@ -9,9 +9,11 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.KvException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -134,6 +136,69 @@ class LostPropertiesTest {
     }
   }
 
+  /** Jackson sets both private fields, because they have getters. */
+  static class Entity {
+    private String id = "7";
+    private final List<Door> doors = new ArrayList<>();
+    transient boolean isNew;
+    final List<String> pendingEvents = new ArrayList<>();
+
+    public String getId() {
+      return id;
+    }
+
+    public List<Door> getDoors() {
+      return doors;
+    }
+
+    public boolean isNew() {
+      return isNew;
+    }
+  }
+
+  /** Jackson calls only the methods of a builder that begin with "with". */
+  @JsonDeserialize(builder = Gate.Builder.class)
+  static class Gate {
+    private final String name;
+    private final boolean locked;
+
+    Gate(String name, boolean locked) {
+      this.name = name;
+      this.locked = locked;
+    }
+
+    public String getName() {
+      return name;
+    }
+
+    public boolean isLocked() {
+      return locked;
+    }
+
+    public long getAge() {
+      return System.nanoTime();
+    }
+
+    static class Builder {
+      private String name = "";
+      private boolean locked;
+
+      public Builder withName(String value) {
+        name = value;
+        return this;
+      }
+
+      public Builder locked(boolean value) {
+        locked = value;
+        return this;
+      }
+
+      public Gate build() {
+        return new Gate(name, locked);
+      }
+    }
+  }
+
   record House(Set<Door> doors, Map<String, List<Door>> floors, @JsonIgnore @Nullable Door spare) {}
 
   record Flags(boolean isOn, Set<WithSetter> doors) {
@@ -157,7 +222,11 @@ class LostPropertiesTest {
     Door door = locked(new Door());
     Latch latch = new Latch();
     latch.state.set(true);
+    Entity entity = new Entity();
+    entity.getDoors().add(door);
     return List.of(
+        entity,
+        new Gate("front", true),
         door,
         latch,
         locked(new Inherited()),
@@ -173,7 +242,13 @@ class LostPropertiesTest {
     derived.password = "secret";
     derived.parent = new Derived();
     derived.hash = 7;
+    Entity entity = new Entity();
+    entity.id = "8";
+    entity.isNew = true;
+    entity.pendingEvents.add("created");
     return List.of(
+        entity,
+        new Gate("front", false),
         new Door(),
         locked(new WithSetter()),
         new WithCreator(true),
