@@ -297,7 +297,8 @@ public final class TypedKeyspace<K, V> {
    *       #put(Object, Object)} and {@link #delete(Object)} on this keyspace need only the write.
    *   <li>{@code putAll}: one write per entry.
    *   <li>{@code size}, {@code containsValue}, {@code equals} and {@code hashCode}: a scan of the
-   *       whole keyspace. Iterators fetch pages lazily, like {@link #stream(Scan)}.
+   *       whole keyspace. Iterators fetch pages of {@link Scan#DEFAULT_PAGE_BYTES} lazily, and each
+   *       page shows one instant.
    * </ul>
    *
    * <p>Map entries do not support {@code setValue}. Removing an entry or a value through an

@@ -9,14 +9,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -210,7 +208,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
   @Override
   public Set<K> keySet() {
-    return new View<K, K>(() -> keyspace.keys(Scan.all()), key -> key, keyspace::delete) {
+    return new View<K, K>(keyspace::keys, key -> key, keyspace::delete) {
       @Override
       public boolean contains(Object key) {
         return containsKey(key);
@@ -252,8 +250,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
       @Override
       public Spliterator<V> spliterator() {
-        return Spliterators.spliteratorUnknownSize(
-            iterator(), Spliterator.NONNULL | Spliterator.CONCURRENT);
+        return keyspace.stream().map(TypedEntry::value).spliterator();
       }
 
       @Override
@@ -271,19 +268,20 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
   /** A set view of the map that reads elements of type {@code S} and exposes them as {@code T}. */
   private abstract class View<S, T> extends AbstractSet<T> {
-    private final Supplier<Stream<S>> source;
+    private final Function<Scan, Stream<S>> source;
     private final Function<S, T> mapper;
     private final Consumer<S> remover;
 
-    View(Supplier<Stream<S>> source, Function<S, T> mapper, Consumer<S> remover) {
+    View(Function<Scan, Stream<S>> source, Function<S, T> mapper, Consumer<S> remover) {
       this.source = source;
       this.mapper = mapper;
       this.remover = remover;
     }
 
+    /** Begins with a full page, so that a loop over a small map sees one instant. */
     @Override
     public Iterator<T> iterator() {
-      Iterator<S> all = source.get().iterator();
+      Iterator<S> all = source.apply(Scan.all().pageBytes(Scan.DEFAULT_PAGE_BYTES)).iterator();
       return new Iterator<>() {
         private @Nullable S last;
 
@@ -310,11 +308,10 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
       };
     }
 
-    /** Reports an unknown size, because concurrent writes can change the number of elements. */
+    /** Begins with a small page only if the stream may end early. Its size is unknown. */
     @Override
     public Spliterator<T> spliterator() {
-      return Spliterators.spliteratorUnknownSize(
-          iterator(), Spliterator.DISTINCT | Spliterator.NONNULL | Spliterator.CONCURRENT);
+      return source.apply(Scan.all()).map(mapper).spliterator();
     }
 
     @Override

@@ -12,8 +12,11 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.TypedKeyspace;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,5 +99,42 @@ class StreamPagesTest {
         });
 
     assertThat(attempts).hasValue(1);
+  }
+
+  @Test
+  void loopsOverAMapViewBeginWithAFullPage() {
+    Map<String, String> map = jobs.asMap();
+    List<Consumer<Consumer<Object>>> loops =
+        List.of(
+            action -> map.forEach((key, value) -> action.accept(key)),
+            map.keySet()::forEach,
+            map.values()::forEach,
+            action -> map.values().stream().forEach(action),
+            action -> map.entrySet().stream().forEach(action));
+    for (Consumer<Consumer<Object>> loop : loops) {
+      jobs.put("2000", VALUE);
+      AtomicInteger seen = new AtomicInteger();
+      loop.accept(
+          element -> {
+            if (seen.incrementAndGet() == 1) {
+              jobs.delete("2000");
+            }
+          });
+      assertThat(seen).hasValue(ENTRIES);
+    }
+  }
+
+  @Test
+  void streamOfAMapViewThatMayEndEarlyBeginsWithASmallPage() {
+    boolean found =
+        jobs.asMap().values().stream()
+            .limit(100)
+            .anyMatch(
+                value -> {
+                  jobs.put("0050", "changed");
+                  return value.equals("changed");
+                });
+
+    assertThat(found).isTrue();
   }
 }
