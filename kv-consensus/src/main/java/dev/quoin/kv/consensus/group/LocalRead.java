@@ -51,6 +51,9 @@ record LocalRead(
   /** One attempt at the query, as {@link KeyspaceStateMachine#read} makes it. */
   interface Execution {
     Reading run(KeyspaceStateMachine machine, Query query, long now, BooleanSupplier isTimedOut);
+
+    /** Releases what the last attempt holds, before the read waits for its next attempt. */
+    default void discard() {}
   }
 
   /**
@@ -164,11 +167,14 @@ record LocalRead(
         // Taking a snapshot can outlast entries, whose locks may even have been released again.
         lockedAt = Math.min(lockedAt, checked + 1);
       }
-      if (lockedAt >= Math.min(result.index(), reading.stateIndex()) && !reading.isLocked()) {
-        if (reading.unloggedMillis() != 0 && now != LOG_TIME) {
-          throw new UnloggedExpiry(reading.unloggedMillis());
-        }
+      boolean isUnlocked =
+          lockedAt >= Math.min(result.index(), reading.stateIndex()) && !reading.isLocked();
+      if (isUnlocked && (reading.unloggedMillis() == 0 || now == LOG_TIME)) {
         return result;
+      }
+      execution.discard();
+      if (isUnlocked) {
+        throw new UnloggedExpiry(reading.unloggedMillis());
       }
     }
     throw replica.lockConflict();

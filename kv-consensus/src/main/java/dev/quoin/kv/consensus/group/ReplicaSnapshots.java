@@ -7,16 +7,19 @@ import dev.quoin.kv.consensus.replica.Replica;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.consensus.space.Priority;
 import dev.quoin.kv.core.operation.CompoundQuery;
+import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.state.HeldSnapshot;
 import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.core.state.Reading;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -67,19 +70,30 @@ final class ReplicaSnapshots implements AutoCloseable {
   }
 
   /**
-   * Takes a snapshot in each attempt of a read, and keeps that of the attempt that succeeds.
+   * Takes a snapshot in each attempt of a read, and keeps that of the attempt that succeeds. A read
+   * holds none while it waits, because nothing limits such reads, and LMDB has only so many
+   * readers.
    *
    * @param read runs the attempts as a linearizable read
    */
   CompletableFuture<ReadResult> take(
       SnapshotQuery.Take take, Function<LocalRead.Execution, CompletableFuture<ReadResult>> read) {
     Deque<HeldSnapshot> attempts = new ConcurrentLinkedDeque<>();
-    return read.apply(
-            (machine, query, now, isTimedOut) -> {
-              checkSpace();
-              closeAll(attempts);
-              return machine.take(take, now, attempts::add);
-            })
+    LocalRead.Execution attempt =
+        new LocalRead.Execution() {
+          @Override
+          public Reading run(
+              KeyspaceStateMachine machine, Query query, long now, BooleanSupplier isTimedOut) {
+            checkSpace();
+            return machine.take(take, now, attempts::add);
+          }
+
+          @Override
+          public void discard() {
+            closeAll(attempts);
+          }
+        };
+    return read.apply(attempt)
         .thenApply(
             result -> {
               if (result.response().equals(CompoundQuery.LOCKED)) {

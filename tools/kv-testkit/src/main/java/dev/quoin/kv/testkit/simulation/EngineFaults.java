@@ -21,8 +21,10 @@ import dev.quoin.kv.spi.storage.StorageReader;
 import dev.quoin.kv.spi.storage.Table;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,7 @@ final class EngineFaults implements StorageEngineFactory {
 
   private boolean checkpointsFit = true;
   private long scannedRows;
+  private final Set<Snapshot> snapshots = new HashSet<>();
 
   EngineFaults(StorageEngineFactory factory) {
     this.factory = factory;
@@ -84,6 +87,7 @@ final class EngineFaults implements StorageEngineFactory {
 
   void processEnded() {
     open.clear();
+    snapshots.clear();
   }
 
   void diskReplaced() {
@@ -116,6 +120,11 @@ final class EngineFaults implements StorageEngineFactory {
   /** Returns how many rows the cursors of all engines have returned. */
   long scannedRows() {
     return scannedRows;
+  }
+
+  /** Returns how many snapshots are open. Each would take one of LMDB's readers. */
+  int openSnapshots() {
+    return snapshots.size();
   }
 
   /** Returns whether an open engine has a table for a keyspace. */
@@ -174,6 +183,7 @@ final class EngineFaults implements StorageEngineFactory {
     @Override
     public Snapshot snapshot() {
       Snapshot snapshot = super.snapshot();
+      snapshots.add(snapshot);
       return new Snapshot() {
         @Override
         public @Nullable Bytes get(Table table, Bytes key) {
@@ -187,6 +197,7 @@ final class EngineFaults implements StorageEngineFactory {
 
         @Override
         public void close() {
+          snapshots.remove(snapshot);
           snapshot.close();
         }
       };

@@ -155,6 +155,33 @@ class OneShardReadsTest {
   }
 
   @Test
+  void snapshotReadsHoldNoSnapshotWhileTheyWaitForAnExpiryToBeLogged() {
+    cluster.nodes().forEach(node -> cluster.node(node).setSkew(0));
+    cluster.run(Duration.ofSeconds(10));
+    KvClient client = cluster.connect();
+    cluster.await(
+        client.keyspace(NAME).async().put(KEY, KEY, Expiry.after(Duration.ofSeconds(70))));
+    cluster.run(Duration.ofMillis(70_010));
+    SimulatedNode leader = cluster.node(EventualDrill.node(cluster, "n1").shard(group()).leader());
+    long index = logIndex();
+    Request open =
+        new Request.OpenSnapshot(
+            List.of(new Request.OpenSnapshot.Part(NAME, KeyRange.all())), 60_000);
+
+    List<CompletableFuture<?>> calls = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      calls.add(client.snapshot(open, Duration.ofSeconds(1)));
+    }
+    while (!calls.stream().allMatch(CompletableFuture::isDone)) {
+      cluster.run(Duration.ofNanos(50_000));
+      assertThat(leader.engines().openSnapshots()).isEqualTo(leader.cluster().snapshots());
+    }
+
+    assertThat(leader.cluster().snapshots()).isEqualTo(50);
+    assertThat(logIndex()).as("the expiry was logged").isGreaterThan(index);
+  }
+
+  @Test
   void failedComparisonSelectsTheOtherBranch() {
     TransactionResult result =
         kv.transact(
