@@ -72,10 +72,15 @@ class ShippedFilesTest {
   }
 
   @Test
-  void systemdUnitDoesNotRestartANodeWithAnInvalidConfiguration() throws Exception {
-    Path config = Files.writeString(directory.resolve("invalid.conf"), "quoin.store.speed = 11");
+  void systemdUnitRestartsANodeWhoseCertificateIsStillMissing() throws Exception {
+    Path config =
+        Files.writeString(
+            directory.resolve("early.conf"),
+            "quoin.listeners.main.tls { certificate = late.pem, key = late.key }");
+    assertThat(kv.run("server", "--config", config).code()).isEqualTo(2);
     assertThat(Files.readAllLines(kv.home().resolve("share/systemd/quoin.service")))
-        .contains("RestartPreventExitStatus=" + kv.run("server", "--config", config).code());
+        .contains("Restart=on-failure", "SuccessExitStatus=143")
+        .noneMatch(line -> line.startsWith("RestartPreventExitStatus"));
   }
 
   /** The base image is not pulled, so the host's shell only checks the syntax of each RUN. */
