@@ -38,7 +38,8 @@ public enum Release {
   FIFTH("63bbb00e", 13),
   SIXTH("74a8bc88", 16),
   SEVENTH("1917e7f0", 18),
-  EIGHTH("70fc8dc2", 18);
+  EIGHTH("70fc8dc2", 18),
+  NINTH("9d5fe259", 19);
 
   static final Release LATEST = values()[values().length - 1];
 

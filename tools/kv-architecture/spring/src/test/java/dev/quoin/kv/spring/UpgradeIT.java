@@ -40,7 +40,9 @@ class UpgradeIT {
     "1917e7f0,format=java",
     "1917e7f0,format=json",
     "70fc8dc2,format=java",
-    "70fc8dc2,format=json"
+    "70fc8dc2,format=json",
+    "9d5fe259,format=java",
+    "9d5fe259,format=json"
   })
   void upgradedInstanceSharesEntriesSessionsAndLocksWithAnOldOne(
       String release, String cacheSetting, @TempDir Path data) throws Exception {
