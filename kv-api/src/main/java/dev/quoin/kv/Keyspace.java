@@ -208,6 +208,22 @@ public interface Keyspace {
   }
 
   /**
+   * Atomically writes a value, and returns the entry that it replaces. Unlike a get that is
+   * followed by {@link #compareAndSet}, this succeeds however often others write the key.
+   *
+   * @throws KvException with {@link ErrorCode#TOO_LARGE} if the previous value exceeds the 256 KiB
+   *     that a transaction may read; nothing is changed
+   */
+  default Optional<Entry> getAndPut(Bytes key, Bytes value, Expiry expiry) {
+    throw Unsupported.operation("getAndPut");
+  }
+
+  /** Atomically deletes an entry and returns it, with the limit of {@link #getAndPut}. */
+  default Optional<Entry> getAndDelete(Bytes key) {
+    throw Unsupported.operation("getAndDelete");
+  }
+
+  /**
    * Deletes all entries in a range, and returns how many were deleted.
    *
    * <p>The operation is not atomic as a whole: a large range is deleted in several steps. If a step

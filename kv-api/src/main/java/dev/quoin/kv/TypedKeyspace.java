@@ -37,6 +37,15 @@ public final class TypedKeyspace<K, V> {
     return keyspace;
   }
 
+  /** Writes a value, or deletes on null, and returns the previous value in one atomic call. */
+  @Nullable V swap(K key, @Nullable V value, Expiry expiry) {
+    Optional<Entry> before =
+        value == null
+            ? keyspace.getAndDelete(codecs.key(key))
+            : keyspace.getAndPut(codecs.key(key), codecs.value(value), expiry);
+    return before.map(entry -> codecs.entry(entry).value()).orElse(null);
+  }
+
   /** Returns the bytes under which a key is stored. */
   public Bytes encodeKey(K key) {
     return codecs.key(key);
@@ -286,9 +295,10 @@ public final class TypedKeyspace<K, V> {
    *
    * <p>Each update of a single entry is atomic. It reads the entry and then writes on the condition
    * that the version is unchanged, retrying after a concurrent write. The function passed to {@code
-   * compute}, {@code merge} and similar methods may therefore run more than once. An update fails
-   * with {@code CONFLICT} if other writers have kept every such update of the key in this process
-   * from succeeding for the timeout of the keyspace. The costs are:
+   * compute}, {@code merge} and similar methods may therefore run more than once. An update that
+   * conflicts for the timeout of the keyspace logs a warning, and keeps trying. After one conflict,
+   * {@code put} and {@code remove(key)} use {@link Keyspace#getAndPut} and {@link
+   * Keyspace#getAndDelete}, which cannot conflict. The costs are:
    *
    * <ul>
    *   <li>{@code get}, {@code containsKey} and {@code isEmpty}: one read.

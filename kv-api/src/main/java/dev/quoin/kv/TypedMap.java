@@ -1,5 +1,6 @@
 package dev.quoin.kv;
 
+import java.time.Duration;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
@@ -31,26 +32,64 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
   /** The value of an entry before and after an update; null means absent. */
   private record Change<V>(@Nullable V before, @Nullable V after) {}
 
+  /** Logs once if an update keeps conflicting. It still goes on, as a map's contract demands. */
+  private final class Conflicts {
+    private @Nullable Long firstNanos;
+    private boolean hasWarned;
+
+    void record() {
+      long now = System.nanoTime();
+      if (firstNanos == null) {
+        firstNanos = now;
+      } else if (!hasWarned
+          && Duration.ofNanos(now - firstNanos).compareTo(keyspace.keyspace().timeout()) >= 0) {
+        hasWarned = true;
+        System.getLogger(TypedMap.class.getName())
+            .log(
+                System.Logger.Level.WARNING,
+                "An update of a map view of keyspace %s has conflicted with other writes for %s, and keeps trying. For a busy counter, use increment."
+                    .formatted(keyspace.keyspace().name(), keyspace.keyspace().timeout()));
+      }
+    }
+  }
+
   /**
    * If the current value satisfies {@code when}, replaces it with the result of {@code next}.
    * Retries if the entry is written concurrently.
    */
   private Change<V> change(
       K key, Predicate<@Nullable V> when, Function<@Nullable V, @Nullable V> next) {
-    try (Conflicts conflicts = new Conflicts(keyspace.keyspace(), keyspace.encodeKey(key))) {
-      while (true) {
-        TypedEntry<K, V> found = keyspace.get(key).orElse(null);
-        V before = found == null ? null : found.value();
-        if (!when.test(before)) {
-          return new Change<>(before, before);
-        }
-        V after = next.apply(before);
-        if (replace(key, found, after)) {
-          conflicts.recordSuccess();
-          return new Change<>(before, after);
-        }
-        conflicts.recordConflict();
+    Conflicts conflicts = new Conflicts();
+    while (true) {
+      TypedEntry<K, V> found = keyspace.get(key).orElse(null);
+      V before = found == null ? null : found.value();
+      if (!when.test(before)) {
+        return new Change<>(before, before);
       }
+      V after = next.apply(before);
+      if (replace(key, found, after)) {
+        return new Change<>(before, after);
+      }
+      conflicts.record();
+    }
+  }
+
+  /**
+   * Writes a value, or deletes on null, and returns the previous one. After a conflict it asks the
+   * store to do both at once, because a key that others keep incrementing may defeat every retry.
+   */
+  private @Nullable V swap(K key, @Nullable V value) {
+    TypedEntry<K, V> found = keyspace.get(key).orElse(null);
+    if (replace(key, found, value)) {
+      return found == null ? null : found.value();
+    }
+    try {
+      return keyspace.swap(key, value, expiry);
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.TOO_LARGE && !e.isUnsupportedOperation()) {
+        throw e;
+      }
+      return change(key, before -> true, before -> value).before();
     }
   }
 
@@ -115,7 +154,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
   @Override
   public @Nullable V put(K key, V value) {
     Objects.requireNonNull(value, "value");
-    return change(key, before -> true, before -> value).before();
+    return swap(key, value);
   }
 
   @Override
@@ -131,7 +170,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
   @Override
   public @Nullable V remove(Object key) {
-    return change(cast(key), Objects::nonNull, before -> null).before();
+    return swap(cast(key), null);
   }
 
   @Override

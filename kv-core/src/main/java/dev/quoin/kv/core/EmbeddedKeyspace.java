@@ -23,6 +23,7 @@ import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.watch.StoreWatch;
 import java.time.Duration;
 import java.time.Instant;
@@ -64,6 +65,11 @@ final class EmbeddedKeyspace implements Edits.Blocking, StoreMember, BackgroundC
   @Override
   public Object owner() {
     return store;
+  }
+
+  @Override
+  public Platform platform() {
+    return store.options.platform();
   }
 
   @Override
@@ -143,6 +149,11 @@ final class EmbeddedKeyspace implements Edits.Blocking, StoreMember, BackgroundC
   public Response.Updated update(Bytes key, Edit edit) {
     Request request = new Request.Update(name, key, edit);
     return (Response.Updated) execute(request).toResponse(request);
+  }
+
+  @Override
+  public Response.Transacted transact(Request.Transact request) {
+    return new EmbeddedTransactions(store).commit(request, timeoutNanos);
   }
 
   @Override

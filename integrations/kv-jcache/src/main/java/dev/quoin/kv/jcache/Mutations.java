@@ -86,7 +86,7 @@ final class Mutations<K, V> {
     Mutation.Action action = mutation.action();
     if (action == Mutation.Action.NONE || action == Mutation.Action.ACCESS) {
       if (action == Mutation.Action.ACCESS) {
-        entries.expire(found.id(), expiries.forAccess());
+        entries.expire(found, expiries.forAccess());
       }
       count(mutation, mode, start);
       return true;

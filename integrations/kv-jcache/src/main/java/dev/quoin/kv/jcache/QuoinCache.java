@@ -147,7 +147,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
     if (found.value() == null) {
       return null;
     }
-    entries.expire(found.id(), expiries.forAccess());
+    entries.expire(found, expiries.forAccess());
     return entries.valueOf(found);
   }
 

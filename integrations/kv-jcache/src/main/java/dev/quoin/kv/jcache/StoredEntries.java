@@ -17,7 +17,9 @@ import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.codec.ObjectKeys;
 import dev.quoin.kv.spi.codec.SerializationCodec;
-import dev.quoin.kv.spi.internal.retry.ConflictDeadline;
+import dev.quoin.kv.spi.internal.StoreMember;
+import dev.quoin.kv.spi.internal.retry.ConflictWarning;
+import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.io.InvalidClassException;
 import java.io.InvalidObjectException;
@@ -99,6 +101,7 @@ final class StoredEntries<K, V> {
    * @param id where its entry is, or would be created
    * @param hidden the later IDs that also have a value, which must not reappear
    * @param version the version of its entry or tombstone, or null if it has neither
+   * @param write identifies the write that stored the value, even after a change of its expiry
    * @param value the serialized value, or null if the cache has no such key
    * @param decoded the same value, or null if there is none or it cannot be deserialized
    * @param isOutdated whether the key has a value of a class that has changed, which counts as none
@@ -107,6 +110,7 @@ final class StoredEntries<K, V> {
       Bytes id,
       List<Bytes> hidden,
       @Nullable Version version,
+      long write,
       @Nullable Bytes value,
       @Nullable V decoded,
       boolean isOutdated) {}
@@ -124,6 +128,8 @@ final class StoredEntries<K, V> {
   private final Class<V> valueType;
   private final long origin = Platform.system().random().nextLong() >>> 1;
   private final AtomicLong sequence = new AtomicLong();
+  private final Clock clock;
+  private final RecentRefreshes refreshes;
 
   StoredEntries(
       Keyspace keyspace,
@@ -135,6 +141,8 @@ final class StoredEntries<K, V> {
       Class<V> valueType) {
     this.keyspace = keyspace;
     this.near = near;
+    this.clock = (keyspace instanceof StoreMember own ? own.platform() : Platform.system()).clock();
+    this.refreshes = new RecentRefreshes(clock);
     this.name = name;
     this.codec = codec;
     this.keyType = keyType;
@@ -226,16 +234,19 @@ final class StoredEntries<K, V> {
 
   private Found<V> found(Bytes id, List<Bytes> hidden, @Nullable Entry entry) {
     if (entry == null) {
-      return new Found<>(id, hidden, null, null, null, false);
+      return new Found<>(id, hidden, null, 0, null, null, false);
     }
-    Bytes value = Stored.decode(entry.value()).value();
+    Stored stored = Stored.decode(entry.value());
+    Bytes value = stored.value();
+    long write = stored.origin() + stored.sequence();
     try {
       V decoded = value == null ? null : decodeValue(value);
-      return new Found<>(id, hidden, entry.version(), value, decoded, false);
+      return new Found<>(id, hidden, entry.version(), write, value, decoded, false);
     } catch (CacheException | ClassCastException e) {
       // Any other failure is thrown only by an operation that needs the value.
       boolean isOutdated = isOutdated(e);
-      return new Found<>(id, hidden, entry.version(), isOutdated ? null : value, null, isOutdated);
+      return new Found<>(
+          id, hidden, entry.version(), write, isOutdated ? null : value, null, isOutdated);
     }
   }
 
@@ -291,9 +302,10 @@ final class StoredEntries<K, V> {
   }
 
   /** Changes the expiry of an entry that has just been read. */
-  void expire(Bytes id, Expiry expiry) {
+  void expire(Found<V> found, Expiry expiry) {
     if (!expiry.equals(Expiry.KEPT)) {
-      call(() -> keyspace.expire(id, expiry));
+      refreshes.runUnlessRecent(
+          found.write(), expiry, () -> call(() -> keyspace.expire(found.id(), expiry)));
     }
   }
 
@@ -350,16 +362,8 @@ final class StoredEntries<K, V> {
     return call(() -> keyspace.watch(KeyRange.prefix(prefix), WatchOptions.DEFAULT.withPrevious()));
   }
 
-  /**
-   * Returns a task to run after each conflict of one operation. It throws once the timeout is over.
-   */
+  /** Returns a task to run after each conflict of one operation. */
   Runnable newConflictCheck() {
-    ConflictDeadline deadline = new ConflictDeadline(Platform.system().clock(), keyspace.timeout());
-    return () ->
-        call(
-            () -> {
-              deadline.recordConflict();
-              return true;
-            });
+    return new ConflictWarning(clock, keyspace)::recordConflict;
   }
 }

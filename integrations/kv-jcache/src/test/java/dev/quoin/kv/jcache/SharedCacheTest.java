@@ -8,6 +8,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
@@ -15,10 +16,12 @@ import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.codec.ObjectKeys;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.testkit.TestKv;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
@@ -41,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 import javax.cache.Cache;
@@ -643,24 +647,59 @@ final class SharedCacheTest {
 
   @Test
   @Tag("integration")
-  void processorThatAlwaysConflictsEndsAfterTheTimeout(@TempDir Path directory) {
+  void processorThatConflictsForLongerThanTheTimeoutSucceeds(@TempDir Path directory) {
     EmbeddedOptions hurried = EmbeddedOptions.defaults().timeout(Duration.ofSeconds(1));
     try (Kv kv = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory)), hurried)) {
       Cache<String, Long> own = newManager(kv).createCache("counts", counters());
       Cache<String, Long> rival = newManager(kv).createCache("counts", counters());
       own.put("n", 0L);
+      long endNanos = System.nanoTime() + Duration.ofMillis(1_500).toNanos();
 
-      assertThatThrownBy(
-              () ->
-                  own.invoke(
-                      "n",
-                      (entry, arguments) -> {
-                        rival.put("n", entry.getValue() + 1);
-                        entry.setValue(-1L);
-                        return true;
-                      }))
-          .isInstanceOf(CacheException.class)
-          .hasMessageContaining("conflicted with every attempt");
+      own.invoke(
+          "n",
+          (entry, arguments) -> {
+            if (System.nanoTime() - endNanos < 0) {
+              rival.put("n", entry.getValue() + 1);
+            }
+            entry.setValue(-1L);
+            return true;
+          });
+
+      assertThat(rival.get("n")).isEqualTo(-1);
+    }
+  }
+
+  @Test
+  void readersOfAPopularEntryRefreshItOnlyAfterOnePercentOfItsLifetime(@TempDir Path directory) {
+    FakeClock clock = new FakeClock();
+    EmbeddedOptions options =
+        EmbeddedOptions.defaults().platform(Platform.system().withClock(clock));
+    try (Kv kv = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory)), options)) {
+      var policy = AccessedExpiryPolicy.factoryOf(javax.cache.expiry.Duration.TEN_MINUTES);
+      Cache<String, Long> cache =
+          newManager(kv).createCache("prices", counters().setExpiryPolicyFactory(policy));
+      cache.put("lamp", 1L);
+      cache.get("lamp");
+      Supplier<List<Version>> versions =
+          () ->
+              kv.keyspaces().stream()
+                  .flatMap(name -> kv.keyspace(name).scan(Scan.all()).entries().stream())
+                  .map(entry -> entry.version())
+                  .toList();
+      List<Version> refreshed = versions.get();
+
+      clock.advance(Duration.ofSeconds(5));
+      assertThat(cache.get("lamp")).isEqualTo(1);
+      assertThat(versions.get()).isNotEmpty().isEqualTo(refreshed);
+
+      for (int i = 0; i < 3; i++) {
+        clock.advance(Duration.ofMinutes(9));
+        assertThat(cache.get("lamp")).isEqualTo(1);
+      }
+      cache.put("lamp", 2L);
+      assertThat(cache.get("lamp")).isEqualTo(2);
+      clock.advance(Duration.ofMinutes(11));
+      assertThat(cache.get("lamp")).isNull();
     }
   }
 }

@@ -10,7 +10,9 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** A blocking keyspace that makes each call on an asynchronous one and waits for the result. */
-public abstract class BlockingKeyspace implements Edits.Blocking {
+public abstract class BlockingKeyspace implements Edits.Blocking, RemoteKeyspace {
   private final Edits.Async calls;
 
   protected BlockingKeyspace(Edits.Async calls) {
@@ -44,6 +46,11 @@ public abstract class BlockingKeyspace implements Edits.Blocking {
   @Override
   public Response.Updated update(Bytes key, Edit edit) {
     return await(calls.update(key, edit, Function.identity()));
+  }
+
+  @Override
+  public Response.Transacted transact(Request.Transact request) {
+    return (Response.Transacted) execute(request);
   }
 
   @Override

@@ -2,11 +2,18 @@ package dev.quoin.kv.spi.internal;
 
 import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.DeleteOptions;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -18,6 +25,26 @@ public final class Edits {
   public interface Blocking extends Keyspace {
     /** Applies an edit to an entry atomically. */
     Response.Updated update(Bytes key, Edit edit);
+
+    /** Executes a transaction within this keyspace's timeout. */
+    Response.Transacted transact(Request.Transact request);
+
+    @Override
+    default Optional<Entry> getAndPut(Bytes key, Bytes value, Expiry expiry) {
+      return getAnd(key, new Request.Put(name(), key, value, PutOptions.ALWAYS.expires(expiry)));
+    }
+
+    @Override
+    default Optional<Entry> getAndDelete(Bytes key) {
+      return getAnd(key, new Request.Delete(name(), key, DeleteOptions.ALWAYS));
+    }
+
+    private Optional<Entry> getAnd(Bytes key, Request write) {
+      Request get = new Request.Get(name(), key, ReadOptions.DEFAULT);
+      Response.Transacted done =
+          transact(new Request.Transact(List.of(), List.of(get, write), List.of()));
+      return Optional.ofNullable(((Response.Found) done.responses().get(0)).entry());
+    }
 
     @Override
     default boolean expire(Bytes key, Expiry expiry) {

@@ -8,11 +8,16 @@ import com.google.common.collect.testing.TestStringMapGenerator;
 import com.google.common.collect.testing.features.CollectionFeature;
 import com.google.common.collect.testing.features.CollectionSize;
 import com.google.common.collect.testing.features.MapFeature;
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Expiry;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.TypedKeyspace;
+import dev.quoin.kv.testkit.simulation.SimulationOptions;
+import dev.quoin.kv.testkit.simulation.VirtualCluster;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
@@ -63,30 +68,61 @@ final class MapViewTest {
 
   @Test
   @Tag("integration")
-  void updateThatAlwaysConflictsEndsAfterTheTimeout(@TestKv Kv kv) {
+  void updateThatConflictsForLongerThanTheTimeoutSucceeds(@TestKv Kv kv) {
     var counts = kv.keyspace("counts").typed(Codec.utf8(), Codec.int64());
     Map<String, Long> hurried = counts.withTimeout(Duration.ofMillis(500)).asMap();
-
-    assertThatThrownBy(() -> hurried.compute("n", (key, old) -> counts.increment(key, 1)))
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CONFLICT));
-  }
-
-  @Test
-  @Tag("integration")
-  void updateThatLosesToOtherMapUpdatesOutlastsTheTimeout(@TestKv Kv kv) {
-    Map<String, Long> map =
-        kv.keyspace("counts")
-            .withTimeout(Duration.ofMillis(500))
-            .typed(Codec.utf8(), Codec.int64())
-            .asMap();
     long endNanos = System.nanoTime() + Duration.ofSeconds(1).toNanos();
 
     assertThat(
-            map.compute(
+            hurried.compute(
                 "n",
-                (key, old) ->
-                    System.nanoTime() - endNanos < 0 ? map.merge(key, 1L, Long::sum) : -1L))
+                (key, old) -> System.nanoTime() - endNanos < 0 ? counts.increment(key, 1) : -1L))
         .isEqualTo(-1);
+  }
+
+  @Test
+  void putAndRemoveSucceedAlthoughTheKeyChangesAfterEveryRead(@TestKv Kv kv) {
+    drainBusyCounter(kv);
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), 1)) {
+      drainBusyCounter(cluster.client());
+    }
+  }
+
+  private static void drainBusyCounter(Kv kv) {
+    TypedKeyspace<String, Long> rival = kv.keyspace("counts").typed(Codec.utf8(), Codec.int64());
+    Codec<Long> incrementing =
+        new Codec<>() {
+          @Override
+          public Bytes encode(Long value) {
+            return Codec.int64().encode(value);
+          }
+
+          @Override
+          public Long decode(Bytes bytes) {
+            rival.increment("n", 1);
+            return Codec.int64().decode(bytes);
+          }
+        };
+    Map<String, Long> map = kv.keyspace("counts").typed(Codec.utf8(), incrementing).asMap();
+    rival.put("n", 10L, Expiry.after(Duration.ofHours(1)));
+
+    assertThat(map.put("n", 0L)).isEqualTo(11);
+    assertThat(rival.get("n").orElseThrow().value()).isEqualTo(1);
+    assertThat(rival.expiry("n")).isPresent();
+    assertThat(map.remove("n")).isEqualTo(2);
+    assertThat(rival.get("n").orElseThrow().value()).isEqualTo(1);
+  }
+
+  @Test
+  void getAndDeleteRefusesAValueThatATransactionCannotRead(@TestKv Kv kv) {
+    Keyspace pages = kv.keyspace("pages");
+    Bytes key = Bytes.utf8("home");
+    assertThat(pages.getAndDelete(key)).isEmpty();
+    assertThat(pages.getAndPut(key, Bytes.copyOf(new byte[300_000]), Expiry.NEVER)).isEmpty();
+
+    assertThatThrownBy(() -> pages.getAndDelete(key))
+        .isInstanceOfSatisfying(
+            KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TOO_LARGE));
+    assertThat(pages.get(key)).isPresent();
   }
 }

@@ -10,7 +10,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.opener.Prefixes;
 import dev.quoin.kv.spi.internal.Futures;
-import dev.quoin.kv.spi.internal.retry.ConflictDeadline;
+import dev.quoin.kv.spi.internal.retry.ConflictWarning;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -195,14 +195,14 @@ final class CacheEntries {
       throw KvException.notApplied(
           ErrorCode.DEADLINE_EXCEEDED, "an earlier change of the key has not reached the store");
     }
-    ConflictDeadline deadline = new ConflictDeadline(Platform.system().clock(), keyspace.timeout());
+    ConflictWarning conflicts = new ConflictWarning(Platform.system().clock(), keyspace);
     while (true) {
       Found found = Found.of(keyspace.get(id));
       Object existing = decoder.apply(found);
       if (existing != null || replace(id, found, value)) {
         return existing;
       }
-      deadline.recordConflict();
+      conflicts.recordConflict();
     }
   }
 
