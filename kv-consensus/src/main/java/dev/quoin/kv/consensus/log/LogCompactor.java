@@ -1,6 +1,8 @@
 package dev.quoin.kv.consensus.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import java.util.Collection;
@@ -55,8 +57,7 @@ final class LogCompactor {
   synchronized boolean step() {
     appender.check(Outcome.NOT_APPLIED);
     try {
-      if (cut == 0) {
-        dropObsolete();
+      if (cut == 0 && dropObsolete()) {
         cut = worthwhileCut();
       }
       return cut != 0 && copyStep();
@@ -83,14 +84,16 @@ final class LogCompactor {
         return true;
       }
     }
-    dropObsolete();
     cut = 0;
-    return worthwhileCut() != 0;
+    return dropObsolete() && worthwhileCut() != 0;
   }
 
-  /** Drops the records before the first live record of any group. */
+  /**
+   * Drops the records before the first live record of any group. Even that takes a block of the
+   * disk. Returns false if there is none, so that the files stay until a later round.
+   */
   @GuardedBy("this")
-  private void dropObsolete() {
+  private boolean dropObsolete() {
     // Read the end first, so that concurrent appends are at or after this position.
     long lowest = log.endPosition();
     for (GroupLog group : groups) {
@@ -100,9 +103,17 @@ final class LogCompactor {
     if (bytes > 0) {
       // The copies and the superseding records must be durable before the old records go.
       appender.sync();
-      log.dropBefore(lowest);
-      sizes.dropBefore(lowest);
+      try {
+        log.dropBefore(lowest);
+        sizes.dropBefore(lowest);
+      } catch (KvException e) {
+        if (e.code() != ErrorCode.NO_SPACE || e.outcome() != Outcome.NOT_APPLIED) {
+          throw e;
+        }
+        return false;
+      }
     }
+    return true;
   }
 
   private long worthwhileCut() {

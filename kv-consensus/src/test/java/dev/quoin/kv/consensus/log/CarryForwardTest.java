@@ -8,6 +8,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.consensus.log.TestLog.Contents;
 import dev.quoin.kv.spi.consensus.LoggedEntry;
 import dev.quoin.kv.spi.log.PhysicalLog;
+import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.fault.FileOperation;
 import java.lang.reflect.Proxy;
@@ -59,6 +60,31 @@ class CarryForwardTest extends SharedLogFixture {
     assertThat(group(1).entries(1, 200).map(LoggedEntry::data))
         .containsExactlyElementsOf(
             LongStream.rangeClosed(1, 200).mapToObj(CarryForwardTest::data).toList());
+    Map<Long, Contents> contents = store.contents();
+    reopen();
+    assertThat(store.contents()).isEqualTo(contents);
+  }
+
+  @Test
+  void logKeepsItsFilesWhileAnotherProgramTakesEveryFreeBlock() {
+    append(group(1), 1, 1, 200);
+    group(1).saveSnapshotMetadata(snapshot(200, 1));
+    group(1).appliedDurably(200);
+    long first = store.physical.firstPosition();
+    files.probe(
+        (operation, file) -> {
+          if (operation == FileOperation.WRITE && file.toString().endsWith("FIRST.new")) {
+            throw new DiskFullException("another program has taken the block");
+          }
+        });
+
+    store.compactFully();
+    assertThat(store.physical.firstPosition()).isEqualTo(first);
+
+    files.heal();
+    store.compactFully();
+    assertThat(store.physical.firstPosition()).isGreaterThan(first);
+    append(group(1), 1, 201, 210);
     Map<Long, Contents> contents = store.contents();
     reopen();
     assertThat(store.contents()).isEqualTo(contents);

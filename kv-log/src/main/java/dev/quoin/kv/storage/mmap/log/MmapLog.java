@@ -250,13 +250,19 @@ public final class MmapLog implements PhysicalLog {
       return;
     }
     List<LogFile> now = live.all();
+    boolean isMarked = false;
     try {
       directory.markFirst(now.get(count));
+      isMarked = true;
       live.removeFirst(count);
       directory.retire(now.subList(0, count));
     } catch (IOException e) {
+      // Another program may take every block that the reserve frees. The log is then unchanged.
+      boolean isUnchanged = !isMarked && e instanceof DiskFullException;
       throw LogErrors.translate(
-          e, Outcome.IN_DOUBT, "cannot drop the log records before position " + position);
+          e,
+          isUnchanged ? Outcome.NOT_APPLIED : Outcome.IN_DOUBT,
+          "cannot drop the log records before position " + position);
     }
   }
 
