@@ -14,6 +14,10 @@ import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.KeyspaceLifetimes;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Witness;
+import dev.quoin.kv.core.operation.SnapshotQuery;
+import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.core.state.HeldSnapshot;
+import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -23,7 +27,10 @@ import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageReader;
 import dev.quoin.kv.spi.storage.Table;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +40,9 @@ public final class StoreExport implements Export, AutoCloseable {
   static final Bytes IDENTITY = Bytes.utf8("identity");
   private static final Bytes COPY = Bytes.utf8("copy");
   private static final long GROUP = 0;
+
+  /** Longer than any backup takes. */
+  private static final Duration HELD_LIFETIME = Duration.ofDays(30);
 
   private record Frozen(Snapshot snapshot, Layout layout) {}
 
@@ -56,18 +66,66 @@ public final class StoreExport implements Export, AutoCloseable {
 
   /** Like {@link #frozen(EmbeddedKv)}, for a snapshot that is dated after a time. */
   public static StoreExport frozen(EmbeddedKv kv, long afterMillis) {
-    StoreExport live = live(kv);
     EmbeddedStore store = kv.store();
-    String identity = live.identity();
-    return live.withAllLocks(
+    return live(kv)
+        .betweenWrites(
+            afterMillis,
+            layout -> {
+              Snapshot snapshot = store.engine.snapshot();
+              snapshot.markAsLongLived();
+              return new StoreExport(store, new Frozen(snapshot, layout));
+            });
+  }
+
+  /** Takes a snapshot while all earlier writes are within the layout's time, and no later one. */
+  private <T> T betweenWrites(long afterMillis, Function<Layout, T> snapshot) {
+    String identity = identity();
+    return withAllLocks(
         () -> {
           EngineExport.advance(store.revisions.time(), afterMillis);
-          Layout layout = live.layout(identity);
+          Layout layout = layout(identity);
           EngineExport.advance(store.revisions.time(), layout.millis());
-          Snapshot snapshot = store.engine.snapshot();
-          snapshot.markAsLongLived();
-          return new StoreExport(store, new Frozen(snapshot, layout));
+          return snapshot.apply(layout);
         });
+  }
+
+  @Override
+  public Held hold(long afterMillis, boolean isRemote) {
+    store.checkOpen();
+    store.snapshots.prepare(store.engine);
+    long id = store.options.platform().random().nextLong();
+    return betweenWrites(
+        afterMillis,
+        layout -> {
+          HeldSnapshot snapshot =
+              new HeldSnapshot(store.engine, List.of(), none -> null, false, layout::millis);
+          store.snapshots.add(snapshotId(id), snapshot, HELD_LIFETIME.toMillis());
+          if (isRemote) {
+            store.snapshots.renew(snapshotId(id));
+          }
+          return new Held(id, layout, witness());
+        });
+  }
+
+  private static SnapshotQuery.Id snapshotId(long id) {
+    return new SnapshotQuery.Id(new TransactionId(0, id), "");
+  }
+
+  @Override
+  public Entries scanHeld(long id, int keyspace, @Nullable Bytes from, long sinceMillis) {
+    try {
+      return scan(() -> store.snapshots.stateOf(snapshotId(id)), keyspace, from, sinceMillis)
+          .orElseThrow(StoreExport::dropped);
+    } catch (KvException e) {
+      // The snapshot may also end during the read.
+      store.checkOpen();
+      throw e.code() == ErrorCode.CLOSED ? ended(HeldSnapshots.gone()) : e;
+    }
+  }
+
+  @Override
+  public void release(long id) {
+    store.snapshots.end(snapshotId(id));
   }
 
   private <T> T withAllLocks(Supplier<T> work) {
@@ -153,32 +211,45 @@ public final class StoreExport implements Export, AutoCloseable {
   @Override
   public Entries scan(
       long group, int keyspace, @Nullable Bytes from, long sinceMillis, long reached) {
+    Frozen taken = frozen;
+    return taken == null
+        ? scan(() -> store.engine, keyspace, from, sinceMillis).orElse(EngineExport.NOTHING)
+        : scan(taken::snapshot, keyspace, from, sinceMillis).orElseThrow(StoreExport::dropped);
+  }
+
+  /** Returns a page, or nothing if the keyspace was dropped. */
+  private Optional<Entries> scan(
+      Supplier<StorageReader> reader, int keyspace, @Nullable Bytes from, long sinceMillis) {
     store.checkOpen();
     KeyspaceTable table = store.directory.find(keyspace);
     if (table != null) {
       try {
-        StorageReader reader = frozen == null ? store.engine : frozen.snapshot();
         Entries page =
             EngineExport.scan(
-                TableReader.of(store.engine, reader), table.table(), from, sinceMillis);
+                TableReader.of(store.engine, reader.get()), table.table(), from, sinceMillis);
         if (!table.isDropped()) {
-          return page;
+          return Optional.of(page);
         }
       } catch (KvException e) {
         if (e.code() == ErrorCode.HISTORY_GONE) {
-          throw KvException.notApplied(
-              ErrorCode.NO_SPACE, "the backup cannot continue: " + e.getMessage(), e);
+          throw ended(e);
         } else if (!table.isDropped()) {
           throw e;
         }
       }
     }
-    if (frozen != null) {
-      // An engine's snapshot is not required to retain a dropped table.
-      throw KvException.notApplied(
-          ErrorCode.NOT_FOUND, "a keyspace was dropped during the backup; start the backup again");
-    }
-    return EngineExport.NOTHING;
+    return Optional.empty();
+  }
+
+  private static KvException ended(KvException cause) {
+    return KvException.notApplied(
+        ErrorCode.NO_SPACE, "the backup cannot continue: " + cause.getMessage(), cause);
+  }
+
+  /** An engine's snapshot is not required to retain a dropped table. */
+  private static KvException dropped() {
+    return KvException.notApplied(
+        ErrorCode.NOT_FOUND, "a keyspace was dropped during the backup; start the backup again");
   }
 
   @Override

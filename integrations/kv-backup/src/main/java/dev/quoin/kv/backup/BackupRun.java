@@ -63,8 +63,50 @@ final class BackupRun {
     this.nextPageNanos = polledNanos;
   }
 
-  /** {@code checkOwner} runs before the commit, and throws if the location has another owner. */
+  /**
+   * Scans the live data, which pins no space in the store. If a burst of writes overflows the
+   * history of a single store, starts again from a snapshot.
+   *
+   * @param checkOwner runs before the commit, and throws if the location has another owner
+   */
   static BackupInfo run(
+      Export source, Repository repository, long rate, boolean full, Runnable checkOwner) {
+    try {
+      return attempt(source, repository, rate, full, checkOwner);
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.HISTORY_GONE) {
+        throw e;
+      }
+      try (SnapshotExport snapshot = snapshotAfter(e, source, repository)) {
+        return attempt(snapshot, repository, rate, full, checkOwner);
+      }
+    }
+  }
+
+  private static SnapshotExport snapshotAfter(
+      KvException overflow, Export source, Repository repository) {
+    try {
+      Layout layout = repository.retries.callNodes(source::layout);
+      if (!layout.isCluster()) {
+        long floor = ChangeCapture.floor(repository, layout);
+        return new SnapshotExport(
+            source,
+            ChangeCapture.afterFloor(
+                repository,
+                floor,
+                () -> repository.retries.callNodes(() -> source.hold(floor, false))));
+      }
+    } catch (KvException e) {
+      overflow.addSuppressed(e);
+    }
+    throw KvException.notApplied(
+        ErrorCode.UNAVAILABLE,
+        "the nodes no longer have the changes made during the backup, because they restarted"
+            + " or the backup could not keep up with writes; start it again",
+        overflow);
+  }
+
+  private static BackupInfo attempt(
       Export source, Repository repository, long rate, boolean full, Runnable checkOwner) {
     BackupRun run = new BackupRun(source, repository, rate);
     Manifest manifest;
@@ -74,13 +116,7 @@ final class BackupRun {
       SupplementFile.ofBackup(manifest.name()).write(repository, manifest.layout());
     } catch (KvException e) {
       run.capture.upload().abandon(e);
-      throw e.code() != ErrorCode.HISTORY_GONE
-          ? e
-          : KvException.notApplied(
-              ErrorCode.UNAVAILABLE,
-              "the nodes no longer have the changes made during the backup, because they restarted"
-                  + " or the backup could not keep up with writes; start it again",
-              e);
+      throw e;
     }
     // Never delete the parts from here on: a failed manifest write may still have succeeded.
     Bytes content = manifest.encode();

@@ -8,6 +8,11 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.StoreExport;
+import dev.quoin.kv.core.StoreService;
+import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.core.export.RemoteExport;
+import dev.quoin.kv.core.session.SessionListener;
+import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,9 +20,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -196,6 +203,85 @@ final class ArchiveTest extends BackupFixture {
     for (long i = 0; i < Math.min(256, Runtime.getRuntime().maxMemory() >> 24) + 2; i++) {
       users.put(key(1), large);
     }
+  }
+
+  /** Backs up the live store, and runs {@code burst} after the first page of each attempt. */
+  private BackupInfo backUpDuring(Runnable burst) {
+    fill(users, 2_000);
+    Set<Integer> bursts = new HashSet<>();
+    RemoteExport remote =
+        new RemoteExport(
+            call -> {
+              Bytes response = RemoteExport.serve(StoreExport.live(kv), call);
+              if (response.length() > Export.PAGE_BYTES / 2 && bursts.add(snapshots())) {
+                burst.run();
+              }
+              return response;
+            });
+    return BackupRun.run(remote, backups.repository(), Long.MAX_VALUE, false, () -> {});
+  }
+
+  private int snapshots() {
+    try (StoreService service =
+        StoreService.open(kv, SessionOptions.defaults(), SessionListener.NONE)) {
+      return service.snapshots();
+    }
+  }
+
+  @Test
+  void backupDuringBurstsComesFromASnapshot() {
+    List<Map<String, List<Entry>>> afterBursts = new ArrayList<>();
+
+    BackupInfo info =
+        backUpDuring(
+            () -> {
+              overflowHistory();
+              users.delete(key(1_990 + afterBursts.size()));
+              afterBursts.add(content(kv));
+            });
+
+    assertThat(afterBursts).hasSize(2);
+    assertThat(snapshots()).isZero();
+    assertThat(content(backups.at(info.moment()))).isEqualTo(afterBursts.get(0));
+  }
+
+  @Test
+  void pointInTimeAfterABackupFromASnapshotIsExact() {
+    Archiver archiver = archiver();
+    Map<Instant, Map<String, List<Entry>>> expected = new TreeMap<>();
+    backUpDuring(
+        () -> {
+          if (snapshots() == 0) {
+            overflowHistory();
+            archiver.step(false);
+          } else {
+            users.delete(key(1_999));
+            users.put(key(1_998), utf8("after the snapshot"));
+            expected.put(moment(), content(kv));
+          }
+        });
+    users.put(key(5), utf8("after the backup"));
+    expected.put(moment(), content(kv));
+    archiver.step(true);
+
+    assertThat(expected)
+        .hasSize(2)
+        .allSatisfy(
+            (moment, entries) -> assertThat(content(backups.at(moment))).isEqualTo(entries));
+    assertThat(backups.verify().problems()).isEmpty();
+  }
+
+  @Test
+  void backupWithoutABurstPinsNoSnapshot() {
+    List<Integer> open = new ArrayList<>();
+    backUpDuring(
+        () -> {
+          users.put(key(1_999), utf8("changed"));
+          open.add(snapshots());
+        });
+
+    assertThat(open).containsExactly(0);
+    assertThat(content(backups.latest())).isEqualTo(content(kv));
   }
 
   @Test

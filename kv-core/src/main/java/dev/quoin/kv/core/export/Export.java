@@ -1,6 +1,8 @@
 package dev.quoin.kv.core.export;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,9 @@ public interface Export {
 
   /** A page of changes in the order they were applied, and the position of the next page. */
   record Changes(List<Row> rows, long position, boolean more) {}
+
+  /** A snapshot of a whole store, whose entries are those written up to the layout's time. */
+  record Held(long id, Layout layout, Witness witness) {}
 
   /** Returns the pools and keyspaces, reflecting every change acknowledged before this call. */
   Layout layout();
@@ -85,4 +90,27 @@ public interface Export {
    * @throws dev.quoin.kv.KvException HISTORY_GONE if the changes are no longer retained
    */
   Changes changes(long group, long position, long reached);
+
+  /**
+   * Takes a snapshot, as the exception to an export without state. The store keeps it like those of
+   * its clients, so it ends when space runs short. Throws UNSUPPORTED in a cluster.
+   *
+   * @param afterMillis a time that the snapshot's time must exceed
+   * @param isRemote whether it ends after 15 s without a read, because its reader may be gone
+   */
+  default Held hold(long afterMillis, boolean isRemote) {
+    throw noSnapshots();
+  }
+
+  /** Like {@link #scan}, in a snapshot. Throws NO_SPACE if the snapshot has ended. */
+  default Entries scanHeld(long id, int keyspace, @Nullable Bytes from, long sinceMillis) {
+    throw noSnapshots();
+  }
+
+  /** Ends a snapshot, unless it has ended. */
+  default void release(long id) {}
+
+  private static KvException noSnapshots() {
+    return KvException.notApplied(ErrorCode.UNSUPPORTED, "a cluster is not exported as a snapshot");
+  }
 }

@@ -22,6 +22,9 @@ public final class RemoteExport implements Export {
   private static final int CONTAINS = 5;
   private static final int COPY_ID = 6;
   private static final int REPORT = 7;
+  private static final int HOLD = 8;
+  private static final int SCAN_HELD = 9;
+  private static final int RELEASE = 10;
 
   private final UnaryOperator<Bytes> transport;
   private volatile boolean lacksSupplement;
@@ -33,7 +36,10 @@ public final class RemoteExport implements Export {
 
   @Override
   public Layout layout() {
-    BinaryReader in = send(call(LAYOUT));
+    return layout(send(call(LAYOUT)));
+  }
+
+  private Layout layout(BinaryReader in) {
     Layout layout = Layout.read(in);
     if (in.remaining() == 0) {
       lacksSupplement = true;
@@ -100,7 +106,36 @@ public final class RemoteExport implements Export {
   public Entries scan(
       long group, int keyspace, @Nullable Bytes from, long sinceMillis, long reached) {
     BinaryWriter call = call(SCAN).number(group).number(keyspace).optional(from);
-    BinaryReader in = send(call.number(sinceMillis).number(reached));
+    return entries(send(call.number(sinceMillis).number(reached)));
+  }
+
+  @Override
+  public Held hold(long afterMillis, boolean isRemote) {
+    BinaryReader in;
+    try {
+      in = send(call(HOLD).number(afterMillis));
+    } catch (KvException e) {
+      throw e.code() != ErrorCode.INVALID_ARGUMENT
+          ? e
+          : KvException.notApplied(ErrorCode.UNSUPPORTED, "the node runs an earlier release", e);
+    }
+    long id = in.number();
+    Witness witness = witness(in);
+    return new Held(id, layout(in), witness);
+  }
+
+  @Override
+  public Entries scanHeld(long id, int keyspace, @Nullable Bytes from, long sinceMillis) {
+    return entries(
+        send(call(SCAN_HELD).number(id).number(keyspace).optional(from).number(sinceMillis)));
+  }
+
+  @Override
+  public void release(long id) {
+    send(call(RELEASE).number(id));
+  }
+
+  private static Entries entries(BinaryReader in) {
     return new Entries(in.list("entries", RemoteExport::scanned), optional(in), in.number());
   }
 
@@ -133,12 +168,7 @@ public final class RemoteExport implements Export {
     BinaryWriter out = new BinaryWriter();
     int method = in.octet();
     switch (method) {
-      case LAYOUT -> {
-        Layout layout = export.layout();
-        layout.write(out);
-        // Earlier releases ignore what follows the layout.
-        LayoutSupplement.of(layout).write(out);
-      }
+      case LAYOUT -> write(export.layout(), out);
       case SEAL -> {
         Mark mark = export.seal(in.number(), in.number());
         out.number(mark.position()).number(mark.millis());
@@ -148,28 +178,43 @@ public final class RemoteExport implements Export {
       case CONTAINS -> out.flag(export.contains(in.number(), witness(in)));
       case COPY_ID -> out.text(export.copyId());
       case REPORT -> BackupEvent.read(in).log("a client's backup");
-      case SCAN -> {
-        Entries page =
-            export.scan(
-                in.number(),
-                in.number("keyspace", 1, Integer.MAX_VALUE),
-                optional(in),
-                in.number(),
-                in.number());
-        out.list(
-            page.entries(),
-            entry ->
-                out.bytes(entry.key())
-                    .number(Integer.toUnsignedLong(entry.checksum()))
-                    .optional(entry.stored()));
-        out.optional(page.next()).number(page.bytes());
+      case SCAN ->
+          write(
+              export.scan(in.number(), keyspace(in), optional(in), in.number(), in.number()), out);
+      case HOLD -> {
+        Held held = export.hold(in.number(), true);
+        out.number(held.id()).number(held.witness().index()).number(held.witness().time());
+        write(held.layout(), out);
       }
+      case SCAN_HELD ->
+          write(export.scanHeld(in.number(), keyspace(in), optional(in), in.number()), out);
+      case RELEASE -> export.release(in.number());
       case CHANGES -> {
         Changes page = export.changes(in.number(), in.number(), in.number());
         out.list(page.rows(), row -> row.write(out)).number(page.position()).flag(page.more());
       }
-      default -> throw in.malformed("method: " + method + " (expected: 1 to 7)");
+      default -> throw in.malformed("method: " + method + " (expected: 1 to 10)");
     }
     return out.finish();
+  }
+
+  private static int keyspace(BinaryReader in) {
+    return in.number("keyspace", 1, Integer.MAX_VALUE);
+  }
+
+  private static void write(Layout layout, BinaryWriter out) {
+    layout.write(out);
+    // Earlier releases ignore what follows the layout.
+    LayoutSupplement.of(layout).write(out);
+  }
+
+  private static void write(Entries page, BinaryWriter out) {
+    out.list(
+        page.entries(),
+        entry ->
+            out.bytes(entry.key())
+                .number(Integer.toUnsignedLong(entry.checksum()))
+                .optional(entry.stored()));
+    out.optional(page.next()).number(page.bytes());
   }
 }

@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -166,6 +167,11 @@ public final class HeldSnapshots implements AutoCloseable {
     } catch (KvException e) {
       throw e.code() == ErrorCode.CLOSED ? gone() : e;
     }
+  }
+
+  /** Returns all tables of a snapshot, for a backup. Throws HISTORY_GONE if it has ended. */
+  public StorageReader stateOf(SnapshotQuery.Id id) {
+    return find(id).state();
   }
 
   /** Returns the hybrid time of a snapshot. Throws HISTORY_GONE if it has ended. */
