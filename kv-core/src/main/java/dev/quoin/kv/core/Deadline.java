@@ -34,10 +34,12 @@ final class Deadline {
   /** Throws DEADLINE_EXCEEDED if the deadline has passed. */
   void check(Outcome outcome) {
     if (remainingNanos() <= 0) {
+      // A step may begin with next to nothing left, which says nothing about the call's timeout.
+      Duration allowed = Duration.ofNanos(atNanos - startNanos);
       throw new KvException(
           ErrorCode.DEADLINE_EXCEEDED,
           outcome,
-          "the call timed out after " + Duration.ofNanos(atNanos - startNanos));
+          "the call timed out" + (allowed.toMillis() > 0 ? " after " + allowed : ""));
     }
   }
 }

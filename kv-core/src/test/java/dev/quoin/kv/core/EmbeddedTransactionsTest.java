@@ -9,6 +9,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -231,6 +233,27 @@ class EmbeddedTransactionsTest {
               assertThat(e.getMessage()).contains("keyspace a, key hot");
             });
     store.close();
+  }
+
+  @Test
+  void transactionWhoseFunctionOutlastsTheTimeoutNamesThatTimeout() {
+    FakeClock clock = new FakeClock();
+    EmbeddedOptions options =
+        EmbeddedOptions.defaults().platform(Platform.system().withClock(clock));
+    try (Kv store = EmbeddedKv.open(Stores.engine(directory.resolve("slow")), options)) {
+      assertThatThrownBy(
+              () ->
+                  store.transact(
+                      tx -> {
+                        assertThat(tx.stream("a", Scan.all())).isEmpty();
+                        IntStream.range(0, 100).forEach(i -> tx.put("a", utf8("k" + i), utf8("1")));
+                        clock.advance(Duration.ofSeconds(11));
+                        return null;
+                      }))
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED))
+          .hasMessageContaining("its timeout of PT10S");
+    }
   }
 
   @Test

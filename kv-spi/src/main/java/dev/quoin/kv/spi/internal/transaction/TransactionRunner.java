@@ -150,7 +150,20 @@ public final class TransactionRunner {
     } catch (KvException e) {
       boolean isTimeout =
           e.code() == ErrorCode.DEADLINE_EXCEEDED && e.outcome() == Outcome.NOT_APPLIED;
-      throw isTimeout && earlier != null ? conflictTimeout(earlier, e) : e;
+      if (!isTimeout) {
+        throw e;
+      }
+      throw earlier != null
+          ? conflictTimeout(earlier, e)
+          : KvException.notApplied(
+              e.code(),
+              "the transaction did not commit within its timeout of %s: %s"
+                  .formatted(
+                      timeout,
+                      nanos > 0
+                          ? e.getMessage()
+                          : "its function took longer; split the work, or raise the timeout"),
+              e);
     }
   }
 
