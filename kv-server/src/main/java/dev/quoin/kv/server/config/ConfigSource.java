@@ -16,27 +16,31 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** Parses a file, a pipe or a text with all of its {@link Includes}, or throws INVALID_ARGUMENT. */
+/**
+ * Parses a file, a pipe or a text with all of its {@link Includes}, or throws INVALID_ARGUMENT.
+ * {@code skipped} receives the names of the optional includes that do not exist.
+ */
 final class ConfigSource {
   private static final int MAX_INCLUDE_DEPTH = 50;
 
   private ConfigSource() {}
 
-  static Config parse(String text, String origin) {
+  static Config parse(String text, String origin, Consumer<String> skipped) {
     try {
       return ConfigFactory.parseString(
           text,
           ConfigParseOptions.defaults()
               .setOriginDescription(origin)
-              .setIncluder(Includes.ofText()));
+              .setIncluder(Includes.ofText(skipped)));
     } catch (ConfigException e) {
       throw malformed(e, text);
     }
   }
 
   /** Parses a file that {@code depth} nested includes have led to. */
-  static Config parse(Path file, int depth) {
+  static Config parse(Path file, int depth, Consumer<String> skipped) {
     if (depth > MAX_INCLUDE_DEPTH) {
       throw Settings.error(
           "includes are nested more than %s deep at %s; check whether it includes itself"
@@ -49,7 +53,7 @@ final class ConfigSource {
     ConfigParseOptions options =
         ConfigParseOptions.defaults()
             .setAllowMissing(false)
-            .setIncluder(Includes.ofFile(paths, depth));
+            .setIncluder(Includes.ofFile(paths, depth, skipped));
     try {
       // Only parseFile records the file of each value, but it would find a pipe empty by now.
       return Files.isRegularFile(file) && !paths.isEmpty()

@@ -19,6 +19,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,19 +39,23 @@ final class Includes
   private final boolean isPipe;
   private final int depth;
 
-  private Includes(List<Path> includingPaths, boolean isPipe, int depth) {
+  /** Receives the name of each include that is skipped. */
+  private final Consumer<String> skipped;
+
+  private Includes(List<Path> includingPaths, boolean isPipe, int depth, Consumer<String> skipped) {
+    this.skipped = skipped;
     this.includingPaths = includingPaths;
     this.isPipe = isPipe;
     this.depth = depth;
   }
 
   /** Looks beside each of the including file's paths in turn. An anonymous pipe has none. */
-  static Includes ofFile(List<Path> paths, int depth) {
-    return new Includes(paths, paths.isEmpty(), depth);
+  static Includes ofFile(List<Path> paths, int depth, Consumer<String> skipped) {
+    return new Includes(paths, paths.isEmpty(), depth, skipped);
   }
 
-  static Includes ofText() {
-    return new Includes(List.of(), false, 0);
+  static Includes ofText(Consumer<String> skipped) {
+    return new Includes(List.of(), false, 0, skipped);
   }
 
   @Override
@@ -121,7 +126,7 @@ final class Includes
             .findFirst()
             .orElse(List.of());
     return files.stream()
-        .map(file -> ConfigSource.parse(file, depth + 1).root())
+        .map(file -> ConfigSource.parse(file, depth + 1, skipped).root())
         .reduce(ConfigObject::withFallback);
   }
 
@@ -141,7 +146,7 @@ final class Includes
     return !Files.notExists(file, LinkOption.NOFOLLOW_LINKS);
   }
 
-  private static ConfigObject absent(ConfigIncludeContext context, String name) {
+  private ConfigObject absent(ConfigIncludeContext context, String name) {
     if (name.contains("*") || name.contains("${") || name.startsWith("~/")) {
       throw refusal(
           name, "wildcards, variables and ~ are not expanded; write out each file's path");
@@ -149,6 +154,7 @@ final class Includes
     if (!context.parseOptions().getAllowMissing()) {
       throw refusal(name, "the file is required, but does not exist");
     }
+    skipped.accept(name);
     return ConfigFactory.empty().root();
   }
 

@@ -165,9 +165,11 @@ public record NodeConfig(
     LoggingConfig.read(settings.block("logging")).warnIfSet();
     // The record cannot carry these warnings to the node's start.
     System.Logger log = System.getLogger(NodeConfig.class.getName());
-    Stream.concat(
-            MisplacedSettings.find(layers.outside(environment), settings, config).stream(),
-            UnusedSettings.find(settings, config).stream())
+    Stream.of(
+            MisplacedSettings.find(layers.outside(environment), settings, config),
+            layers.missingIncludes(),
+            UnusedSettings.find(settings, config))
+        .flatMap(List::stream)
         .forEach(message -> log.log(System.Logger.Level.WARNING, message));
     return config;
   }

@@ -121,6 +121,7 @@ public final class NodeSettings {
             it -> settings.isSet(ConfigUtil.joinPath(it.path)));
     read.misplaced.addAll(
         MisplacedSettings.find(layers.outside(environment), settings, read.config));
+    read.unused.addAll(layers.missingIncludes());
     read.unused.addAll(UnusedSettings.find(settings, read.config));
     return read;
   }
@@ -174,7 +175,10 @@ public final class NodeSettings {
     return List.copyOf(misplaced);
   }
 
-  /** Returns messages about the settings that have no effect because of other settings. */
+  /**
+   * Returns messages about the settings that have no effect because of other settings, and about
+   * included files that do not exist.
+   */
   public List<String> unused() {
     return List.copyOf(unused);
   }

@@ -102,10 +102,27 @@ class IncludesTest {
     String file = "include \"%s\"".formatted(write("common.conf", NAMED));
     assertThat(NodeConfig.parse(file, "text", Map.of()).name()).isEqualTo("included");
     String resource = "include \"dev/quoin/kv/server/config/reference\"";
-    assertThat(ConfigSource.parse(resource, "text").hasPath("quoin.node.name")).isTrue();
-    assertThat(ConfigSource.parse("include \"none\"", "text").isEmpty()).isTrue();
+    assertThat(ConfigSource.parse(resource, "text", name -> {}).hasPath("quoin.node.name"))
+        .isTrue();
+    assertThat(ConfigSource.parse("include \"none\"", "text", name -> {}).isEmpty()).isTrue();
     // This file is in the working directory.
-    assertThatThrownBy(() -> ConfigSource.parse("include \"pom.xml\"", "text"))
+    assertThatThrownBy(() -> ConfigSource.parse("include \"pom.xml\"", "text", name -> {}))
         .hasMessageContaining("use a full path");
+  }
+
+  @Test
+  void missingOptionalFileIsReportedAndTheRestIsRead() throws IOException {
+    write("common.conf", NAMED + "\ninclude \"securty.conf\"");
+    Path file = write("node.conf", "include \"common.conf\"");
+
+    NodeSettings settings = NodeSettings.read(file, Map.of());
+
+    assertThat(settings.config().name()).isEqualTo("included");
+    assertThat(settings.unused())
+        .singleElement()
+        .asString()
+        .contains("\"securty.conf\"", "does not exist");
+    write("securty.conf", "");
+    assertThat(NodeSettings.read(file, Map.of()).unused()).isEmpty();
   }
 }
