@@ -40,6 +40,13 @@ public abstract class KeyCommand extends StoreCommand {
     return ExitCodes.NOT_FOUND;
   }
 
+  /** Points out a key that was probably meant as a tuple, and has been written as text. */
+  protected final void explainLiteral(Bytes key) {
+    if (!readable && KeyParser.usesNotation(key)) {
+      terminal().err().println("kv: the key was written as plain text; " + HINT);
+    }
+  }
+
   /** Points out a prefix that has probably matched nothing because the option is missing. */
   protected final void explainNoMatch(RangeOptions keys) {
     if (!readable && keys.prefix != null && KeyParser.usesNotation(keys.prefix)) {

@@ -81,6 +81,7 @@ public final class PutCommand extends KeyCommand {
     options = acknowledgement == null ? options : options.acknowledged(acknowledgement);
     Version version = keyspace.put(key, Objects.requireNonNull(value), options.expires(expiry));
     printer().result("OK", Map.of("version", version));
+    explainLiteral(key);
     return 0;
   }
 

@@ -122,6 +122,17 @@ final class KeyNotationTest {
   }
 
   @Test
+  void putOfAPrintedKeyWritesItAsTextAndPointsToTheOption() {
+    var literal = command.run("put", "{shop}(\"orders\", 17)", "x", "--data", directory);
+    var plain = command.run("put", "user:{17}(a)", "x", "--data", directory);
+
+    assertThat(literal.err()).contains("plain text", "add --readable");
+    assertThat(plain.err()).isEmpty();
+    assertThat(literal.out()).isEqualTo(plain.out());
+    assertThat(run("get", "{shop}(\"orders\", 17)")).isEqualTo("x\n");
+  }
+
+  @Test
   void withoutTheOptionOnlyATerminalGetsTheNotation() {
     run("put", "(1)", "value", "--readable");
     assertThat(run("scan")).isEqualTo("\25\1\tvalue\n");
