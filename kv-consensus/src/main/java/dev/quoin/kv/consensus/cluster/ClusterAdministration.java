@@ -20,6 +20,14 @@ public interface ClusterAdministration {
   CompletableFuture<CatalogResult.Accepted> change(CatalogCommand command, long deadlineNanos);
 
   /**
+   * Brings this node's copy of the catalog up to date.
+   *
+   * @return completes once the copy has every change that was committed before this call; fails
+   *     with a {@link KvException} if that is not certain by the deadline
+   */
+  CompletableFuture<Void> catchUp(long deadlineNanos);
+
+  /**
    * Returns a future that completes when all live nodes have reached a catalog epoch, or after a
    * short timeout. The future never fails.
    */

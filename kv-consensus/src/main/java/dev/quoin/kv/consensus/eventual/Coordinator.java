@@ -90,7 +90,10 @@ public final class Coordinator {
       EventualReplica own, EventualWrite write, long deadlineNanos) {
     stamps.observe(write.after());
     Command command = write.command();
-    if (command instanceof DeleteRangeOperation range) {
+    KvException dropped = own.droppedKeyspaces().rejection(command, null);
+    if (dropped != null) {
+      return CompletableFuture.failedFuture(dropped);
+    } else if (command instanceof DeleteRangeOperation range) {
       return deletions.deleteRange(own, range, write.after(), () -> stamp(write), deadlineNanos);
     } else if (command instanceof DeleteOperation && !own.canReadInline()) {
       return CompletableFuture.completedFuture(write)
@@ -329,6 +332,10 @@ public final class Coordinator {
   /** Executes a query on this replica (LOCAL) or on the newest version in a quorum (QUORUM). */
   public CompletableFuture<ReadResult> read(
       EventualReplica own, Query query, Consistency consistency, long deadlineNanos) {
+    KvException dropped = own.droppedKeyspaces().rejection(query, null);
+    if (dropped != null) {
+      return CompletableFuture.failedFuture(dropped);
+    }
     List<Bytes> keys = query.keys();
     if (consistency == Consistency.LOCAL || consistency == Consistency.EVENTUAL) {
       return readLocal(own, query, deadlineNanos)

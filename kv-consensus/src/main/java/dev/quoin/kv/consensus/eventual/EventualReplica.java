@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.group.DroppedKeyspaces;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupSpec;
 import dev.quoin.kv.consensus.log.GroupLog;
@@ -234,6 +235,10 @@ public final class EventualReplica implements AutoCloseable {
     return store;
   }
 
+  DroppedKeyspaces droppedKeyspaces() {
+    return parts.dropped();
+  }
+
   MembersAtEpoch configuration() {
     return configuration;
   }
@@ -435,9 +440,15 @@ public final class EventualReplica implements AutoCloseable {
     return files;
   }
 
-  /** Returns the newest cell of each key for a quorum. Throws UNAVAILABLE if it cannot know. */
+  /**
+   * Returns the newest cell of each key for a quorum. Throws UNAVAILABLE if it cannot know, and
+   * NOT_FOUND if the keyspace was dropped. A strong write begins with this call too.
+   */
   List<@Nullable Cell> findAll(int keyspace, List<Bytes> keys, ReadMeter meter) {
-    if (isRefilling) {
+    KvException rejection = parts.dropped().rejection(keyspace, null);
+    if (rejection != null) {
+      throw rejection;
+    } else if (isRefilling) {
       throw KvException.notApplied(
           ErrorCode.UNAVAILABLE, "group " + group() + ": a damaged replica is being rebuilt");
     }

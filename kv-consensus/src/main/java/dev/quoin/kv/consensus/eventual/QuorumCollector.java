@@ -35,8 +35,8 @@ final class QuorumCollector<T> {
 
   /**
    * Returns the responses of the first quorum, by node id. The future fails with UNAVAILABLE and
-   * NOT_APPLIED if all calls finish without a quorum, or with TOO_LARGE, OVERLOADED or NO_SPACE if
-   * the replicas that failed with that code would have completed one.
+   * NOT_APPLIED if all calls finish without a quorum, or with NOT_FOUND, TOO_LARGE, OVERLOADED or
+   * NO_SPACE if the replicas that failed with that code would have completed one.
    */
   static <T> CompletableFuture<Map<String, T>> of(
       long group, Members members, Map<String, CompletableFuture<T>> calls) {
@@ -95,7 +95,8 @@ final class QuorumCollector<T> {
   }
 
   private void fail() {
-    if (failIfRejectedWith(ErrorCode.TOO_LARGE)
+    if (failIfRejectedWith(ErrorCode.NOT_FOUND)
+        || failIfRejectedWith(ErrorCode.TOO_LARGE)
         || failIfRejectedWith(ErrorCode.OVERLOADED)
         || failIfRejectedWith(ErrorCode.NO_SPACE)) {
       return;

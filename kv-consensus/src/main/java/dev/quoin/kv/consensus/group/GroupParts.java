@@ -42,6 +42,7 @@ public record GroupParts(
     Admission admission,
     PeerHealth peerHealth,
     Disposal disposal,
+    DroppedKeyspaces dropped,
     HeapShare heap,
     HistoryBudget history,
     ReplicaMemory memory,

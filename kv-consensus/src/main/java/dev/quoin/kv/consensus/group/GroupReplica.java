@@ -196,6 +196,10 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   }
 
   private @Nullable KvException admit(Submission submission) {
+    KvException dropped = parts.dropped().rejection(submission.command(), machine());
+    if (dropped != null) {
+      return dropped;
+    }
     KvException rejection =
         parts.admission().admit(spec.number(), monitor.followers(), keys, submission.command());
     return (rejection != null || replica.isStalledOnDisk()) && monitor.isHandingOverForSpace()

@@ -32,6 +32,7 @@ import java.util.function.LongFunction;
 record LocalRead(
     Replica replica,
     LoggedTime time,
+    DroppedKeyspaces dropped,
     Query query,
     Execution execution,
     Executor executor,
@@ -181,7 +182,13 @@ record LocalRead(
   }
 
   private Reading execute(KeyspaceStateMachine machine, long now) {
-    return execution.run(machine, query, now, () -> deadlineNanos - clock.nanos() <= 0);
+    Reading reading = execution.run(machine, query, now, () -> deadlineNanos - clock.nanos() <= 0);
+    // Afterwards, because a purge may have begun during the read.
+    KvException rejection = dropped.rejection(query, machine);
+    if (rejection != null) {
+      throw rejection;
+    }
+    return reading;
   }
 
   /** Takes the index after the read, so that it covers everything the read saw. */

@@ -159,6 +159,7 @@ final class ReplicaReads {
     return new LocalRead(
         replica,
         time,
+        parts.dropped(),
         query,
         execution,
         executorFor(query),

@@ -112,6 +112,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
             new Admission(id.name(), keyspace -> false),
             health,
             new Disposal(id, () -> CatalogState.EMPTY, health),
+            new DroppedKeyspaces(() -> CatalogState.EMPTY),
             HeapShare.WHOLE,
             HistoryBudget.defaults(platform.clock()),
             new ReplicaMemory(HeapShare.WHOLE, () -> Long.MAX_VALUE),

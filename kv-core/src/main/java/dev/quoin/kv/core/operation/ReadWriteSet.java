@@ -121,6 +121,14 @@ public final class ReadWriteSet {
     return reads.stream().anyMatch(span::has) || readRanges.stream().anyMatch(span::overlaps);
   }
 
+  /** Returns the keyspaces that this set reads or writes. */
+  public Set<Integer> keyspaces() {
+    Set<Integer> keyspaces = writtenKeyspaces();
+    reads.forEach(key -> keyspaces.add(key.keyspace()));
+    readRanges.forEach(range -> keyspaces.add(range.keyspace()));
+    return keyspaces;
+  }
+
   public Set<Integer> writtenKeyspaces() {
     Set<Integer> keyspaces = new HashSet<>();
     writes.forEach(key -> keyspaces.add(key.keyspace()));

@@ -111,6 +111,11 @@ public final class KeyspaceStateMachine {
   /** The dropped keyspaces that need no more purging, although a split keeps their tables. */
   private final Set<Integer> purgedDuringSplit = ConcurrentHashMap.newKeySet();
 
+  /**
+   * The keyspaces that the log has purged, and that this node's catalog may not know are dropped.
+   */
+  private final Set<Integer> purged = ConcurrentHashMap.newKeySet();
+
   private final EntryChanges changeLog = new EntryChanges();
 
   /** The changes that were executed and not yet written, or null. */
@@ -220,6 +225,7 @@ public final class KeyspaceStateMachine {
    * agree.
    */
   public List<Integer> releaseTables(IntPredicate isDropped) {
+    purged.removeIf(isDropped::test);
     List<Integer> dropped =
         tables.open().stream()
             .filter(keyspace -> keyspace != ExpiryIndex.KEYSPACE && isDropped.test(keyspace))
@@ -228,6 +234,16 @@ public final class KeyspaceStateMachine {
             .toList();
     dropped.forEach(tables::release);
     return dropped;
+  }
+
+  /** Returns whether a purge of a keyspace was applied, until {@link #releaseTables} names it. */
+  public boolean hasPurged(int keyspace) {
+    return hasPurges() && purged.contains(keyspace);
+  }
+
+  /** Returns whether {@link #hasPurged} holds for any keyspace. */
+  public boolean hasPurges() {
+    return !purged.isEmpty();
   }
 
   /** Returns whether a command needs a new table while too many dropped keyspaces keep theirs. */
@@ -701,6 +717,7 @@ public final class KeyspaceStateMachine {
     } else if (command instanceof Command.Advance) {
       return new Result.Done();
     } else if (command instanceof Command.Purge purge) {
+      purged.add(purge.keyspace());
       overlay.mute();
       tables.release(purge.keyspace());
       Result result = execute(purge.removal(), now, overlay);

@@ -191,10 +191,9 @@ final class CapacityKeeper {
         return CompletableFuture.completedFuture(isCurrent());
       }
       return remote
-          .refreshView()
-          .thenComposeAsync(
-              isFresh -> isFresh ? delete(victims) : CompletableFuture.completedFuture(false),
-              remote.executor());
+          .catalog()
+          .catchUp(remote.deadline())
+          .thenComposeAsync(current -> delete(victims), remote.executor());
     }
 
     private CompletableFuture<Boolean> delete(List<Evictor.Victim> victims) {

@@ -63,6 +63,7 @@ final class KeyspacePurger {
     Command.Purge purge = new Command.Purge(keyspace, BATCH_ENTRIES, isBounded);
     Command delete =
         state.featureLevel() >= Feature.POINT_IN_TIME.level() ? purge : purge.removal();
-    return replica.submit(Submission.of(delete), clock.nanos() + TIMEOUT.toNanos());
+    // The group would reject a range deletion in a dropped keyspace.
+    return replica.replica().submit(Submission.of(delete), clock.nanos() + TIMEOUT.toNanos());
   }
 }

@@ -52,15 +52,6 @@ record Remote(
     return catalog.change(command, deadline());
   }
 
-  /**
-   * Commits a catalog command that changes nothing, and returns whether {@link #view} has caught up
-   * with it. If so, the view has every change that was committed before this call.
-   */
-  CompletableFuture<Boolean> refreshView() {
-    return change(new CatalogCommand.RaiseFeatureLevel(view.state().featureLevel()))
-        .thenApply(accepted -> view.state().epoch() >= accepted.epoch());
-  }
-
   /** Submits a command, and fails if the group refuses it. */
   CompletableFuture<Applied> submit(long group, Command command, long deadlineNanos) {
     return shards

@@ -8,6 +8,7 @@ import dev.quoin.kv.consensus.cluster.membership.CatalogView;
 import dev.quoin.kv.consensus.cluster.membership.FoundingRecord;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
 import dev.quoin.kv.consensus.group.Disposal;
+import dev.quoin.kv.consensus.group.DroppedKeyspaces;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupReplica;
@@ -122,6 +123,7 @@ public final class Replication implements AutoCloseable {
               new Admission(options.node(), this::isEssential),
               peers,
               new Disposal(self, context.view()::state, peers),
+              new DroppedKeyspaces(context.view()::state),
               options.heap(),
               HistoryBudget.of(options.heap(), indexes::spareBytes, given.platform().clock()),
               memory,

@@ -328,6 +328,11 @@ public final class ClusterNode implements Cluster {
   }
 
   @Override
+  public CompletableFuture<Void> catchUp(long deadlineNanos) {
+    return call(calls -> calls.catalog().catchUp(deadlineNanos));
+  }
+
+  @Override
   public CompletableFuture<Void> spread(long epoch, long deadlineNanos) {
     ClusterCalls calls = lifecycle.calls();
     if (calls == null) {

@@ -3,7 +3,6 @@ package dev.quoin.kv.consensus.cluster.recovery;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.Lineage;
 import dev.quoin.kv.consensus.cluster.Cluster;
@@ -104,15 +103,11 @@ public final class ClusterExport implements Export {
 
   @Override
   public Layout layout() {
-    CatalogState known = view.state();
-    if (!known.isBootstrapped()) {
+    if (!view.state().isBootstrapped()) {
       throw KvException.notApplied(
           ErrorCode.UNAVAILABLE, "the cluster has not finished bootstrapping");
     }
-    // A no-op that acts as a barrier: it completes once this node has all earlier catalog changes.
-    Failure.await(
-        scheduler,
-        cluster.change(new CatalogCommand.RaiseFeatureLevel(known.featureLevel()), deadline()));
+    Failure.await(scheduler, cluster.catchUp(deadline()));
     List<Layout.Lifetime> keyspaces = view.lifetimes();
     return layoutOf(view.state(), keyspaces, view.now());
   }

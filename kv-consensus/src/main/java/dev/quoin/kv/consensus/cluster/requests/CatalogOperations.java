@@ -150,10 +150,6 @@ final class CatalogOperations {
         .orElse("");
   }
 
-  CompletableFuture<Answer> drop(RoutingContext routing, Request.DropKeyspace drop) {
-    return change(routing, new CatalogCommand.DropKeyspace(drop.name()));
-  }
-
   Answer capacity(Request.GetCapacity get) {
     Arguments.checkKeyspace(get.name());
     CatalogState state = cluster.catalog();

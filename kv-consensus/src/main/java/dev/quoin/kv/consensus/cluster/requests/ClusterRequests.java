@@ -43,6 +43,7 @@ public final class ClusterRequests implements RequestService {
   private final Executor executor;
   private final Shards shards;
   private final Cutovers cutovers;
+  private final Drops drops;
   private final SplitLeases leases;
   private final MultiShardOperations multiShard;
   private final RangeDeletions rangeDeletions;
@@ -50,7 +51,6 @@ public final class ClusterRequests implements RequestService {
   private final SessionRegistration sessions;
   private final TransactionCoordinator transactions;
   private final ClusterWatches watches;
-  private final CatalogBarrier barrier;
   private final UnknownKeyspaces unknown;
   private final KeyWrites writes;
   private final ClusterSnapshots snapshots;
@@ -80,6 +80,7 @@ public final class ClusterRequests implements RequestService {
     this.executor = executor;
     this.shards = new Shards(cluster, heap);
     this.cutovers = shards.cutovers();
+    this.drops = new Drops(cluster, clock);
     this.leases = new SplitLeases(cluster, cutovers);
     this.multiShard = new MultiShardOperations(shards);
     this.catalog =
@@ -88,11 +89,10 @@ public final class ClusterRequests implements RequestService {
     this.sessions = new SessionRegistration(shards, scheduler);
     this.rangeDeletions = new RangeDeletions(shards, clock, scheduler);
     this.transactions = new TransactionCoordinator(cluster, clock);
-    this.barrier = new CatalogBarrier(cluster);
-    this.unknown = new UnknownKeyspaces(cluster, catalog, barrier, keyspaces.maxCount());
+    this.unknown = new UnknownKeyspaces(cluster, catalog, keyspaces.maxCount());
     this.writes = new KeyWrites(shards, unknown);
-    this.snapshots = new ClusterSnapshots(cluster, shards, barrier, clock, executor);
-    this.watches = new ClusterWatches(shards, unknown, barrier, clock);
+    this.snapshots = new ClusterSnapshots(cluster, shards, clock, executor);
+    this.watches = new ClusterWatches(shards, unknown, cluster, clock);
   }
 
   @Override
@@ -135,7 +135,7 @@ public final class ClusterRequests implements RequestService {
       dispatch(routing, request, receiver);
     } else {
       receiver.after(
-          barrier.pass(routing.deadlineNanos()),
+          cluster.catchUp(routing.deadlineNanos()),
           current -> {
             shards.checkFeatures(request);
             dispatch(routing.withMap(shards.map()), request, receiver);
@@ -143,15 +143,39 @@ public final class ClusterRequests implements RequestService {
     }
   }
 
-  private void dispatch(RoutingContext routing, Request request, Receiver receiver) {
+  /** Starts a request again if a shard has rejected its keyspace as dropped. */
+  private record Rerouting(
+      ClusterRequests requests, RoutingContext routing, Request request, Receiver receiver)
+      implements Receiver {
+    @Override
+    public void answer(Answer answer) {
+      receiver.answer(answer);
+    }
+
+    @Override
+    public void fail(Throwable failure) {
+      boolean namesKeyspaces =
+          RequestType.of(request).accessesEntries() || request instanceof Request.OpenSnapshot;
+      if (namesKeyspaces && Drops.mayBeOfDrop(failure)) {
+        receiver.after(
+            requests.drops.reroute(routing, failure),
+            now -> requests.start(now, request, receiver));
+      } else {
+        receiver.fail(failure);
+      }
+    }
+  }
+
+  private void dispatch(RoutingContext routing, Request request, Receiver caller) {
+    Receiver receiver = new Rerouting(this, routing, request, caller);
     try {
       switch (RequestType.of(request)) {
         case PUT, UPDATE, DELETE, BATCH, WRITE_ALL -> writes.start(routing, request, receiver);
         default ->
             receiver.await(
                 cutovers.isBehind(routing, request)
-                    ? barrier
-                        .pass(routing.deadlineNanos())
+                    ? cluster
+                        .catchUp(routing.deadlineNanos())
                         .thenCompose(
                             current -> answerAcrossSplits(routing.withMap(shards.map()), request))
                     : answerAcrossSplits(routing, request));
@@ -187,7 +211,7 @@ public final class ClusterRequests implements RequestService {
     }
     return cutovers.isBehind(routing, scan)
         ? new DeferredScan(
-            barrier.pass(routing.deadlineNanos()).thenApply(current -> true),
+            cluster.catchUp(routing.deadlineNanos()).thenApply(current -> true),
             () -> pages(routing.withMap(shards.map()), scan),
             EmptyKeyspace.respond(scan))
         : pages(routing, scan);
@@ -199,7 +223,9 @@ public final class ClusterRequests implements RequestService {
             unknown.find(routing, scan),
             () -> pages(routing.withMap(shards.map()), scan),
             routing.envelope(Answer.of(EmptyKeyspace.respond(scan))))
-        : new MergedPages(shards, routing, scan, executor);
+        : new ReroutedScan(
+            new MergedPages(shards, routing, scan, executor),
+            failure -> drops.reroute(routing, failure).thenApply(now -> pages(now, scan)));
   }
 
   private CompletableFuture<Answer> answer(RoutingContext routing, Request request) {
@@ -234,17 +260,17 @@ public final class ClusterRequests implements RequestService {
         yield catalog.createPool(routing, (Request.CreatePool) request);
       }
       case CREATE_KEYSPACE -> catalog.create(routing, (Request.CreateKeyspace) request);
-      case DROP_KEYSPACE -> catalog.drop(routing, (Request.DropKeyspace) request);
+      case DROP_KEYSPACE -> drops.drop(routing, (Request.DropKeyspace) request);
       case CHANGE_NODE -> catalog.changeNode(routing, (Request.ChangeNode) request);
       case FINISH_UPGRADE -> catalog.finishUpgrade(routing);
       case ADMINISTER -> administer(routing, (Request.Administer) request);
       case GET_CAPACITY ->
-          barrier
-              .pass(routing.deadlineNanos())
+          cluster
+              .catchUp(routing.deadlineNanos())
               .thenApply(current -> catalog.capacity((Request.GetCapacity) request));
       case SET_CAPACITY ->
-          barrier
-              .pass(routing.deadlineNanos())
+          cluster
+              .catchUp(routing.deadlineNanos())
               .thenCompose(current -> setCapacity(routing, (Request.SetCapacity) request));
       case OPEN_SNAPSHOT -> snapshots.open(routing, (Request.OpenSnapshot) request);
       case READ_SNAPSHOT -> snapshots.read(routing, (Request.ReadSnapshot) request);
@@ -272,8 +298,8 @@ public final class ClusterRequests implements RequestService {
    * node.
    */
   private CompletableFuture<Answer> administer(RoutingContext routing, Request.Administer command) {
-    return barrier
-        .pass(routing.deadlineNanos())
+    return cluster
+        .catchUp(routing.deadlineNanos())
         .thenCompose(
             current -> {
               shards.checkFeatures(command);

@@ -41,16 +41,13 @@ final class ClusterSnapshots {
   private final Cluster cluster;
   private final Shards shards;
   private final MultiShardOperations multiShard;
-  private final CatalogBarrier barrier;
   private final SnapshotCoordinator coordinator;
   private final Executor executor;
 
-  ClusterSnapshots(
-      Cluster cluster, Shards shards, CatalogBarrier barrier, Clock clock, Executor executor) {
+  ClusterSnapshots(Cluster cluster, Shards shards, Clock clock, Executor executor) {
     this.cluster = cluster;
     this.shards = shards;
     this.multiShard = new MultiShardOperations(shards);
-    this.barrier = barrier;
     this.coordinator = new SnapshotCoordinator(cluster, clock);
     this.executor = executor;
   }
@@ -63,7 +60,9 @@ final class ClusterSnapshots {
   }
 
   private CompletableFuture<RoutingContext> withCurrentMap(RoutingContext routing) {
-    return barrier.pass(routing.deadlineNanos()).thenApply(done -> routing.withMap(shards.map()));
+    return cluster
+        .catchUp(routing.deadlineNanos())
+        .thenApply(done -> routing.withMap(shards.map()));
   }
 
   private static List<String> absent(ShardMap map, Request.OpenSnapshot open) {

@@ -7,6 +7,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.Lineage;
 import dev.quoin.kv.consensus.cluster.Answer;
+import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.ResponseBudget;
@@ -44,11 +45,11 @@ final class ClusterWatches {
   private final Shards shards;
   private final Clock clock;
   private final UnknownKeyspaces unknown;
-  private final CatalogBarrier barrier;
+  private final Cluster cluster;
   private final AtomicInteger polls = new AtomicInteger();
 
-  ClusterWatches(Shards shards, UnknownKeyspaces unknown, CatalogBarrier barrier, Clock clock) {
-    this.barrier = barrier;
+  ClusterWatches(Shards shards, UnknownKeyspaces unknown, Cluster cluster, Clock clock) {
+    this.cluster = cluster;
     this.shards = shards;
     this.unknown = unknown;
     this.clock = clock;
@@ -111,8 +112,8 @@ final class ClusterWatches {
         token.keyspace() != WatchToken.NO_KEYSPACE
             && (known == null || known.number() != token.keyspace());
     return lacksKeyspace || shards.cutovers().isBehind(token.positions())
-        ? barrier
-            .pass(routing.deadlineNanos())
+        ? cluster
+            .catchUp(routing.deadlineNanos())
             .thenCompose(current -> poll(routing.withMap(shards.map()), request))
         : poll(routing, request);
   }

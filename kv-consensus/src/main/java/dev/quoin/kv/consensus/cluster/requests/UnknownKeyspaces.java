@@ -4,7 +4,7 @@ import dev.quoin.kv.Batch;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
-import dev.quoin.kv.consensus.cluster.ClusterData;
+import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.consensus.transaction.TransactionPlan;
 import dev.quoin.kv.spi.internal.Futures;
@@ -23,19 +23,16 @@ import org.jspecify.annotations.Nullable;
  * other requests see an empty keyspace. Thread-safe.
  */
 final class UnknownKeyspaces {
-  private final ClusterData cluster;
+  private final Cluster cluster;
   private static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
 
   private final CatalogOperations catalog;
-  private final CatalogBarrier barrier;
   private final int maxKeyspaces;
   private final Map<String, CompletableFuture<Boolean>> creating = new ConcurrentHashMap<>();
 
-  UnknownKeyspaces(
-      ClusterData cluster, CatalogOperations catalog, CatalogBarrier barrier, int maxKeyspaces) {
+  UnknownKeyspaces(Cluster cluster, CatalogOperations catalog, int maxKeyspaces) {
     this.cluster = cluster;
     this.catalog = catalog;
-    this.barrier = barrier;
     this.maxKeyspaces = maxKeyspaces;
   }
 
@@ -98,8 +95,8 @@ final class UnknownKeyspaces {
   }
 
   private CompletableFuture<Boolean> lookUp(RoutingContext routing, String name) {
-    return barrier
-        .pass(routing.deadlineNanos())
+    return cluster
+        .catchUp(routing.deadlineNanos())
         .thenApply(known -> cluster.catalog().keyspaces().containsKey(name));
   }
 

@@ -38,6 +38,7 @@ public final class CatalogClient {
   private final QuorumView quorums;
   private final GroupLeaders leads;
   private final Supplier<@Nullable CatalogReplica> replica;
+  private final CatalogBarrier barrier;
 
   /** Starts serving other nodes. {@code replica} supplies the local catalog replica, or null. */
   public CatalogClient(
@@ -55,6 +56,7 @@ public final class CatalogClient {
     this.quorums = quorums;
     this.leads = leads;
     this.replica = replica;
+    this.barrier = new CatalogBarrier(this, view, platform);
     calls.serve(
         Kind.CATALOG_READ,
         (from, request) -> CompletableFuture.completedFuture(view.state().encode()));
@@ -99,6 +101,11 @@ public final class CatalogClient {
                 () -> quorums.noQuorumError(CatalogState.CATALOG_GROUP)),
             deadlineNanos)
         .thenCompose(result -> awaitLearned(result, deadlineNanos));
+  }
+
+  /** Brings the local view up to date, as {@link Cluster#catchUp} does. */
+  public CompletableFuture<Void> catchUp(long deadlineNanos) {
+    return barrier.pass(deadlineNanos);
   }
 
   /** Returns a retryable attempt that detects whether an earlier attempt created the keyspace. */

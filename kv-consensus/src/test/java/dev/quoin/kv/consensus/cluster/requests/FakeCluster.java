@@ -105,6 +105,11 @@ final class FakeCluster implements Cluster {
   }
 
   @Override
+  public CompletableFuture<Void> catchUp(long deadlineNanos) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
   public Shard shard(long group) {
     FakeShard found = shards.get(group);
     if (found == null) {

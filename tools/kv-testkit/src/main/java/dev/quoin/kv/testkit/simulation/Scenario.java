@@ -23,7 +23,8 @@ enum Scenario {
   REPAIR(run -> run.onMmap().drill(RepairDrill::start, it -> RepairDrill.of(it).run())),
   OVERFILL(run -> run.onMmap().drill(Overfill::start, it -> new Overfill(it).run())),
   EVENTUAL(run -> run.onMmap().drill(EventualDrill::start, it -> new EventualDrill(it).run())),
-  BACKUP(run -> BackupDrill.run(run.options(), run.seed()));
+  BACKUP(run -> BackupDrill.run(run.options(), run.seed())),
+  DROP(run -> run.drill(DropDrill::start, it -> new DropDrill(it).run()));
 
   /** Starts the cluster that a scenario needs. */
   interface Starter {
