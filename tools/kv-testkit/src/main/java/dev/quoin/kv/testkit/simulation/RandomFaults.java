@@ -37,7 +37,10 @@ final class RandomFaults {
   private static final long MAX_STEP_SECONDS = 86_400;
 
   private final VirtualCluster cluster;
-  private final Mix mix;
+  private final List<Fault> kinds;
+  private final int maxPauseMillis;
+  private final RequestFaults.Plan clientFaults;
+  private final RequestFaults.Plan peerFaults;
   private final World world;
   private final SplittableRandom random;
   private int faults;
@@ -48,7 +51,19 @@ final class RandomFaults {
   private boolean over;
 
   RandomFaults(VirtualCluster cluster, Mix mix) {
-    this.mix = mix;
+    this(cluster, mix.nodeFaults(), mix.faultPauseMillis(), mix.clientFaults(), mix.peerFaults());
+  }
+
+  RandomFaults(
+      VirtualCluster cluster,
+      List<Fault> kinds,
+      int maxPauseMillis,
+      RequestFaults.Plan clientFaults,
+      RequestFaults.Plan peerFaults) {
+    this.kinds = kinds;
+    this.maxPauseMillis = maxPauseMillis;
+    this.clientFaults = clientFaults;
+    this.peerFaults = peerFaults;
     this.cluster = cluster;
     this.world = cluster.world();
     this.random = world.random().split();
@@ -70,9 +85,9 @@ final class RandomFaults {
   }
 
   void begin() {
-    world.clientFaults().follow(mix.clientFaults());
-    world.peerFaults().follow(mix.peerFaults());
-    if (!mix.nodeFaults().isEmpty()) {
+    world.clientFaults().follow(clientFaults);
+    world.peerFaults().follow(peerFaults);
+    if (!kinds.isEmpty()) {
       next();
     }
   }
@@ -82,7 +97,7 @@ final class RandomFaults {
     if (!over) {
       faults++;
       injectFault(cluster.node(pick(cluster.nodes())));
-      after(random.nextInt(1, mix.faultPauseMillis()), this::next);
+      after(random.nextInt(1, maxPauseMillis), this::next);
     }
   }
 
@@ -107,7 +122,7 @@ final class RandomFaults {
     }
     // A third of the faults are so short that they end while messages are still in flight.
     int durationMillis = random.nextInt(1, random.nextInt(3) == 0 ? 60 : MAX_FAULT_MILLIS);
-    switch (pick(mix.nodeFaults())) {
+    switch (pick(kinds)) {
       case POWER_LOSS -> {
         cluster.losePower(node.name);
         after(durationMillis, () -> start(node));

@@ -1,12 +1,12 @@
-package dev.quoin.kv.testkit.simulation;
+package dev.quoin.kv.records;
 
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.records.RecordStore;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
-import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
+import dev.quoin.kv.testkit.simulation.SimulationOptions;
+import dev.quoin.kv.testkit.simulation.Testbed;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -16,34 +16,26 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/**
- * A simulated process with a record store, which can be paused and killed. These tests are in the
- * package of the simulation, whose faults are not public.
- */
+/** A simulated process with a record store, which can be paused and killed. */
 final class Application implements AutoCloseable {
   static final String KEYSPACE = "shop";
 
-  final SimulatedProcess process;
+  final Testbed.Process process;
   final Kv kv;
   final RecordStore store;
 
   /** The requests that the client has sent. */
   final List<Request> requests = new ArrayList<>();
 
-  private final VirtualCluster cluster;
+  private final Testbed cluster;
   private final SplittableRandom random;
 
-  Application(VirtualCluster cluster) {
-    World world = cluster.world();
+  Application(Testbed cluster) {
     this.cluster = cluster;
-    this.random = world.random().split();
-    this.process = new SimulatedProcess(world.time(), random.split(), world::defect);
-    ClientTransport transport = recording(ClientTransport.class, world.network().client());
-    this.kv = new SimulatedKv(cluster.builder(transport).failFast(false).build(), cluster);
-    this.store =
-        RecordStore.of(kv, KEYSPACE)
-            .withPlatform(
-                new Platform(process, process, random::nextLong, Platform.system().files()));
+    this.process = cluster.startProcess(transport -> recording(ClientTransport.class, transport));
+    this.random = cluster.newRandom();
+    this.kv = process.kv();
+    this.store = RecordStore.of(kv, KEYSPACE).withPlatform(process.platform());
   }
 
   private <T> T recording(Class<T> type, Object target) {
@@ -61,38 +53,10 @@ final class Application implements AutoCloseable {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
-  static VirtualCluster startCluster(long seed, RouteRule rule) {
-    VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults().shards(2), seed);
-    cluster.createKeyspace(KEYSPACE, "default", rule);
+  static Testbed startCluster(long seed, RouteRule rule) {
+    Testbed cluster = Testbed.start(SimulationOptions.defaults().shards(2), seed);
+    cluster.createKeyspace(KEYSPACE, rule);
     return cluster;
-  }
-
-  /** Returns random faults of nodes and links, which cause failovers and lost responses. */
-  static RandomFaults faults(VirtualCluster cluster) {
-    List<RandomFaults.Fault> kinds =
-        List.of(
-            RandomFaults.Fault.KILL,
-            RandomFaults.Fault.PAUSE,
-            RandomFaults.Fault.ISOLATION,
-            RandomFaults.Fault.CUT_CLIENTS);
-    return new RandomFaults(
-        cluster,
-        new Mix(
-            2,
-            NodeLimits.TIGHT,
-            MembershipChange.of(0),
-            List.of(),
-            0,
-            0,
-            0,
-            0,
-            kinds,
-            2_000,
-            RequestFaults.Plan.NONE,
-            RequestFaults.Plan.NONE,
-            Duration.ofSeconds(1),
-            0,
-            List.of()));
   }
 
   /**
@@ -105,7 +69,7 @@ final class Application implements AutoCloseable {
             try {
               task.run();
             } catch (AssertionError e) {
-              cluster.world().defect(e);
+              cluster.defect(e);
             }
             cluster.run(Duration.ofMillis(random.nextInt(1, maxPauseMillis)));
           }
@@ -115,6 +79,6 @@ final class Application implements AutoCloseable {
   /** Kills the process. */
   @Override
   public void close() {
-    process.end();
+    process.kill();
   }
 }

@@ -1,16 +1,11 @@
-package dev.quoin.kv.testkit.simulation;
+package dev.quoin.kv.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Codec;
-import dev.quoin.kv.records.Job;
-import dev.quoin.kv.records.JobHandler;
-import dev.quoin.kv.records.QueueCounts;
-import dev.quoin.kv.records.WorkQueue;
-import dev.quoin.kv.records.WorkerOptions;
-import dev.quoin.kv.records.Workers;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.testkit.simulation.Testbed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** When jobs run, with default options and simulated time. */
 class QueueTimingTest {
-  private final VirtualCluster cluster = Application.startCluster(1, RouteRule.single());
+  private final Testbed cluster = Application.startCluster(1, RouteRule.single());
   private final List<Application> applications = new ArrayList<>();
   private final Application first = start();
   private final WorkQueue<String> mails = mails(start());
@@ -166,9 +161,9 @@ class QueueTimingTest {
     mails.add("is due during the outage", Duration.ofSeconds(20));
     mails(first).start(2, taking(5));
     awaitStarts(1);
-    cluster.nodes().forEach(cluster::kill);
+    cluster.cluster().nodes().forEach(cluster.cluster()::kill);
     cluster.run(Duration.ofSeconds(70));
-    cluster.nodes().forEach(cluster::restart);
+    cluster.cluster().nodes().forEach(cluster.cluster()::restart);
     awaitStarts(2);
     cluster.run(Duration.ofSeconds(6));
 

@@ -1,4 +1,4 @@
-package dev.quoin.kv.testkit.simulation;
+package dev.quoin.kv.records;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static dev.quoin.kv.records.Order.CUSTOMER;
@@ -7,10 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
-import dev.quoin.kv.records.Order;
-import dev.quoin.kv.records.WorkQueue;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.testkit.simulation.Testbed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +24,7 @@ class RecordCostTest {
 
   @Test
   void callsMatchTheirBudgets() throws IOException {
-    try (VirtualCluster cluster = Application.startCluster(1, RouteRule.single());
+    try (Testbed cluster = Application.startCluster(1, RouteRule.single());
         Application app = new Application(cluster)) {
       var orders = app.store.table("orders", Long.class, Order.CODEC, CUSTOMER, REFERENCE);
       WorkQueue<String> mails = app.store.queue("mails", Codec.utf8());

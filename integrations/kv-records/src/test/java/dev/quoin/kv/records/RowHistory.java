@@ -1,10 +1,8 @@
-package dev.quoin.kv.testkit.simulation;
+package dev.quoin.kv.records;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.records.Order;
-import dev.quoin.kv.records.Row;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.testkit.simulation;
+package dev.quoin.kv.records;
 
 import static dev.quoin.kv.records.Order.CUSTOMER;
 import static dev.quoin.kv.records.Order.REFERENCE;
@@ -9,14 +9,9 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.records.DuplicateException;
-import dev.quoin.kv.records.Order;
-import dev.quoin.kv.records.Row;
-import dev.quoin.kv.records.Table;
-import dev.quoin.kv.records.TableReader;
-import dev.quoin.kv.records.TableWriter;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.internal.search.SeedSearch;
+import dev.quoin.kv.testkit.simulation.Testbed;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,7 +36,7 @@ class TableSearchTest {
   private static final int DEPLOYMENTS = 10;
 
   private static final class Run {
-    private final VirtualCluster cluster;
+    private final Testbed cluster;
     private final boolean hasFaults;
     private final SplittableRandom random;
     private final RowHistory history = new RowHistory();
@@ -49,10 +44,10 @@ class TableSearchTest {
     private long numbers;
     private int droppedVersion;
 
-    Run(VirtualCluster cluster, boolean hasFaults) {
+    Run(Testbed cluster, boolean hasFaults) {
       this.cluster = cluster;
       this.hasFaults = hasFaults;
-      this.random = cluster.world().random().split();
+      this.random = cluster.newRandom();
     }
 
     /**
@@ -234,7 +229,7 @@ class TableSearchTest {
         }
       }
       Stream.generate(() -> start(1)).limit(2).forEach(applications::add);
-      RandomFaults faults = Application.faults(cluster);
+      Testbed.Faults faults = cluster.failovers();
       if (hasFaults) {
         faults.begin();
       }
@@ -269,7 +264,7 @@ class TableSearchTest {
   }
 
   private static void run(long seed) {
-    try (VirtualCluster cluster =
+    try (Testbed cluster =
         Application.startCluster(seed, seed % 5 == 0 ? RouteRule.whole() : RouteRule.tag())) {
       Run run = new Run(cluster, seed % 2 != 0);
       try {

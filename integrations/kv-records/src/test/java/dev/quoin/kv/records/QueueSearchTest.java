@@ -1,4 +1,4 @@
-package dev.quoin.kv.testkit.simulation;
+package dev.quoin.kv.records;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static java.util.Objects.requireNonNull;
@@ -10,13 +10,9 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.TupleCodec;
-import dev.quoin.kv.records.Job;
-import dev.quoin.kv.records.QueueCounts;
-import dev.quoin.kv.records.WorkQueue;
-import dev.quoin.kv.records.WorkerOptions;
-import dev.quoin.kv.records.Workers;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.internal.search.SeedSearch;
+import dev.quoin.kv.testkit.simulation.Testbed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +45,7 @@ class QueueSearchTest {
           .closeTimeout(Duration.ofMillis(300));
 
   private static final class Run {
-    private final VirtualCluster cluster;
+    private final Testbed cluster;
     private final SplittableRandom random;
     private final List<Application> all = new ArrayList<>();
     private final Map<Application, Workers> workers = new HashMap<>();
@@ -62,9 +58,9 @@ class QueueSearchTest {
     private long numbers;
     private boolean isOver;
 
-    Run(VirtualCluster cluster) {
+    Run(Testbed cluster) {
       this.cluster = cluster;
-      this.random = cluster.world().random().split();
+      this.random = cluster.newRandom();
     }
 
     private static WorkQueue<Long> queue(Application application) {
@@ -124,7 +120,7 @@ class QueueSearchTest {
       long number = job.payload();
       if (application.process.wallMillis() < requireNonNull(dueMillis.get(number))
           || job.attempt() > 4) {
-        cluster.world().defect(new AssertionError(job + " started too early or too often"));
+        cluster.defect(new AssertionError(job + " started too early or too often"));
       }
       cluster.run(
           Duration.ofMillis(random.nextInt(random.nextInt(6) == 0 ? 2 * CLAIM_MILLIS : 30)));
@@ -151,7 +147,7 @@ class QueueSearchTest {
       List<Application> live =
           new ArrayList<>(Stream.generate(this::start).limit(PROCESSES).toList());
       cluster.until("the first jobs", () -> returned.size() > 2);
-      RandomFaults faults = Application.faults(cluster);
+      Testbed.Faults faults = cluster.failovers();
       if (hasFaults) {
         faults.begin();
       }
@@ -218,7 +214,7 @@ class QueueSearchTest {
   }
 
   private static void run(long seed) {
-    try (VirtualCluster cluster =
+    try (Testbed cluster =
         Application.startCluster(seed, seed % 5 == 0 ? RouteRule.whole() : RouteRule.tag())) {
       Run run = new Run(cluster);
       try {

@@ -1,0 +1,164 @@
+package dev.quoin.kv.testkit.simulation;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transport.ClientTransport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * A {@link VirtualCluster} with application processes and random faults, for the tests of Quoin's
+ * own libraries in other modules.
+ */
+@Internal
+public final class Testbed implements AutoCloseable {
+  /** An application's process, with its own clock, threads and client. */
+  public final class Process {
+    private final SplittableRandom random = newRandom();
+    private final SimulatedProcess process =
+        new SimulatedProcess(cluster.world().time(), random.split(), cluster.world()::defect);
+    private final Kv kv;
+
+    private Process(UnaryOperator<ClientTransport> decorator) {
+      ClientTransport transport = decorator.apply(cluster.world().network().client());
+      this.kv = new SimulatedKv(cluster.builder(transport).failFast(false).build(), cluster);
+    }
+
+    /** Returns the client, which waits for an unreachable cluster instead of failing fast. */
+    public Kv kv() {
+      return kv;
+    }
+
+    public Platform platform() {
+      return new Platform(process, process, random::nextLong, Platform.system().files());
+    }
+
+    public long wallMillis() {
+      return process.wallMillis();
+    }
+
+    public void setSkew(long millis) {
+      process.setSkew(millis);
+    }
+
+    /** Runs a task on a new thread. An exception fails the test. */
+    public void executeBlocking(Runnable task) {
+      process.executeBlocking(task);
+    }
+
+    public void pause() {
+      process.pause();
+    }
+
+    public void resume() {
+      process.resume();
+    }
+
+    public void kill() {
+      process.end();
+    }
+  }
+
+  /** Random faults, which are injected between {@link #begin} and {@link #end}. */
+  public static final class Faults {
+    private final RandomFaults faults;
+
+    private Faults(RandomFaults faults) {
+      this.faults = faults;
+    }
+
+    public void begin() {
+      faults.begin();
+    }
+
+    public void end() {
+      faults.end();
+    }
+  }
+
+  private final VirtualCluster cluster;
+
+  private Testbed(VirtualCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  public static Testbed start(SimulationOptions options, long seed) {
+    return new Testbed(VirtualCluster.start(options, seed));
+  }
+
+  /** Returns the cluster, whose nodes a test can kill and restart. */
+  public VirtualCluster cluster() {
+    return cluster;
+  }
+
+  /** Creates a keyspace in the default pool. */
+  public void createKeyspace(String name, RouteRule rule) {
+    cluster.createKeyspace(name, "default", rule);
+  }
+
+  public Map<Bytes, Bytes> contents(String keyspace) {
+    return cluster.contents(keyspace);
+  }
+
+  /** Starts a process whose client uses the transport that {@code decorator} returns. */
+  public Process startProcess(UnaryOperator<ClientTransport> decorator) {
+    return new Process(decorator);
+  }
+
+  /** Returns faults of nodes and links, which cause failovers and lost responses. */
+  public Faults failovers() {
+    List<RandomFaults.Fault> kinds =
+        List.of(
+            RandomFaults.Fault.KILL,
+            RandomFaults.Fault.PAUSE,
+            RandomFaults.Fault.ISOLATION,
+            RandomFaults.Fault.CUT_CLIENTS);
+    return new Faults(
+        new RandomFaults(cluster, kinds, 2_000, RequestFaults.Plan.NONE, RequestFaults.Plan.NONE));
+  }
+
+  /** Returns a new generator, which depends on the seed. */
+  public SplittableRandom newRandom() {
+    return cluster.world().random().split();
+  }
+
+  /** Fails the test. Any simulated thread may call this. */
+  public void defect(Throwable error) {
+    cluster.world().defect(error);
+  }
+
+  /** Lets simulated time pass. */
+  public void run(Duration time) {
+    cluster.run(time);
+  }
+
+  public void until(String what, BooleanSupplier condition) {
+    cluster.until(what, condition);
+  }
+
+  public <T> T await(CompletableFuture<T> result) {
+    return cluster.await(result);
+  }
+
+  public void after(long millis, Runnable task) {
+    cluster.after(millis, task);
+  }
+
+  /** Runs a task that blocks on a simulated thread, and waits for it. */
+  public void runOnThread(String name, Runnable task) {
+    cluster.runOnThread(name, task);
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}
