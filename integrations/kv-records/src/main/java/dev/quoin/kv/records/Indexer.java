@@ -32,6 +32,9 @@ final class Indexer<V> {
   /** The value of a note for a row that has no entries. The empty value could be a row. */
   private static final Bytes NO_ROW = utf8("\0no row\0");
 
+  /** The keys of a row's entries, or none and the reason why they cannot be computed. */
+  private record Computed(NavigableSet<Bytes> keys, @Nullable KvException failure) {}
+
   final TableLayout<?, V> schema;
   final Index<V, ?> index;
   final Bytes entries;
@@ -75,10 +78,14 @@ final class Indexer<V> {
 
   /** Like {@link #entriesOf}, but a row whose values cannot be computed has no entries. */
   NavigableSet<Bytes> entriesOrNone(StoredRow<V> row) {
+    return compute(row).keys;
+  }
+
+  private Computed compute(StoredRow<V> row) {
     try {
-      return entriesOf(row);
-    } catch (KvException reportedByBuildAndVerify) {
-      return new TreeSet<>();
+      return new Computed(entriesOf(row), null);
+    } catch (KvException e) {
+      return new Computed(new TreeSet<>(), e);
     }
   }
 
@@ -108,47 +115,39 @@ final class Indexer<V> {
   }
 
   /**
-   * Writes all entries of a row that may lack some or have a note. A value that cannot be indexed
-   * fails the write only if it is new. If the row already had it, the row keeps a note.
+   * Writes all entries of a row that may lack some or have a note. A fault fails the write only if
+   * the write introduces it, so a row that a build cannot index stays writable.
+   *
+   * <pre>
+   * the new row                   the old row             result
+   * can be indexed                any                     has its entries, and no note
+   * has no computable values      had none either         has no entries, and a note
+   *                               had some, or is absent  the write fails
+   * has a duplicate or oversized  had that value          has its other entries, and a note
+   *   value                       did not                 the write fails
+   * </pre>
    *
    * @return why the row keeps a note, or null if it is fully indexed
    */
   @Nullable KvException rewrite(Draft draft, StoredRow<V> before, StoredRow<V> after) {
-    Bytes noteKey = notes.concat(after.id);
-    Bytes note = draft.get(noteKey);
-    Set<Bytes> old = Set.of();
-    KvException problem = null;
-    try {
-      old = entriesOf(before);
-    } catch (KvException e) {
-      problem = e;
-    }
-    Set<Bytes> wanted = old;
-    if (!Objects.equals(before.bytes, after.bytes)) {
-      try {
-        wanted = entriesOf(after);
-        problem = null;
-      } catch (KvException e) {
-        if (problem == null) {
-          throw e;
-        }
-      }
+    Computed old = compute(before);
+    Computed wanted = Objects.equals(before.bytes, after.bytes) ? old : compute(after);
+    KvException problem = wanted.failure;
+    if (problem != null && old.failure == null) {
+      throw problem;
     }
 
+    Bytes noteKey = notes.concat(after.id);
+    Bytes note = draft.get(noteKey);
     Set<Bytes> stale = entriesOrNone(schema.stored(after.id, NO_ROW.equals(note) ? null : note));
-    stale.addAll(old);
-    stale.removeAll(wanted);
-    for (Bytes key : stale) {
-      // Another row may own a unique value by now.
-      if (fits(key) && (!index.isUnique || after.id.equals(draft.get(key)))) {
-        draft.delete(key);
-      }
-    }
-    for (Bytes key : wanted) {
+    stale.addAll(old.keys);
+    stale.removeAll(wanted.keys);
+    deleteOwned(draft, stale, after.id);
+    for (Bytes key : wanted.keys) {
       KvException obstacle = obstacle(draft, key, after);
       if (obstacle == null) {
         draft.put(key, after.id);
-      } else if (old.contains(key)) {
+      } else if (old.keys.contains(key)) {
         problem = obstacle;
       } else {
         throw obstacle;
@@ -161,6 +160,15 @@ final class Indexer<V> {
       draft.put(noteKey, requireNonNull(after.bytes));
     }
     return problem;
+  }
+
+  /** Deletes a row's entries, except those of unique values that another row has taken since. */
+  private void deleteOwned(Draft draft, Set<Bytes> keys, Bytes id) {
+    for (Bytes key : keys) {
+      if (fits(key) && (!index.isUnique || id.equals(draft.get(key)))) {
+        draft.delete(key);
+      }
+    }
   }
 
   /** Returns why a row cannot have an entry, or null if it can. */
@@ -187,11 +195,8 @@ final class Indexer<V> {
    * An entry may be stale, so its row decides. A row that this process cannot read keeps its value.
    */
   private boolean hasValue(StoredRow<V> owner, Bytes key) {
-    try {
-      return entriesOf(owner).contains(key);
-    } catch (KvException unreadable) {
-      return true;
-    }
+    Computed values = compute(owner);
+    return values.failure != null || values.keys.contains(key);
   }
 
   static boolean fits(Bytes key) {
