@@ -1,5 +1,7 @@
 package dev.quoin.kv;
 
+import dev.quoin.kv.internal.TupleReader;
+import dev.quoin.kv.internal.TupleWriter;
 import java.util.Arrays;
 import java.util.List;
 
@@ -75,13 +77,13 @@ public final class TupleCodec<T> implements Codec<T> {
   public Bytes encode(T key) {
     TupleWriter out = new TupleWriter();
     fields.write(key, out);
-    return out.finish();
+    return UnsafeBytes.wrap(out.finish());
   }
 
   @Override
   @SuppressWarnings("unchecked") // Class.cast would reject the wrapper of a primitive type.
   public T decode(Bytes bytes) {
-    TupleReader in = new TupleReader(bytes);
+    TupleReader in = new TupleReader(UnsafeBytes.exactArray(bytes));
     Object key = fields.read(in);
     in.end();
     return (T) key;
@@ -129,7 +131,7 @@ public final class TupleCodec<T> implements Codec<T> {
       throw new IllegalArgumentException(
           "values: %s (expected: one value of type %s)".formatted(values, type.getSimpleName()));
     }
-    return out.finish();
+    return UnsafeBytes.wrap(out.finish());
   }
 
   @Override

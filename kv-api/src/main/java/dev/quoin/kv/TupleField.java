@@ -1,5 +1,7 @@
 package dev.quoin.kv;
 
+import dev.quoin.kv.internal.TupleReader;
+import dev.quoin.kv.internal.TupleWriter;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
@@ -87,9 +89,12 @@ interface TupleField {
             Boolean.class,
             new Plain<>(Boolean.class, TupleWriter::flag, TupleReader::flag),
             String.class,
-            new Plain<>(String.class, TupleWriter::string, TupleReader::string),
+            new Plain<>(String.class, OfRecord::writeText, OfRecord::readText),
             Bytes.class,
-            new Plain<>(Bytes.class, TupleWriter::bytes, TupleReader::bytes),
+            new Plain<>(
+                Bytes.class,
+                (out, bytes) -> out.bytes(UnsafeBytes.exactArray(bytes)),
+                in -> UnsafeBytes.wrap(in.bytes())),
             UUID.class,
             new Plain<>(UUID.class, TupleWriter::uuid, TupleReader::uuid),
             LocalDate.class,
@@ -169,15 +174,23 @@ interface TupleField {
       }
       return new Plain<>(
           type,
-          (out, constant) -> out.string(((Enum<?>) constant).name()),
+          (out, constant) -> writeText(out, ((Enum<?>) constant).name()),
           in -> {
-            String name = in.string();
+            String name = readText(in);
             E constant = constants.get(name);
             if (constant == null) {
               throw new IllegalArgumentException(type.getName() + " has no constant " + name);
             }
             return constant;
           });
+    }
+
+    private static void writeText(TupleWriter out, String text) {
+      out.string(UnsafeBytes.exactArray(Bytes.utf8(text)));
+    }
+
+    private static String readText(TupleReader in) {
+      return Codec.utf8().decode(UnsafeBytes.wrap(in.string()));
     }
 
     private static String name(Method accessor) {

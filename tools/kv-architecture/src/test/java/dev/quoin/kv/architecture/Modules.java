@@ -21,7 +21,9 @@ final class Modules {
   private static final Map<String, Module> ALL = new LinkedHashMap<>();
 
   static {
-    module("kv-api", "dev.quoin.kv");
+    ALL.put(
+        "kv-api",
+        new Module("kv-api", List.of("dev.quoin.kv", "dev.quoin.kv.internal"), List.of()));
     module("kv-spi", "dev.quoin.kv.spi..", "kv-api");
     module("kv-json", "dev.quoin.kv.json..", "kv-api");
     module("kv-opentelemetry", "dev.quoin.kv.opentelemetry..", "kv-spi");

@@ -4,10 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.kv.Bytes;
-import java.io.ByteArrayOutputStream;
-import java.math.BigInteger;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
+import dev.quoin.kv.internal.TupleReader;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.StringJoiner;
 import java.util.UUID;
@@ -52,70 +50,27 @@ final class KeyFormatter {
     if (LosslessText.isText(text) && text.chars().noneMatch(Character::isISOControl)) {
       return null;
     }
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    String tag = escape(take(in, KeyParser.tagLength(new String(bytes, ISO_8859_1))));
-    StringJoiner tuple = new StringJoiner(", ", tag + "(", ")");
+    int start = KeyParser.tagLength(new String(bytes, ISO_8859_1));
+    TupleReader in = new TupleReader(Arrays.copyOfRange(bytes, start, bytes.length));
+    StringJoiner tuple = new StringJoiner(", ", escape(Arrays.copyOf(bytes, start)) + "(", ")");
     try {
       do {
-        String component = component(in);
-        if (component == null) {
-          return null;
-        }
-        tuple.add(component);
-      } while (in.hasRemaining());
-    } catch (BufferUnderflowException e) {
+        tuple.add(component(in));
+      } while (in.hasNext());
+    } catch (IllegalArgumentException notATuple) {
       return null;
     }
     return tuple.toString();
   }
 
-  private static @Nullable String component(ByteBuffer in) {
-    int code = in.get() & 0xFF;
-    return switch (code) {
-      case KeyParser.BYTES -> "0x" + HexFormat.of().formatHex(terminated(in));
-      case KeyParser.STRING -> '"' + escape(terminated(in)).replace("\"", "\\\"") + '"';
-      case KeyParser.FALSE -> "false";
-      case KeyParser.TRUE -> "true";
-      case KeyParser.UUID_CODE -> new UUID(in.getLong(), in.getLong()).toString();
-      default -> integer(in, code - KeyParser.ZERO);
+  private static String component(TupleReader in) {
+    return switch (in.peek()) {
+      case BYTES -> "0x" + HexFormat.of().formatHex(in.bytes());
+      case STRING -> '"' + escape(in.string()).replace("\"", "\\\"") + '"';
+      case INTEGER -> Long.toString(in.integer(Long.MIN_VALUE, Long.MAX_VALUE));
+      case FLAG -> Boolean.toString(in.flag());
+      case UUID -> in.uuid().toString();
     };
-  }
-
-  /**
-   * Returns null unless this is the shortest encoding of a long, the one that the parser writes.
-   */
-  private static @Nullable String integer(ByteBuffer in, int signedLength) {
-    int length = Math.abs(signedLength);
-    if (length > Long.BYTES) {
-      return null;
-    }
-    BigInteger value = new BigInteger(1, take(in, length));
-    if (signedLength < 0) {
-      value = value.add(BigInteger.ONE).subtract(BigInteger.ONE.shiftLeft(Byte.SIZE * length));
-    }
-    return value.bitLength() < Long.SIZE && KeyParser.length(value.longValue()) == length
-        ? value.toString()
-        : null;
-  }
-
-  private static byte[] take(ByteBuffer in, int length) {
-    byte[] bytes = new byte[length];
-    in.get(bytes);
-    return bytes;
-  }
-
-  private static byte[] terminated(ByteBuffer in) {
-    ByteArrayOutputStream content = new ByteArrayOutputStream();
-    while (true) {
-      byte next = in.get();
-      if (next == 0) {
-        if (!in.hasRemaining() || in.get(in.position()) != KeyParser.ESCAPE) {
-          return content.toByteArray();
-        }
-        in.get();
-      }
-      content.write(next);
-    }
   }
 
   /** Keeps the visible characters of UTF-8 text, but only those of ASCII in other data. */

@@ -4,8 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
-import java.io.ByteArrayOutputStream;
+import dev.quoin.kv.internal.TupleWriter;
 import java.util.HexFormat;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,16 +15,8 @@ import java.util.regex.Pattern;
  * malformed.
  */
 final class KeyParser {
-  // The type codes of FoundationDB's tuples. That of an integer is ZERO plus or minus its length.
-  static final int BYTES = 0x01;
-  static final int STRING = 0x02;
-  static final int ZERO = 0x14;
-  static final int FALSE = 0x26;
-  static final int TRUE = 0x27;
-  static final int UUID_CODE = 0x30;
-
-  /** Follows a zero byte that is content, and not the end of a string. */
-  static final byte ESCAPE = (byte) 0xFF;
+  /** Sorts after the first byte of every component. */
+  private static final Bytes END = Bytes.copyOf(new byte[] {(byte) 0xFF});
 
   private static final Pattern COMPONENT =
       Pattern.compile(
@@ -40,7 +33,7 @@ final class KeyParser {
   /** The argument with one character per byte, because it need not be valid UTF-8. */
   private final String text;
 
-  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private final TupleWriter out = new TupleWriter();
 
   private KeyParser(Bytes argument) {
     this.argument = argument;
@@ -55,9 +48,9 @@ final class KeyParser {
   static KeyRange prefix(Bytes argument) {
     KeyParser parser = new KeyParser(argument);
     Bytes from = parser.parse();
-    // The bytes of ("a") are also a prefix of those of ("a\x00"), which continue with ESCAPE.
+    // The bytes of ("a") are also a prefix of those of ("a\x00"), which continue with 0xFF.
     return parser.isTuple() && !from.isEmpty()
-        ? KeyRange.of(from, from.concat(Bytes.copyOf(new byte[] {ESCAPE})))
+        ? KeyRange.of(from, from.concat(END))
         : KeyRange.prefix(from);
   }
 
@@ -75,11 +68,6 @@ final class KeyParser {
     return key.startsWith("{") ? key.indexOf('}') + 1 : 0;
   }
 
-  /** Returns the number of bytes in an integer's magnitude. */
-  static int length(long value) {
-    return Long.BYTES - Long.numberOfLeadingZeros(value < 0 ? -value : value) / Byte.SIZE;
-  }
-
   private boolean isTuple() {
     return text.startsWith("(", tagLength(text));
   }
@@ -92,7 +80,7 @@ final class KeyParser {
     }
     int start = tagLength(text);
     int end = text.length() - 1;
-    out.writeBytes(unescape(text.substring(0, start)));
+    Bytes tag = Bytes.copyOf(unescape(text.substring(0, start)));
     Matcher component = COMPONENT.matcher(text);
     for (int at = start + 1; at < end; at = component.end()) {
       if (!component.region(at, end).lookingAt()) {
@@ -101,7 +89,7 @@ final class KeyParser {
       }
       write(component);
     }
-    return Bytes.copyOf(out.toByteArray());
+    return tag.concat(Bytes.copyOf(out.finish()));
   }
 
   private void write(Matcher component) {
@@ -110,42 +98,23 @@ final class KeyParser {
     String uuid = component.group("uuid");
     String integer = component.group("integer");
     if (string != null) {
-      writeTerminated(STRING, unescape(string));
+      out.string(unescape(string));
     } else if (bytes != null) {
-      writeTerminated(BYTES, HexFormat.of().parseHex(bytes));
+      out.bytes(HexFormat.of().parseHex(bytes));
     } else if (uuid != null) {
-      out.write(UUID_CODE);
-      out.writeBytes(HexFormat.of().parseHex(uuid.replace("-", "")));
+      out.uuid(UUID.fromString(uuid));
     } else if (integer != null) {
       writeInteger(integer);
     } else {
-      out.write("true".equals(component.group("flag")) ? TRUE : FALSE);
+      out.flag("true".equals(component.group("flag")));
     }
   }
 
-  private void writeTerminated(int code, byte[] content) {
-    out.write(code);
-    for (byte each : content) {
-      out.write(each);
-      if (each == 0) {
-        out.write(ESCAPE);
-      }
-    }
-    out.write(0);
-  }
-
-  /** Writes a negative number as the one's complement of its magnitude. */
   private void writeInteger(String digits) {
-    long value;
     try {
-      value = Long.parseLong(digits);
+      out.integer(Long.parseLong(digits));
     } catch (NumberFormatException e) {
       throw malformed(digits + " does not fit in 64 bits");
-    }
-    out.write(ZERO + Long.signum(value) * length(value));
-    long bits = value < 0 ? value - 1 : value;
-    for (int i = length(value) - 1; i >= 0; i--) {
-      out.write((int) (bits >>> (Byte.SIZE * i)));
     }
   }
 

@@ -2,21 +2,30 @@ package dev.quoin.kv.cli.command;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.TupleCodec;
 import dev.quoin.kv.cli.CommandLineFixture;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,13 +44,9 @@ final class KeyNotationTest {
       LocalDate date,
       DayOfWeek day) {}
 
-  private static void assertNotation(Bytes key, String text) {
-    assertThat(KeyFormatter.format(key)).isEqualTo(text);
-    assertThat(KeyParser.key(utf8(text))).isEqualTo(key);
-  }
-
-  @Test
-  void notationCoversEveryTypeOfTheCodec() {
+  /** Returns keys with their notation, on which the command and the console must agree. */
+  private static Map<Bytes, String> vectors() {
+    Map<Bytes, String> vectors = new LinkedHashMap<>();
     Everything key =
         new Everything(
             new Order("<é\"\\\0), ", -256),
@@ -51,40 +56,86 @@ final class KeyNotationTest {
             Instant.ofEpochSecond(60, 5),
             LocalDate.ofEpochDay(3),
             DayOfWeek.MONDAY);
-    assertNotation(
+    vectors.put(
         utf8("{shop}").concat(TupleCodec.of(Everything.class).encode(key)),
         "{shop}(\"<é\\\"\\\\\\x00), \", -256, true, 0x00ff, 00000000-0000-0001-ffff-ffffffffffff, 60, 5, 3, \"MONDAY\")");
     TupleCodec<Order> orders = TupleCodec.of(Order.class);
     for (int bit = 0; bit < Long.SIZE; bit++) {
       for (long number : new long[] {1L << bit, (1L << bit) - 1, -1L << bit, 1 - (1L << bit)}) {
-        assertNotation(orders.encode(new Order("", number)), "(\"\", " + number + ")");
+        vectors.put(orders.encode(new Order("", number)), "(\"\", " + number + ")");
       }
     }
-    assertNotation(
+    vectors.put(
         orders.encode(new Order("x".repeat(30_000), 0)), "(\"" + "x".repeat(30_000) + "\", 0)");
-  }
-
-  @Test
-  void textStaysText() {
     for (String text : List.of("user:1", "Zoë B.", "&", "00000000000000017", "{shop}", "f(1)")) {
-      assertNotation(utf8(text), text);
+      vectors.put(utf8(text), text);
     }
-    assertNotation(utf8("{shop}(17)"), "{shop}\\x2817)");
-    assertNotation(utf8(" a\n\\ "), "\\x20a\\x0a\\\\\\x20");
+    vectors.put(utf8("{shop}(17)"), "{shop}\\x2817)");
+    vectors.put(utf8(" a\n\\ "), "\\x20a\\x0a\\\\\\x20");
+    return vectors;
   }
 
-  @Test
-  void everyKeySurvivesTheRoundTrip() {
+  private static List<Bytes> randomKeys(int count) {
+    List<Bytes> keys = new ArrayList<>();
     byte[] alphabet = HexFormat.of().parseHex("000001020c1314151c262730ff7b7d28295c2220782cc3a980");
     Random random = new Random(1);
-    for (int i = 0; i < 50_000; i++) {
+    for (int i = 0; i < count; i++) {
       byte[] bytes = new byte[1 + random.nextInt(10)];
       for (int at = 0; at < bytes.length; at++) {
         bytes[at] = alphabet[random.nextInt(alphabet.length)];
       }
-      Bytes key = Bytes.copyOf(bytes);
+      keys.add(Bytes.copyOf(bytes));
+    }
+    return keys;
+  }
+
+  @Test
+  void notationCoversTextAndEveryTypeOfTheCodec() {
+    vectors()
+        .forEach(
+            (key, text) -> {
+              assertThat(KeyFormatter.format(key)).isEqualTo(text);
+              assertThat(KeyParser.key(utf8(text))).isEqualTo(key);
+            });
+  }
+
+  @Test
+  void everyKeySurvivesTheRoundTrip() {
+    for (Bytes key : randomKeys(50_000)) {
       assertThat(KeyParser.key(utf8(KeyFormatter.format(key)))).isEqualTo(key);
     }
+  }
+
+  @Test
+  void consoleHasTheSameNotation() throws IOException, InterruptedException {
+    assumeTrue(
+        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+            .anyMatch(folder -> new File(folder, "node").canExecute()),
+        "node is not on the PATH");
+    Map<Bytes, String> vectors = vectors();
+    randomKeys(5_000).forEach(key -> vectors.putIfAbsent(key, KeyFormatter.format(key)));
+    List<String> lines = new ArrayList<>();
+    vectors.forEach(
+        (key, text) -> lines.add(HexFormat.of().formatHex(key.toByteArray()) + "\t" + text));
+    for (String name :
+        List.of("http/console/notation.js", "http/console/bytes.js", "cli/command/notation.mjs")) {
+      try (InputStream in =
+          requireNonNull(getClass().getResourceAsStream("/dev/quoin/kv/" + name))) {
+        Files.copy(in, directory.resolve(Path.of(name).getFileName()));
+      }
+    }
+    Files.writeString(directory.resolve("package.json"), "{\"type\": \"module\"}");
+
+    Process node =
+        new ProcessBuilder("node", "notation.mjs")
+            .directory(directory.toFile())
+            .redirectInput(Files.write(directory.resolve("vectors"), lines).toFile())
+            .redirectErrorStream(true)
+            .start();
+
+    assertThat(new String(node.getInputStream().readAllBytes(), UTF_8).lines().toList())
+        .isEqualTo(lines);
+    assertThat(node.waitFor()).isZero();
   }
 
   @Test

@@ -1,10 +1,10 @@
-package dev.quoin.kv;
+package dev.quoin.kv.internal;
 
 import java.io.ByteArrayOutputStream;
 import java.util.UUID;
 
 /** Writes the elements of a tuple in the format of FoundationDB's tuple layer. */
-final class TupleWriter {
+public final class TupleWriter {
   static final int BYTES = 0x01;
   static final int STRING = 0x02;
 
@@ -20,19 +20,18 @@ final class TupleWriter {
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-  void string(String value) {
-    terminated(STRING, Bytes.utf8(value));
+  public void string(byte[] utf8) {
+    terminated(STRING, utf8);
   }
 
-  void bytes(Bytes value) {
+  public void bytes(byte[] value) {
     terminated(BYTES, value);
   }
 
-  private void terminated(int code, Bytes value) {
+  private void terminated(int code, byte[] array) {
     out.write(code);
-    byte[] array = UnsafeBytes.array(value);
-    int from = UnsafeBytes.offset(value);
-    int end = from + value.length();
+    int from = 0;
+    int end = array.length;
     for (int i = from; i < end; i++) {
       if (array[i] == 0) {
         out.write(array, from, i + 1 - from);
@@ -45,7 +44,7 @@ final class TupleWriter {
   }
 
   /** Writes a negative number as the one's complement of its magnitude. */
-  void integer(long value) {
+  public void integer(long value) {
     int length = length(value);
     out.write(value < 0 ? ZERO - length : ZERO + length);
     bigEndian(value < 0 ? value - 1 : value, length);
@@ -56,11 +55,11 @@ final class TupleWriter {
     return Long.BYTES - Long.numberOfLeadingZeros(value < 0 ? -value : value) / Byte.SIZE;
   }
 
-  void flag(boolean value) {
+  public void flag(boolean value) {
     out.write(value ? TRUE : FALSE);
   }
 
-  void uuid(UUID value) {
+  public void uuid(UUID value) {
     out.write(UUID_CODE);
     bigEndian(value.getMostSignificantBits(), Long.BYTES);
     bigEndian(value.getLeastSignificantBits(), Long.BYTES);
@@ -72,7 +71,7 @@ final class TupleWriter {
     }
   }
 
-  Bytes finish() {
-    return UnsafeBytes.wrap(out.toByteArray());
+  public byte[] finish() {
+    return out.toByteArray();
   }
 }

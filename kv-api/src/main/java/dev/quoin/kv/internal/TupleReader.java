@@ -1,4 +1,4 @@
-package dev.quoin.kv;
+package dev.quoin.kv.internal;
 
 import java.io.ByteArrayOutputStream;
 import java.util.UUID;
@@ -7,42 +7,67 @@ import java.util.UUID;
  * Reads what a {@link TupleWriter} has written. Throws {@link IllegalArgumentException} for any
  * other input, so that no two keys decode to the same record.
  */
-final class TupleReader {
-  private final Bytes input;
+public final class TupleReader {
+  /** The kinds of elements. */
+  public enum Kind {
+    BYTES,
+    STRING,
+    INTEGER,
+    FLAG,
+    UUID
+  }
+
+  private final byte[] input;
   private int position;
 
-  TupleReader(Bytes input) {
+  public TupleReader(byte[] input) {
     this.input = input;
   }
 
-  String string() {
-    return Codec.utf8().decode(terminated(TupleWriter.STRING, "a string"));
+  public boolean hasNext() {
+    return position < input.length;
   }
 
-  Bytes bytes() {
+  /** Returns the kind of the next element. For an unknown code, {@link #integer} then fails. */
+  public Kind peek() {
+    expect(hasNext(), "more bytes");
+    return switch (input[position]) {
+      case TupleWriter.BYTES -> Kind.BYTES;
+      case TupleWriter.STRING -> Kind.STRING;
+      case TupleWriter.FALSE, TupleWriter.TRUE -> Kind.FLAG;
+      case TupleWriter.UUID_CODE -> Kind.UUID;
+      default -> Kind.INTEGER;
+    };
+  }
+
+  /** Returns the bytes of a string, which may not be valid UTF-8. */
+  public byte[] string() {
+    return terminated(TupleWriter.STRING, "a string");
+  }
+
+  public byte[] bytes() {
     return terminated(TupleWriter.BYTES, "bytes");
   }
 
-  private Bytes terminated(int code, String what) {
+  private byte[] terminated(int code, String what) {
     expect(next() == code, what);
     ByteArrayOutputStream value = new ByteArrayOutputStream();
     while (true) {
       int next = next();
       if (next == 0 && !skipEscape()) {
-        return UnsafeBytes.wrap(value.toByteArray());
+        return value.toByteArray();
       }
       value.write(next);
     }
   }
 
   private boolean skipEscape() {
-    boolean isEscape =
-        position < input.length() && input.byteAt(position) == (byte) TupleWriter.ESCAPE;
+    boolean isEscape = hasNext() && input[position] == (byte) TupleWriter.ESCAPE;
     position += isEscape ? 1 : 0;
     return isEscape;
   }
 
-  long integer(long min, long max) {
+  public long integer(long min, long max) {
     int length = next() - TupleWriter.ZERO;
     expect(Math.abs(length) <= Long.BYTES, "an integer");
     long value = length < 0 ? bigEndian(-1, -length) + 1 : bigEndian(0, length);
@@ -52,13 +77,13 @@ final class TupleReader {
     return value;
   }
 
-  boolean flag() {
+  public boolean flag() {
     int code = next();
     expect(code == TupleWriter.FALSE || code == TupleWriter.TRUE, "a boolean");
     return code == TupleWriter.TRUE;
   }
 
-  UUID uuid() {
+  public UUID uuid() {
     expect(next() == TupleWriter.UUID_CODE, "a UUID");
     return new UUID(bigEndian(0, Long.BYTES), bigEndian(0, Long.BYTES));
   }
@@ -71,13 +96,13 @@ final class TupleReader {
     return bits;
   }
 
-  void end() {
-    expect(position == input.length(), "the end of the key");
+  public void end() {
+    expect(!hasNext(), "the end of the key");
   }
 
   private int next() {
-    expect(position < input.length(), "more bytes");
-    return input.byteAt(position++) & 0xFF;
+    expect(hasNext(), "more bytes");
+    return input[position++] & 0xFF;
   }
 
   private void expect(boolean holds, String what) {
