@@ -4,6 +4,7 @@ import dev.quoin.kv.internal.TupleReader;
 import dev.quoin.kv.internal.TupleWriter;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A codec for composite keys that keeps their order: records sort by their first component, then by
@@ -17,20 +18,25 @@ import java.util.List;
  * orders.stream(Scan.range(ids.prefix("oslo")));
  * }</pre>
  *
- * <p>A component may not be null, and has one of these types:
+ * <p>A component may be null only with {@link #allowingNulls}, and has one of these types:
  *
  * <ul>
  *   <li>{@code long}, {@code int}, {@code short}, {@code byte}, {@code boolean}, their wrappers,
  *       {@link Bytes}, {@link java.time.Instant} and {@link java.time.LocalDate}, in natural order.
+ *   <li>{@code double}, {@code float}, their wrappers and {@link java.math.BigDecimal}, by value,
+ *       with NaN last. Equal numbers are one key: -0.0 is decoded as 0.0, and 9.50 as 9.5.
+ *   <li>{@link java.time.LocalDateTime} and {@link java.time.OffsetDateTime}, by time. Equal
+ *       instants are one key, which is decoded with the offset of UTC.
  *   <li>{@link String}, by code point, and an enum, by its <em>name</em>.
  *   <li>{@link java.util.UUID}, in the order of its text, which differs from its {@code compareTo}.
  *   <li>Another such record.
  * </ul>
  *
- * <p>The bytes are those of a FoundationDB tuple. An instant is stored as two integers, its epoch
- * second and nanosecond, a date as its epoch day, and a nested record as its components. Names of
- * components are not stored, so you may rename one or widen an integer. Any other change of the
- * record, or renaming an enum constant, makes stored keys unreadable or misread.
+ * <p>The bytes are those of a FoundationDB tuple. A decimal has the user code 0x40. An instant or a
+ * date-time is stored as two integers, its epoch second and nanosecond, a date as its epoch day,
+ * and a nested record as its components. Names of components are not stored, so you may rename one
+ * or widen an integer. Any other change of the record, or renaming an enum constant, makes stored
+ * keys unreadable or misread.
  *
  * @param <T> the record type, or the type of a single component
  */
@@ -67,9 +73,23 @@ public final class TupleCodec<T> implements Codec<T> {
   }
 
   /**
+   * Returns a codec that also accepts null for the components of a record, at any depth, and in the
+   * bounds of a range. Null sorts first, and other keys keep their bytes. A nested record whose
+   * components are all null is the same key as null, and is decoded as null.
+   */
+  public TupleCodec<T> allowingNulls() {
+    return new TupleCodec<>(type, TupleField.OfRecord.allowingNulls(fields));
+  }
+
+  /** Returns whether a key is a record with a null component, at any depth. */
+  public boolean hasNull(T key) {
+    return fields instanceof TupleField.OfRecord record && record.hasNull(key);
+  }
+
+  /**
    * Encodes a key.
    *
-   * @throws IllegalArgumentException if a component is null
+   * @throws IllegalArgumentException if a component is null, unless this codec allows that
    * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if a string has an unpaired
    *     surrogate
    */
@@ -94,7 +114,7 @@ public final class TupleCodec<T> implements Codec<T> {
    *
    * @throws IllegalArgumentException if there are too many values, or one has the wrong type
    */
-  public KeyRange prefix(Object... leading) {
+  public KeyRange prefix(@Nullable Object... leading) {
     Bytes from = encodeLeading(Arrays.asList(leading));
     return from.isEmpty() ? KeyRange.all() : KeyRange.of(from, from.concat(END));
   }

@@ -8,14 +8,9 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.time.Instant;
-import java.time.LocalDate;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -30,6 +25,11 @@ interface TupleField {
   void write(Object value, TupleWriter out);
 
   Object read(TupleReader in);
+
+  /** Returns the number of nulls that stand for a null value. */
+  default int width() {
+    return 1;
+  }
 
   /** A value that is not an integer or a record. */
   record Plain<T>(Class<T> type, BiConsumer<TupleWriter, T> writer, Function<TupleReader, T> reader)
@@ -71,51 +71,16 @@ interface TupleField {
     }
   }
 
-  /** A record, which is the sequence of its components. */
-  record OfRecord(Constructor<?> constructor, List<Method> accessors, List<TupleField> fields)
+  /**
+   * A record, which is the sequence of its components. A null record is stored like one whose
+   * components are all null, so it sorts first and cannot be mistaken for a part of another.
+   */
+  record OfRecord(
+      Constructor<?> constructor,
+      List<Method> accessors,
+      List<TupleField> fields,
+      boolean allowsNulls)
       implements TupleField {
-    private static final int MAX_NANO = 999_999_999;
-
-    private static final Map<Class<?>, TupleField> BUILT_IN =
-        Map.of(
-            Long.class,
-            new Integral(Long.MIN_VALUE, Long.MAX_VALUE, value -> value),
-            Integer.class,
-            new Integral(Integer.MIN_VALUE, Integer.MAX_VALUE, value -> (int) value),
-            Short.class,
-            new Integral(Short.MIN_VALUE, Short.MAX_VALUE, value -> (short) value),
-            Byte.class,
-            new Integral(Byte.MIN_VALUE, Byte.MAX_VALUE, value -> (byte) value),
-            Boolean.class,
-            new Plain<>(Boolean.class, TupleWriter::flag, TupleReader::flag),
-            String.class,
-            new Plain<>(String.class, OfRecord::writeText, OfRecord::readText),
-            Bytes.class,
-            new Plain<>(
-                Bytes.class,
-                (out, bytes) -> out.bytes(UnsafeBytes.exactArray(bytes)),
-                in -> UnsafeBytes.wrap(in.bytes())),
-            UUID.class,
-            new Plain<>(UUID.class, TupleWriter::uuid, TupleReader::uuid),
-            LocalDate.class,
-            new Plain<>(
-                LocalDate.class,
-                (out, date) -> out.integer(date.toEpochDay()),
-                in ->
-                    LocalDate.ofEpochDay(
-                        in.integer(LocalDate.MIN.toEpochDay(), LocalDate.MAX.toEpochDay()))),
-            Instant.class,
-            new Plain<>(
-                Instant.class,
-                (out, time) -> {
-                  out.integer(time.getEpochSecond());
-                  out.integer(time.getNano());
-                },
-                in ->
-                    Instant.ofEpochSecond(
-                        in.integer(Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()),
-                        in.integer(0, MAX_NANO))));
-
     /** {@code outer} lists the records that contain this one. */
     static OfRecord of(Class<?> type, List<Class<?>> outer) {
       RecordComponent[] components = type.getRecordComponents();
@@ -132,7 +97,8 @@ interface TupleField {
         return new OfRecord(
             open(type, type.getDeclaredConstructor(types)),
             Stream.of(components).map(each -> open(type, each.getAccessor())).toList(),
-            Stream.of(components).map(each -> field(each, path)).toList());
+            Stream.of(components).map(each -> field(each, path)).toList(),
+            false);
       } catch (NoSuchMethodException e) {
         throw new IllegalArgumentException(type.getName() + " has no canonical constructor", e);
       }
@@ -154,43 +120,47 @@ interface TupleField {
     /** Returns the field for a type. An error message refers to it as {@code name}. */
     static TupleField field(String name, Class<?> declared, List<Class<?>> path) {
       Class<?> type = MethodType.methodType(declared).wrap().returnType();
-      TupleField builtIn = BUILT_IN.get(type);
-      if (builtIn != null) {
-        return builtIn;
-      } else if (type.isEnum()) {
-        return ofEnum(type);
-      } else if (type.isRecord()) {
-        return of(type, path);
+      TupleField field = type.isRecord() ? of(type, path) : TupleTypes.field(type);
+      if (field == null) {
+        throw new IllegalArgumentException(
+            "%s has type %s, which a tuple key does not support; use %s"
+                .formatted(name, declared.getSimpleName(), TupleTypes.NAMES));
       }
-      throw new IllegalArgumentException(
-          "%s has type %s, which a tuple key does not support; use an integer, boolean, String, Bytes, UUID, Instant, LocalDate, enum or record"
-              .formatted(name, declared.getSimpleName()));
+      return field;
     }
 
-    private static <E> TupleField ofEnum(Class<E> type) {
-      Map<String, E> constants = new HashMap<>();
-      for (E constant : type.getEnumConstants()) {
-        constants.put(((Enum<?>) constant).name(), constant);
+    static TupleField allowingNulls(TupleField field) {
+      return field instanceof OfRecord record
+          ? new OfRecord(
+              record.constructor,
+              record.accessors,
+              record.fields.stream().map(OfRecord::allowingNulls).toList(),
+              true)
+          : field;
+    }
+
+    boolean hasNull(Object value) {
+      try {
+        for (int i = 0; i < fields.size(); i++) {
+          Object component = accessors.get(i).invoke(value);
+          if (component == null
+              || (fields.get(i) instanceof OfRecord inner && inner.hasNull(component))) {
+            return true;
+          }
+        }
+        return false;
+      } catch (ReflectiveOperationException e) {
+        throw failed(e);
       }
-      return new Plain<>(
-          type,
-          (out, constant) -> writeText(out, ((Enum<?>) constant).name()),
-          in -> {
-            String name = readText(in);
-            E constant = constants.get(name);
-            if (constant == null) {
-              throw new IllegalArgumentException(type.getName() + " has no constant " + name);
-            }
-            return constant;
-          });
     }
 
-    private static void writeText(TupleWriter out, String text) {
-      out.string(UnsafeBytes.exactArray(Bytes.utf8(text)));
+    @Override
+    public int width() {
+      return fields.stream().mapToInt(TupleField::width).sum();
     }
 
-    private static String readText(TupleReader in) {
-      return Codec.utf8().decode(UnsafeBytes.wrap(in.string()));
+    private boolean isNullable(int index) {
+      return allowsNulls && !accessors.get(index).getReturnType().isPrimitive();
     }
 
     private static String name(Method accessor) {
@@ -227,6 +197,12 @@ interface TupleField {
     }
 
     private void write(int index, @Nullable Object value, TupleWriter out) {
+      if (value == null && isNullable(index)) {
+        for (int i = fields.get(index).width(); i > 0; i--) {
+          out.nothing();
+        }
+        return;
+      }
       if (value == null || !fields.get(index).accepts(value)) {
         Method accessor = accessors.get(index);
         throw new IllegalArgumentException(
@@ -243,7 +219,9 @@ interface TupleField {
     public Object read(TupleReader in) {
       Object[] values = new Object[fields.size()];
       for (int i = 0; i < values.length; i++) {
-        values[i] = fields.get(i).read(in);
+        if (!isNullable(i) || !in.skipNulls(fields.get(i).width())) {
+          values[i] = fields.get(i).read(in);
+        }
       }
       try {
         return constructor.newInstance(values);

@@ -1,14 +1,21 @@
 package dev.quoin.kv;
 
+import static java.util.Comparator.comparing;
+import static java.util.Comparator.naturalOrder;
+import static java.util.Comparator.nullsFirst;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.apple.foundationdb.tuple.Tuple;
+import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -17,9 +24,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class TupleCodecTest {
@@ -29,7 +39,7 @@ final class TupleCodecTest {
 
   private record Small(byte number) {}
 
-  private record Priced(double price) {}
+  private record Initial(char letter) {}
 
   private record Chain(int number, Chain next) {}
 
@@ -54,6 +64,41 @@ final class TupleCodecTest {
           .thenComparing(All::time)
           .thenComparing(All::date)
           .thenComparing(key -> key.id().toString());
+
+  private record Offer(
+      @Nullable BigDecimal price,
+      @Nullable Double longitude,
+      @Nullable Float weight,
+      @Nullable OrderId order,
+      @Nullable LocalDateTime local,
+      @Nullable OffsetDateTime zoned,
+      @Nullable String text) {}
+
+  /** Adding zero turns -0.0 into 0.0. */
+  private static final Comparator<Offer> OFFER_ORDER =
+      comparing(Offer::price, nullsFirst(naturalOrder()))
+          .thenComparing(Offer::longitude, nullsFirst(comparing(value -> value + 0.0)))
+          .thenComparing(Offer::weight, nullsFirst(comparing(value -> value + 0.0f)))
+          .thenComparing(
+              Offer::order,
+              nullsFirst(
+                  comparing(OrderId::shop, nullsFirst(Comparator.<String>naturalOrder()))
+                      .thenComparing(OrderId::number)))
+          .thenComparing(Offer::local, nullsFirst(naturalOrder()))
+          .thenComparing(Offer::zoned, nullsFirst(OffsetDateTime.timeLineOrder()))
+          .thenComparing(Offer::text, nullsFirst(naturalOrder()));
+
+  private static final double[] SPECIAL = {
+    0.0,
+    -0.0,
+    1,
+    -1,
+    Double.MIN_VALUE,
+    -Double.MAX_VALUE,
+    Double.NaN,
+    Double.POSITIVE_INFINITY,
+    Double.NEGATIVE_INFINITY
+  };
 
   private static final int[] CODE_POINTS = {0, 1, 'a', 0xFF, 0xFFFD, 0xFFFF, 0x1F600};
 
@@ -116,7 +161,8 @@ final class TupleCodecTest {
     assertThat(numbers.decode(numbers.encode(-17L))).isEqualTo(-17);
     assertThat(shops.prefix("oslo")).isEqualTo(ids.prefix("oslo"));
     assertThatThrownBy(() -> shops.prefix(17)).hasMessageContaining("String");
-    assertThatThrownBy(() -> TupleCodec.ofComponent(Double.class)).hasMessageContaining("Double");
+    assertThatThrownBy(() -> TupleCodec.ofComponent(Character.class))
+        .hasMessageContaining("Character");
   }
 
   @Test
@@ -151,6 +197,121 @@ final class TupleCodecTest {
               key.id());
 
       assertThat(all.encode(key)).as("%s", key).isEqualTo(Bytes.copyOf(expected.pack()));
+    }
+  }
+
+  private <T> @Nullable T orNull(Supplier<T> value) {
+    return random.nextInt(6) == 0 ? null : value.get();
+  }
+
+  private double real() {
+    return random.nextBoolean()
+        ? SPECIAL[random.nextInt(SPECIAL.length)]
+        : Double.longBitsToDouble(random.nextLong());
+  }
+
+  private BigDecimal decimal() {
+    BigDecimal value =
+        BigDecimal.valueOf(
+            random.nextBoolean() ? random.nextInt(-120, 120) : number(), random.nextInt(-2, 4));
+    return random.nextInt(8) == 0
+        ? value.pow(3).scaleByPowerOfTen(random.nextInt(-300, 300))
+        : value;
+  }
+
+  private ZoneOffset offset() {
+    return ZoneOffset.ofTotalSeconds(random.nextInt(-72, 73) * 900);
+  }
+
+  private LocalDateTime localTime() {
+    return LocalDateTime.ofEpochSecond(
+        random.nextBoolean() ? number() >> 10 : random.nextInt(-99_999, 99_999),
+        random.nextInt(3) * 499_999_999,
+        ZoneOffset.UTC);
+  }
+
+  /**
+   * Returns an offer whose first components equal those of {@code a}, in another scale or offset.
+   */
+  private Offer offerAfter(Offer a, int shared) {
+    BigDecimal price = a.price();
+    OffsetDateTime zoned = a.zoned();
+    return new Offer(
+        shared > 0
+            ? price == null ? null : price.setScale(price.scale() + random.nextInt(4))
+            : orNull(this::decimal),
+        shared > 1 ? a.longitude() : orNull(this::real),
+        shared > 2
+            ? a.weight()
+            : orNull(
+                () ->
+                    random.nextBoolean() ? (float) real() : Float.intBitsToFloat(random.nextInt())),
+        shared > 3
+            ? a.order()
+            : orNull(() -> new OrderId(orNull(() -> "\0".repeat(random.nextInt(3))), number())),
+        shared > 4 ? a.local() : orNull(this::localTime),
+        shared > 5
+            ? zoned == null ? null : zoned.withOffsetSameInstant(offset())
+            : orNull(() -> localTime().atOffset(offset())),
+        shared > 6 ? a.text() : orNull(() -> "\0".repeat(random.nextInt(3))));
+  }
+
+  @Test
+  void numbersTimesAndNullsSortAsTheirValues() {
+    TupleCodec<Offer> offers = TupleCodec.of(Offer.class).allowingNulls();
+    Offer one = new Offer(null, null, null, null, null, null, null);
+    for (int i = 0; i < 100_000; i++) {
+      Offer other = offerAfter(one, i % 8);
+
+      assertThat(Integer.signum(offers.encode(one).compareTo(offers.encode(other))))
+          .as("%s and %s", one, other)
+          .isEqualTo(Integer.signum(OFFER_ORDER.compare(one, other)));
+      assertThat(offers.decode(offers.encode(one))).usingComparator(OFFER_ORDER).isEqualTo(one);
+      assertThat(offers.prefix(one.price()).contains(offers.encode(other)))
+          .isEqualTo(nullsFirst(BigDecimal::compareTo).compare(one.price(), other.price()) == 0);
+      one = other;
+    }
+  }
+
+  @Test
+  void floatingPointNumbersAndNullsHaveTheBytesOfFoundationDb() {
+    TupleCodec<Offer> offers = TupleCodec.of(Offer.class).allowingNulls();
+    for (int i = 0; i < 10_000; i++) {
+      double longitude = random.nextGaussian() * number() + 0.0;
+      float weight = (float) longitude;
+
+      assertThat(offers.encode(new Offer(null, longitude, weight, null, null, null, "a")))
+          .isEqualTo(
+              Bytes.copyOf(
+                  Tuple.from(null, longitude, weight, null, null, null, null, "a").pack()));
+      All key = randomKey();
+      assertThat(all.allowingNulls().encode(key)).isEqualTo(all.encode(key));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 4014",
+    "9.5, 40150115016000",
+    "-100, 4013fe13fcf4ff",
+    "0.01234, 40150113fe0d2300"
+  })
+  void decimalKeepsItsStoredForm(BigDecimal value, String hex) {
+    TupleCodec<BigDecimal> decimals = TupleCodec.ofComponent(BigDecimal.class);
+    Bytes bytes = Bytes.copyOf(HexFormat.of().parseHex(hex));
+
+    assertThat(decimals.encode(value.setScale(9))).isEqualTo(bytes);
+    assertThat(decimals.decode(bytes)).isEqualTo(value);
+  }
+
+  @Test
+  void extremeTimesAreReadBack() {
+    TupleCodec<OffsetDateTime> zoned = TupleCodec.ofComponent(OffsetDateTime.class);
+    TupleCodec<LocalDateTime> local = TupleCodec.ofComponent(LocalDateTime.class);
+    for (OffsetDateTime time : List.of(OffsetDateTime.MIN, OffsetDateTime.MAX)) {
+      assertThat(zoned.decode(zoned.encode(time))).isEqualTo(time);
+      assertThat(local.decode(local.encode(time.toLocalDateTime())))
+          .isEqualTo(time.toLocalDateTime());
     }
   }
 
@@ -189,8 +350,8 @@ final class TupleCodecTest {
   @Test
   void unsupportedRecordIsRejectedWhenTheCodecIsCreated() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> TupleCodec.of(Priced.class))
-        .withMessageContaining("Priced.price has type double");
+        .isThrownBy(() -> TupleCodec.of(Initial.class))
+        .withMessageContaining("Initial.letter has type char");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> TupleCodec.of(Chain.class))
         .withMessageContaining("does not contain itself");

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The function must depend only on the row. It receives the row as the table's codec decodes it.
  * A value has any type that {@link TupleCodec} accepts as a component, so a record gives a compound
- * index. A name has 1 to 64 characters from {@code A-Z a-z 0-9 . _ -}. The factory methods throw
- * {@link IllegalArgumentException} for other types and names.
+ * index. Its components may be null, which sorts first. A name has 1 to 64 characters from {@code
+ * A-Z a-z 0-9 . _ -}. The factory methods throw {@link IllegalArgumentException} for other types
+ * and names.
  *
  * @param <V> the type of rows
  * @param <I> the type of index values
@@ -37,7 +38,7 @@ public final class Index<V, I> {
     this.id = id;
     this.isUnique = isUnique;
     this.type = type;
-    this.codec = Keys.codec(id.toString(), type);
+    this.codec = Keys.codec(id.toString(), type).allowingNulls();
     this.values = requireNonNull(values, "values");
   }
 
@@ -48,7 +49,8 @@ public final class Index<V, I> {
   }
 
   /**
-   * Like {@link #of}, but no two rows may have the same value. Any number of them may have null.
+   * Like {@link #of}, but no two rows may have the same value. Any number of them may have null, or
+   * a record with a null component.
    */
   public static <V, I> Index<V, I> unique(
       String name, Class<I> type, Function<? super V, ? extends @Nullable I> value) {
@@ -95,12 +97,16 @@ public final class Index<V, I> {
     return id.name();
   }
 
-  void forEachValue(V row, Consumer<Bytes> action) {
+  /**
+   * Passes on each encoded value of a row. One that other rows may share ends with the row's ID.
+   */
+  void forEachValue(V row, Bytes rowId, Consumer<Bytes> action) {
     var all = values.apply(row);
     if (all != null) {
       for (I value : all) {
         if (value != null) {
-          action.accept(codec.encode(value));
+          Bytes encoded = codec.encode(value);
+          action.accept(isUnique && !codec.hasNull(value) ? encoded : encoded.concat(rowId));
         }
       }
     }

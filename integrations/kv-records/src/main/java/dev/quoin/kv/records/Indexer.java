@@ -63,8 +63,7 @@ final class Indexer<V> {
     if (row.bytes != null) {
       V value = row.value(index.id);
       try {
-        index.forEachValue(
-            value, each -> keys.add(entries.concat(index.isUnique ? each : each.concat(row.id))));
+        index.forEachValue(value, row.id, each -> keys.add(entries.concat(each)));
       } catch (RuntimeException e) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,

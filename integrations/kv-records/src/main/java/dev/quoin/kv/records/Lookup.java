@@ -58,7 +58,7 @@ public final class Lookup<I, K, V> {
    *
    * @throws IllegalArgumentException if there are too many arguments, or one has the wrong type
    */
-  public Selection<K, V> prefix(Object... leading) {
+  public Selection<K, V> prefix(@Nullable Object... leading) {
     Bytes encoded = codec.prefix(leading).from();
     if (encoded == null) {
       return all();

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * ("orders/customer#build", 1)          the key at which the build continues
  * </pre>
  *
+ * <p>In a unique index, a value with a null component has the longer form of an entry.
+ *
  * <p>In this package, a row's {@code id} is its encoded key without the prefix of the table.
  */
 final class TableLayout<K, V> {

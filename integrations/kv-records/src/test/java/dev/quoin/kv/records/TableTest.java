@@ -17,12 +17,15 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.testkit.TestKv;
+import java.math.BigDecimal;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class TableTest {
@@ -138,8 +141,8 @@ class TableTest {
   void badDeclarationsAreRejected(@TestKv Kv kv) {
     RecordStore shop = RecordStore.of(kv, "shop");
     assertThatThrownBy(() -> RecordStore.of(kv, "shop", "a}")).hasMessageContaining("braces");
-    assertThatThrownBy(() -> Index.of("price", Double.class, row -> 1.0))
-        .hasMessageContainingAll("index price", "Double");
+    assertThatThrownBy(() -> Index.of("price", Character.class, row -> 'a'))
+        .hasMessageContainingAll("index price", "Character");
     assertThatThrownBy(() -> shop.table("a/b", Long.class, Order.CODEC))
         .hasMessageContaining("a/b");
     assertThatThrownBy(() -> shop.table("t", Object.class, Order.CODEC))
@@ -232,5 +235,54 @@ class TableTest {
           return true;
         });
     assertThat(seen).containsExactly(2, 3);
+  }
+
+  @Test
+  void equalPricesAndInstantsAreOneValue(@TestKv Kv kv) {
+    RecordStore shop = RecordStore.of(kv, "shop");
+    Index<String, BigDecimal> price = Index.unique("price", BigDecimal.class, BigDecimal::new);
+    var prices = shop.table("prices", Long.class, Codec.utf8(), price);
+    Index<String, OffsetDateTime> time =
+        Index.of("time", OffsetDateTime.class, OffsetDateTime::parse);
+    var times = shop.table("times", Long.class, Codec.utf8(), time);
+    prices.insert(1L, "10");
+    prices.insert(2L, "9.50");
+    prices.insert(3L, "-1");
+    times.insert(1L, "2027-01-01T12:00+02:00");
+    times.insert(2L, "2027-01-01T11:00Z");
+
+    assertFails(ErrorCode.CONDITION_FAILED, () -> prices.insert(4L, "9.5"), "key 2");
+    assertThat(keys(prices.by(price).all())).containsExactly(3L, 2L, 1L);
+    assertThat(keys(times.by(time).equalTo(OffsetDateTime.parse("2027-01-01T10:00Z"))))
+        .containsExactly(1L);
+  }
+
+  record Claim(String customer, @Nullable String reference) {}
+
+  @Test
+  void nullComponentSortsFirstAndConflictsWithNoOtherValue(@TestKv Kv kv) {
+    Index<Order, Claim> claim =
+        Index.unique(
+            "claim",
+            Claim.class,
+            order ->
+                new Claim(
+                    order.customer(), order.reference().isEmpty() ? null : order.reference()));
+    RecordStore shop = RecordStore.of(kv, "shop");
+    var orders = shop.table("orders", Long.class, Order.CODEC, claim);
+    orders.insert(1L, Order.of("ann", "a"));
+    orders.insert(2L, Order.of("ann", ""));
+    orders.insert(3L, Order.of("ann", ""));
+    orders.insert(4L, Order.of("ann", ""));
+    orders.put(4L, Order.of("ann", "b"));
+
+    assertFails(ErrorCode.CONDITION_FAILED, () -> orders.put(3L, Order.of("ann", "a")), "key 1");
+    assertThat(keys(orders.by(claim).prefix("ann"))).containsExactly(2L, 3L, 1L, 4L);
+    assertThat(keys(orders.by(claim).equalTo(new Claim("ann", null)))).containsExactly(2L, 3L);
+    assertThat(keys(orders.by(claim).prefix("ann", null))).containsExactly(2L, 3L);
+    assertThat(orders.verify()).isEmpty();
+    assertThatThrownBy(
+            () -> shop.table("claims", Claim.class, Codec.utf8()).put(new Claim("ann", null), ""))
+        .isInstanceOf(IllegalArgumentException.class);
   }
 }

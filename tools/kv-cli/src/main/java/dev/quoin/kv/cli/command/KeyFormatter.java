@@ -5,10 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.internal.TupleReader;
+import dev.quoin.kv.internal.TupleReader.Kind;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +58,12 @@ final class KeyFormatter {
     TupleReader in = new TupleReader(Arrays.copyOfRange(bytes, start, bytes.length));
     StringJoiner tuple = new StringJoiner(", ", escape(Arrays.copyOf(bytes, start)) + "(", ")");
     try {
+      // Binary numbers begin like a null, and text may begin like a float (" ") or a double ("!").
+      Kind first = in.peek();
+      if (first == Kind.NULL
+          || (LosslessText.isText(text) && (first == Kind.FLOAT || first == Kind.DOUBLE))) {
+        return null;
+      }
       do {
         tuple.add(component(in));
       } while (in.hasNext());
@@ -65,12 +75,47 @@ final class KeyFormatter {
 
   private static String component(TupleReader in) {
     return switch (in.peek()) {
+      case NULL -> {
+        in.skipNulls(1);
+        yield "null";
+      }
+      case FLOAT -> {
+        float value = in.float32();
+        yield shortest(value, digits -> (float) Double.parseDouble(digits) == value) + "f";
+      }
+      case DOUBLE -> {
+        double value = in.float64();
+        yield shortest(value, digits -> Double.parseDouble(digits) == value) + "d";
+      }
+      case DECIMAL -> decimal(in.decimal());
       case BYTES -> "0x" + HexFormat.of().formatHex(in.bytes());
       case STRING -> '"' + escape(in.string()).replace("\"", "\\\"") + '"';
       case INTEGER -> Long.toString(in.integer(Long.MIN_VALUE, Long.MAX_VALUE));
       case FLAG -> Boolean.toString(in.flag());
       case UUID -> in.uuid().toString();
     };
+  }
+
+  /** Rounds to the fewest digits that identify a number. {@code toString} varies between JDKs. */
+  private static String shortest(double value, Predicate<String> identifies) {
+    if (!Double.isFinite(value)) {
+      return Double.toString(value);
+    }
+    for (int precision = 1; ; precision++) {
+      String digits = decimal(new BigDecimal(value).round(new MathContext(precision)));
+      if (identifies.test(digits)) {
+        return digits;
+      }
+    }
+  }
+
+  /** Writes a number with a point, and with an exponent where JavaScript would. */
+  private static String decimal(BigDecimal value) {
+    BigDecimal number = value.stripTrailingZeros();
+    long exponent = number.precision() - 1L - number.scale();
+    return exponent >= -6 && exponent <= 20
+        ? number.setScale(Math.max(1, number.scale())).toPlainString()
+        : decimal(new BigDecimal(number.unscaledValue(), number.precision() - 1)) + "e" + exponent;
   }
 
   /** Keeps the visible characters of UTF-8 text, but only those of ASCII in other data. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.internal.TupleWriter;
+import java.math.BigDecimal;
 import java.util.HexFormat;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -24,6 +25,9 @@ final class KeyParser {
               + "|0x(?<bytes>(?:\\p{XDigit}{2})*+)"
               + "|(?<uuid>\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})"
               + "|(?<integer>-?\\d+)"
+              + "|(?<decimal>-?\\d+\\.\\d+(?:e-?\\d+)?)"
+              + "|(?<real>-?\\d+(?:\\.\\d+(?:e-?\\d+)?)?|NaN|-?Infinity)(?<width>[df])"
+              + "|(?<null>null)"
               + "|(?<flag>true|false)) *(?:,(?!\\z)|\\z)");
 
   private static final Pattern ESCAPED = Pattern.compile("\\\\(x\\p{XDigit}{2}|[\\\\\"])?");
@@ -85,7 +89,7 @@ final class KeyParser {
     for (int at = start + 1; at < end; at = component.end()) {
       if (!component.region(at, end).lookingAt()) {
         throw malformed(
-            "separate the components with commas, and write each as \"text\", an integer, true, false, a UUID or bytes such as 0x00ff");
+            "separate the components with commas, and write each as \"text\", an integer, a decimal such as 9.5, a double such as 9.5d, a float such as 9.5f, true, false, null, a UUID or bytes such as 0x00ff");
       }
       write(component);
     }
@@ -97,6 +101,8 @@ final class KeyParser {
     String bytes = component.group("bytes");
     String uuid = component.group("uuid");
     String integer = component.group("integer");
+    String decimal = component.group("decimal");
+    String real = component.group("real");
     if (string != null) {
       out.string(unescape(string));
     } else if (bytes != null) {
@@ -105,6 +111,15 @@ final class KeyParser {
       out.uuid(UUID.fromString(uuid));
     } else if (integer != null) {
       writeInteger(integer);
+    } else if (decimal != null) {
+      writeDecimal(decimal);
+    } else if (real != null && "f".equals(component.group("width"))) {
+      // The console can round only by way of a double.
+      out.float32((float) Double.parseDouble(real));
+    } else if (real != null) {
+      out.float64(Double.parseDouble(real));
+    } else if (component.group("null") != null) {
+      out.nothing();
     } else {
       out.flag("true".equals(component.group("flag")));
     }
@@ -115,6 +130,14 @@ final class KeyParser {
       out.integer(Long.parseLong(digits));
     } catch (NumberFormatException e) {
       throw malformed(digits + " does not fit in 64 bits");
+    }
+  }
+
+  private void writeDecimal(String digits) {
+    try {
+      out.decimal(new BigDecimal(digits));
+    } catch (NumberFormatException e) {
+      throw malformed("the exponent of " + digits + " is out of range");
     }
   }
 

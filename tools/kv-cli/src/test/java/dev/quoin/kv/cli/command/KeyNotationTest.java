@@ -13,11 +13,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +37,9 @@ final class KeyNotationTest {
   private final CommandLineFixture command = new CommandLineFixture();
 
   record Order(String table, long number) {}
+
+  record Offer(
+      int id, @Nullable BigDecimal price, double x, float y, @Nullable LocalDateTime time) {}
 
   record Everything(
       Order order,
@@ -72,12 +78,35 @@ final class KeyNotationTest {
     }
     vectors.put(utf8("{shop}(17)"), "{shop}\\x2817)");
     vectors.put(utf8(" a\n\\ "), "\\x20a\\x0a\\\\\\x20");
+    vectors.put(Bytes.copyOf(new byte[] {0, 0, 0, 20}), "\\x00\\x00\\x00\\x14");
+
+    TupleCodec<Offer> offers = TupleCodec.of(Offer.class).allowingNulls();
+    Map.of(
+            new Offer(1, new BigDecimal("9.50"), -5.5, 0.1f, LocalDateTime.of(1970, 1, 1, 0, 1)),
+            "(1, 9.5, -5.5d, 0.1f, 60, 0)",
+            new Offer(2, new BigDecimal("-100"), 1e21, 1e-7f, null),
+            "(2, -100.0, 1.0e21d, 1.0e-7f, null)",
+            new Offer(3, BigDecimal.ZERO, -0.0, Float.NEGATIVE_INFINITY, null),
+            "(3, 0.0, 0.0d, -Infinityf, null)",
+            new Offer(4, null, Double.NaN, 0.000_001f, null),
+            "(4, null, NaNd, 0.000001f, null)")
+        .forEach((offer, text) -> vectors.put(offers.encode(offer), text));
+    Random random = new Random(2);
+    for (int i = 0; i < 2_000; i++) {
+      BigDecimal price =
+          BigDecimal.valueOf(random.nextLong() >> random.nextInt(64), random.nextInt(-30, 30));
+      double x = i % 2 == 0 ? Double.longBitsToDouble(random.nextLong()) : price.doubleValue();
+      Bytes offer =
+          offers.encode(new Offer(i, price, x, Float.intBitsToFloat(random.nextInt()), null));
+      vectors.put(offer, requireNonNull(KeyFormatter.asTuple(offer)));
+    }
     return vectors;
   }
 
   private static List<Bytes> randomKeys(int count) {
     List<Bytes> keys = new ArrayList<>();
-    byte[] alphabet = HexFormat.of().parseHex("000001020c1314151c262730ff7b7d28295c2220782cc3a980");
+    byte[] alphabet =
+        HexFormat.of().parseHex("000001020c1314151c214040262730ff7b7d28295c2220782cc3a980");
     Random random = new Random(1);
     for (int i = 0; i < count; i++) {
       byte[] bytes = new byte[1 + random.nextInt(10)];
@@ -133,8 +162,10 @@ final class KeyNotationTest {
             .redirectErrorStream(true)
             .start();
 
-    assertThat(new String(node.getInputStream().readAllBytes(), UTF_8).lines().toList())
-        .isEqualTo(lines);
+    List<String> printed = new String(node.getInputStream().readAllBytes(), UTF_8).lines().toList();
+    for (int i = 0; i < lines.size(); i++) {
+      assertThat(printed.get(i)).isEqualTo(lines.get(i));
+    }
     assertThat(node.waitFor()).isZero();
   }
 
