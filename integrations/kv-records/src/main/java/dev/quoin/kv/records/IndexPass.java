@@ -44,8 +44,13 @@ final class IndexPass<V> {
   private boolean isFinal;
   private Bytes nextNote;
 
-  /** Writers may append notes forever, so the pass ends with the last one that it saw at first. */
-  private Bytes lastNote = Bytes.EMPTY;
+  /**
+   * Writers may append rows and notes forever, so the pass ends after the last ones that it saw at
+   * first. The index was listed by then, so a later row has its entries or a note.
+   */
+  private @Nullable Bytes endOfRows;
+
+  private @Nullable Bytes endOfNotes;
 
   IndexPass(Indexer<V> indexer) {
     this.indexer = indexer;
@@ -73,7 +78,10 @@ final class IndexPass<V> {
       draft.put(schema.listKey, list.including(indexer.index).encode());
     } else {
       Bytes from = draft.get(progressKey);
-      List<Entry> rows = next(schema.rows, from == null ? schema.rows : from);
+      if (endOfRows == null) {
+        endOfRows = endOf(schema.rows);
+      }
+      List<Entry> rows = next(from == null ? schema.rows : from, endOfRows);
       if (rows.isEmpty()) {
         draft.delete(progressKey);
         draft.put(schema.listKey, list.with(index, State.NOTED).encode());
@@ -87,26 +95,29 @@ final class IndexPass<V> {
   }
 
   private boolean resolveNotes(IndexList list) {
-    List<Entry> notes = next(indexer.notes, nextNote);
+    if (endOfNotes == null) {
+      endOfNotes = endOf(indexer.notes);
+    }
+    List<Entry> notes = next(nextNote, endOfNotes);
     if (notes.isEmpty()) {
       return false;
-    }
-    if (lastNote.isEmpty()) {
-      source
-          .list(Scan.range(Keys.under(indexer.notes)).reversed().keysOnly().limit(1))
-          .forEach(note -> lastNote = note.key());
     }
     Bytes last = index(list, ids(indexer.notes, notes), null);
     if (last == null) {
       return true;
     }
     nextNote = KeyRange.after(indexer.notes.concat(last));
-    return nextNote.compareTo(lastNote) <= 0;
+    return nextNote.compareTo(endOfNotes) < 0;
   }
 
-  private List<Entry> next(Bytes prefix, Bytes from) {
-    return source.firstPage(
-        Scan.range(KeyRange.of(from, Keys.end(prefix))).limit(RecordReads.BATCH));
+  /** Returns the key after the last one that is stored under a prefix now. */
+  private Bytes endOf(Bytes prefix) {
+    List<Entry> last = source.list(Scan.range(Keys.under(prefix)).reversed().keysOnly().limit(1));
+    return last.isEmpty() ? prefix : KeyRange.after(last.get(0).key());
+  }
+
+  private List<Entry> next(Bytes from, Bytes end) {
+    return source.list(Scan.range(KeyRange.of(from, end)).keysOnly().limit(RecordReads.BATCH));
   }
 
   private static List<Bytes> ids(Bytes prefix, List<Entry> entries) {

@@ -45,15 +45,6 @@ record RecordReads(Function<List<Bytes>, Map<Bytes, Entry>> getter, Function<Sca
     return entries;
   }
 
-  /** Reads the first page of a scan that has entries. An empty result means that there are none. */
-  List<Entry> firstPage(Scan scan) {
-    Page page = scanner.apply(scan);
-    while (page.entries().isEmpty() && page.next() != null) {
-      page = scanner.apply(page.next());
-    }
-    return page.entries();
-  }
-
   void forEachBatch(Scan scan, Consumer<List<Entry>> action) {
     for (Scan rest = scan; rest != null && !rest.range().isEmpty(); ) {
       Page page = scanner.apply(rest);

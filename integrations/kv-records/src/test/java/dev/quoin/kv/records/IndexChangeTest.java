@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -202,5 +203,25 @@ class IndexChangeTest {
     first.awaitIndexes(MINUTE);
     second.awaitIndexes(MINUTE);
     assertThat(kv.keyspace("shop").count(KeyRange.all())).isEqualTo(1 + 4 * 2);
+  }
+
+  @Test
+  void buildEndsBesideInsertsWithAscendingKeys(@TestKv Kv kv) {
+    Table<Long, Order> old = oldVersion(kv);
+    fill(old, 2_000);
+    AtomicLong commits = new AtomicLong();
+    Kv busy =
+        Intercepted.beforeEachCommit(
+            kv,
+            request -> {
+              assertThat(commits.incrementAndGet()).isLessThan(15);
+              old.insert(2_000 + commits.get(), Order.of("late", ""));
+            });
+    var orders = manual(busy).table("orders", Long.class, Order.CODEC, CUSTOMER);
+
+    orders.awaitIndexes(MINUTE);
+
+    assertThat(keys(orders.by(CUSTOMER).equalTo("late"))).hasSize(commits.intValue());
+    assertThat(orders.verify()).isEmpty();
   }
 }
