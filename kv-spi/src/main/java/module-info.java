@@ -35,6 +35,7 @@ module dev.quoin.kv.spi {
       dev.quoin.kv.http,
       dev.quoin.kv.member,
       dev.quoin.kv.netty,
+      dev.quoin.kv.records,
       dev.quoin.kv.resp,
       dev.quoin.kv.server,
       dev.quoin.kv.storage.mmap,
@@ -49,6 +50,7 @@ module dev.quoin.kv.spi {
       dev.quoin.kv.testkit;
   exports dev.quoin.kv.spi.internal.cache to
       dev.quoin.kv.client,
+      dev.quoin.kv.records,
       dev.quoin.kv.testkit;
   exports dev.quoin.kv.spi.internal.call to
       dev.quoin.kv.client,

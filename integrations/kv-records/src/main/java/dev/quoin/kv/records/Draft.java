@@ -89,6 +89,11 @@ final class Draft {
     reads.remove(key);
   }
 
+  /** Adds a read that the caller has made; null means that the key was absent. */
+  void know(Bytes key, @Nullable Entry entry) {
+    reads.put(key, entry);
+  }
+
   void put(Bytes key, Bytes value) {
     writes.put(key, value);
   }

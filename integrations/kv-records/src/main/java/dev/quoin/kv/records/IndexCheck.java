@@ -67,14 +67,15 @@ final class IndexCheck<V> {
   }
 
   private void checkEntries(List<Entry> batch) {
-    Draft reads = Draft.reading(schema.storage, source);
-    batch.forEach(entry -> reads.prefetch(schema.rowKey(entry.value())));
-    for (Entry entry : batch) {
-      StoredRow<V> row = schema.stored(entry.value(), reads.get(schema.rowKey(entry.value())));
-      if (!indexer.entriesOrNone(row).contains(entry.key()) && !isNoted(row)) {
-        report(indexer.describe(row) + ": an index entry does not match the row");
-      }
-    }
+    source.forEachValue(
+        batch,
+        entry -> schema.rowKey(entry.value()),
+        (entry, value) -> {
+          StoredRow<V> row = schema.stored(entry.value(), value);
+          if (!indexer.entriesOrNone(row).contains(entry.key()) && !isNoted(row)) {
+            report(indexer.describe(row) + ": an index entry does not match the row");
+          }
+        });
   }
 
   private boolean isNoted(StoredRow<V> row) {

@@ -23,11 +23,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A step that insisted on all its rows would never commit on a busy table. It need not: once the
  * index is listed, every writer indexes or notes its own row. So after a conflict, the step leaves
- * out the rows that have changed.
+ * out the rows that have changed, and takes half as many.
  */
 final class IndexPass<V> {
   /** Ends a step early if its rows have many values each. */
   private static final int MAX_WRITES = 4_096;
+
+  /** A step of this many rows shrinks no further after a conflict. */
+  private static final int MIN_ROWS = 16;
 
   private static final int MAX_NAMED_PROBLEMS = 10;
 
@@ -43,6 +46,9 @@ final class IndexPass<V> {
   private long resolvedNotes;
   private boolean isFinal;
   private Bytes nextNote;
+
+  /** How many rows the next step takes. */
+  private int size = RecordReads.BATCH;
 
   /**
    * Writers may append rows and notes forever, so the pass ends after the last ones that it saw at
@@ -117,7 +123,7 @@ final class IndexPass<V> {
   }
 
   private List<Entry> next(Bytes from, Bytes end) {
-    return source.list(Scan.range(KeyRange.of(from, end)).keysOnly().limit(RecordReads.BATCH));
+    return source.list(Scan.range(KeyRange.of(from, end)).keysOnly().limit(size));
   }
 
   private static List<Bytes> ids(Bytes prefix, List<Entry> entries) {
@@ -133,18 +139,17 @@ final class IndexPass<V> {
   private @Nullable Bytes index(IndexList list, List<Bytes> ids, @Nullable Bytes progress) {
     Bytes progressKey = schema.progressKey(index);
     Map<Bytes, Optional<Version>> firstRead = new HashMap<>();
-    while (true) {
+    for (boolean isRetry = false; ; isRetry = true) {
       Draft draft = Draft.reading(schema.storage, source);
-      draft.prefetch(schema.listKey);
-      draft.prefetch(progressKey);
-      List<StoredRow<V>> rows = readUnchanged(draft, ids, firstRead);
+      List<Bytes> batch = ids.subList(0, Math.min(size, ids.size()));
+      Read<V> read = readUnchanged(draft, batch, firstRead);
       State state = schema.parse(draft.stored(schema.listKey)).state(index);
       if (state != list.state(index) || !Objects.equals(progress, draft.get(progressKey))) {
         return null;
       }
-      Bytes last = ids.get(ids.size() - 1);
+      Bytes last = batch.get(read.count - 1);
       List<@Nullable KvException> results = new ArrayList<>();
-      for (StoredRow<V> row : rows) {
+      for (StoredRow<V> row : read.rows) {
         results.add(indexer.rewrite(draft, row, row));
         if (draft.writeCount() >= MAX_WRITES) {
           last = row.id;
@@ -159,31 +164,43 @@ final class IndexPass<V> {
         if (state == State.NOTED) {
           results.forEach(this::count);
         }
+        if (!isRetry && batch.size() == size) {
+          size = RecordReads.nextSize(size, read.count, RecordReads.BATCH);
+        }
         return last;
       }
+      size = Math.max(Math.min(MIN_ROWS, size), batch.size() / 2);
     }
   }
 
-  private List<StoredRow<V>> readUnchanged(
+  /** How many rows of a batch were read, and those of them that the step must index. */
+  private record Read<V>(int count, List<StoredRow<V>> rows) {}
+
+  /** Reads the list, the progress, and the first rows with their notes, normally in one request. */
+  private Read<V> readUnchanged(
       Draft draft, List<Bytes> ids, Map<Bytes, Optional<Version>> firstRead) {
+    List<Bytes> keys = new ArrayList<>(List.of(schema.listKey, schema.progressKey(index)));
     for (Bytes id : ids) {
-      draft.prefetch(schema.rowKey(id));
-      draft.prefetch(indexer.notes.concat(id));
+      keys.add(schema.rowKey(id));
+      keys.add(indexer.notes.concat(id));
     }
+    List<@Nullable Entry> entries = source.getFirst(keys, 4);
+    draft.know(keys.get(0), entries.get(0));
+    draft.know(keys.get(1), entries.get(1));
+    int count = entries.size() / 2 - 1;
     List<StoredRow<V>> rows = new ArrayList<>();
-    for (Bytes id : ids) {
-      Bytes key = schema.rowKey(id);
-      Optional<Version> version = Optional.ofNullable(draft.stored(key)).map(Entry::version);
-      if (firstRead.computeIfAbsent(id, first -> version).equals(version)) {
-        StoredRow<V> row = schema.stored(id, draft.get(key));
+    for (int i = 0; i < count; i++) {
+      int at = 2 + 2 * i;
+      Optional<Version> version = Optional.ofNullable(entries.get(at)).map(Entry::version);
+      if (firstRead.computeIfAbsent(ids.get(i), first -> version).equals(version)) {
+        draft.know(keys.get(at), entries.get(at));
+        draft.know(keys.get(at + 1), entries.get(at + 1));
+        StoredRow<V> row = schema.stored(ids.get(i), draft.get(keys.get(at)));
         indexer.forEachUniqueEntry(row, draft::prefetch);
         rows.add(row);
-      } else {
-        draft.forget(key);
-        draft.forget(indexer.notes.concat(id));
       }
     }
-    return rows;
+    return new Read<>(count, rows);
   }
 
   private void count(@Nullable KvException problem) {

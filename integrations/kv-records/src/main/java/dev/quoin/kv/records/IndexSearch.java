@@ -12,7 +12,6 @@ import dev.quoin.kv.records.ScanWindow.Position;
 import dev.quoin.kv.records.Selection.Hit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -45,28 +44,37 @@ final class IndexSearch<V> {
   private final RecordReads source;
   private final ScanWindow window;
   private final long count;
+  private final long maxBytes;
   private final NavigableMap<Position, Hit<V>> found;
+  private long bytes;
 
-  IndexSearch(Indexer<V> indexer, RecordReads source, ScanWindow window, long count) {
+  /** The first position that was left out because of {@link #maxBytes}. */
+  private @Nullable Position cut;
+
+  IndexSearch(
+      Indexer<V> indexer, RecordReads source, ScanWindow window, long count, long maxBytes) {
     this.indexer = indexer;
     this.schema = indexer.schema;
     this.index = indexer.index.id;
     this.source = source;
     this.window = window;
     this.count = count;
+    this.maxBytes = maxBytes;
     this.found = new TreeMap<>(window.order());
   }
 
-  List<Hit<V>> run() {
+  Selection.Found<V> run() {
     IndexList list = schema.lastSeen();
     if (list.entry() == null || list.state(index) != State.READY) {
       list = schema.observe(source.get(schema.listKey));
     }
     for (int restarts = 0; !search(list, restarts >= MAX_RESTARTS); restarts++) {
       found.clear();
+      bytes = 0;
+      cut = null;
       list = schema.observe(source.get(schema.listKey));
     }
-    return List.copyOf(found.values());
+    return new Selection.Found<>(List.copyOf(found.values()), cut != null || found.size() == count);
   }
 
   /** Returns false if the list of indexes has changed in a way that may have hidden a row. */
@@ -96,17 +104,14 @@ final class IndexSearch<V> {
           "%s %s; Table.awaitIndexes waits for it, and reports any obstacle"
               .formatted(indexer, otherwise));
     }
-    List<Bytes> keys =
-        listed.stream().map(each -> schema.rowKey(Keys.withoutPrefix(prefix, each.key()))).toList();
-    RecordReads.inBatches(
-        keys,
-        batch -> {
-          for (Entry entry : source.getAll(batch).values()) {
-            StoredRow<V> row = schema.stored(entry);
-            Bytes key = firstMatch(indexer.entriesOrNone(row));
-            if (key != null) {
-              add(key, row);
-            }
+    source.forEachValue(
+        listed.stream().map(each -> Keys.withoutPrefix(prefix, each.key())).toList(),
+        schema::rowKey,
+        (id, value) -> {
+          StoredRow<V> row = schema.stored(id, value);
+          Bytes key = firstMatch(indexer.entriesOrNone(row));
+          if (key != null) {
+            add(key, row);
           }
         });
   }
@@ -117,25 +122,34 @@ final class IndexSearch<V> {
     while (true) {
       List<Entry> entries = source.list(scan);
       List<Bytes> keys = new ArrayList<>(entries.size() + 1);
-      entries.forEach(entry -> keys.add(schema.rowKey(entry.value())));
       keys.add(schema.listKey);
-      Map<Bytes, Entry> rows = source.getAll(keys);
-      if (!isListValid.test(rows.get(schema.listKey))) {
+      entries.forEach(entry -> keys.add(schema.rowKey(entry.value())));
+      List<@Nullable Entry> listAndRows = source.getFirst(keys, 2);
+      if (!isListValid.test(listAndRows.get(0))) {
         return false;
       }
-      for (int i = 0; i < entries.size() && missing > 0; i++) {
-        Entry row = rows.get(keys.get(i));
-        if (row != null && addIfCurrent(entries.get(i).key(), schema.stored(row))) {
+      int read = listAndRows.size() - 1;
+      for (int i = 0; i < read; i++) {
+        Entry entry = entries.get(i);
+        Entry row = listAndRows.get(i + 1);
+        if (row != null && addIfCurrent(entry.key(), schema.stored(row))) {
           missing--;
         }
+        if (missing == 0 || isCutOff(new Position(entry.key(), entry.value()))) {
+          return true;
+        }
       }
-      if (missing == 0 || entries.size() < scan.limit()) {
+      if (read == entries.size() && read < scan.limit()) {
         return true;
       }
-      Bytes last = entries.get(entries.size() - 1).key();
       scan =
-          requireNonNull(scan.after(last, 0)).limit(Math.min(2 * scan.limit(), RecordReads.BATCH));
+          requireNonNull(scan.after(entries.get(read - 1).key(), 0))
+              .limit(RecordReads.nextSize(entries.size(), read, RecordReads.BATCH));
     }
+  }
+
+  private boolean isCutOff(Position position) {
+    return cut != null && window.order().compare(position, cut) >= 0;
   }
 
   private boolean addIfCurrent(Bytes key, StoredRow<V> row) {
@@ -153,15 +167,21 @@ final class IndexSearch<V> {
     return null;
   }
 
-  /** Returns false if the row belongs to an earlier page. */
+  /** Returns false if the row belongs to another page. */
   private boolean add(Bytes key, StoredRow<V> row) {
     Position position = new Position(key, row.id);
-    if (!window.isAhead(position)) {
+    if (!window.isAhead(position) || isCutOff(position)) {
       return false;
     }
-    found.put(position, new Hit<>(position, row));
+    Hit<V> hit = new Hit<>(position, row);
+    Hit<V> replaced = found.put(position, hit);
+    bytes += hit.bytes() - (replaced == null ? 0 : replaced.bytes());
     if (found.size() > count) {
-      found.pollLastEntry();
+      bytes -= found.pollLastEntry().getValue().bytes();
+    }
+    while (bytes > maxBytes && found.size() > 1) {
+      cut = found.lastKey();
+      bytes -= found.pollLastEntry().getValue().bytes();
     }
     return true;
   }

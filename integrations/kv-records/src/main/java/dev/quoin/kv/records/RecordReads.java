@@ -10,14 +10,27 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The reads of a keyspace, made directly, in a transaction or in a snapshot. */
-record RecordReads(Function<List<Bytes>, Map<Bytes, Entry>> getter, Function<Scan, Page> scanner) {
+record RecordReads(
+    Function<List<Bytes>, Map<Bytes, Entry>> getter,
+    Function<Scan, Page> scanner,
+    boolean isEmbedded) {
   /** The most rows or jobs that one request handles. */
   static final int BATCH = 256;
+
+  /** The size at which a stream or a build ends a batch of rows. */
+  static final long BATCH_BYTES = 4 << 20;
+
+  /**
+   * A node limits a response to 16 MiB, but an embedded store only to half the heap. It costs no
+   * round trips, so rows of unknown size are read from it in parts of this many.
+   */
+  private static final int EMBEDDED_KEYS = 16;
 
   @Nullable Entry get(Bytes key) {
     return getAll(List.of(key)).get(key);
@@ -38,6 +51,56 @@ record RecordReads(Function<List<Bytes>, Map<Bytes, Entry>> getter, Function<Sca
     }
   }
 
+  /**
+   * Reads the first keys, until their values have reached {@link #BATCH_BYTES}.
+   *
+   * @param atLeast the number of keys to read whatever their size
+   * @return the entry of each key that was read, or null if it is absent
+   */
+  List<@Nullable Entry> getFirst(List<Bytes> keys, int atLeast) {
+    List<@Nullable Entry> entries = new ArrayList<>(keys.size());
+    int partSize = isEmbedded ? EMBEDDED_KEYS : keys.size();
+    long bytes = 0;
+    while (entries.size() < keys.size() && (bytes < BATCH_BYTES || entries.size() < atLeast)) {
+      List<Bytes> part =
+          keys.subList(entries.size(), Math.min(keys.size(), entries.size() + partSize));
+      try {
+        Map<Bytes, Entry> found = getter.apply(part);
+        for (Bytes key : part) {
+          Entry entry = found.get(key);
+          entries.add(entry);
+          bytes += entry == null ? 0 : entry.value().length();
+        }
+      } catch (KvException e) {
+        if (e.code() != ErrorCode.TOO_LARGE || part.size() == 1) {
+          throw e;
+        }
+        partSize = part.size() / 2;
+      }
+    }
+    return entries;
+  }
+
+  /** Passes on each item with the value of its key, or null, and holds one batch at a time. */
+  <T> void forEachValue(
+      List<T> items, Function<T, Bytes> key, BiConsumer<T, @Nullable Bytes> action) {
+    int size = BATCH;
+    for (int done = 0; done < items.size(); ) {
+      List<Bytes> keys =
+          items.subList(done, Math.min(items.size(), done + size)).stream().map(key).toList();
+      List<@Nullable Entry> entries = getFirst(keys, 1);
+      for (Entry entry : entries) {
+        action.accept(items.get(done++), entry == null ? null : entry.value());
+      }
+      size = nextSize(keys.size(), entries.size(), BATCH);
+    }
+  }
+
+  /** Returns how many keys to ask for after {@link #getFirst} has read some of those asked for. */
+  static int nextSize(int asked, int read, int max) {
+    return read < asked ? read : Math.min(2 * asked, max);
+  }
+
   /** Reads all entries of a scan, which must have a limit. */
   List<Entry> list(Scan scan) {
     List<Entry> entries = new ArrayList<>();
@@ -53,7 +116,7 @@ record RecordReads(Function<List<Bytes>, Map<Bytes, Entry>> getter, Function<Sca
     }
   }
 
-  static <T> void inBatches(List<T> all, Consumer<List<T>> action) {
+  private static <T> void inBatches(List<T> all, Consumer<List<T>> action) {
     for (int from = 0; from < all.size(); from += BATCH) {
       action.accept(all.subList(from, Math.min(all.size(), from + BATCH)));
     }

@@ -35,11 +35,18 @@ public final class Selection<K, V> {
    */
   private static final int FIRST_BATCH = 16;
 
-  record Hit<V>(ScanWindow.Position position, StoredRow<V> row) {}
+  record Hit<V>(ScanWindow.Position position, StoredRow<V> row) {
+    int bytes() {
+      return requireNonNull(row.bytes).length();
+    }
+  }
+
+  /** The first rows of a window. There is at least one if more may follow. */
+  record Found<V>(List<Hit<V>> hits, boolean mayHaveMore) {}
 
   interface Finder<V> {
-    /** Returns the first rows of a window: fewer than {@code count} only if there are no more. */
-    List<Hit<V>> find(ScanWindow window, long count);
+    /** Returns up to {@code count} rows, and ends early once they have about {@code maxBytes}. */
+    Found<V> find(ScanWindow window, long count, long maxBytes);
   }
 
   private final TableLayout<K, V> schema;
@@ -60,7 +67,7 @@ public final class Selection<K, V> {
 
   /** Reads the first rows, up to a positive number. */
   public List<Row<K, V>> first(int count) {
-    return decode(finder.find(window, checkPositive(count)));
+    return decode(finder.find(window, checkPositive(count), Long.MAX_VALUE).hits);
   }
 
   /**
@@ -79,7 +86,7 @@ public final class Selection<K, V> {
           "the page token was changed, or belongs to another lookup; start again without a token");
     }
     // One more row shows whether there is another page.
-    List<Hit<V>> hits = finder.find(rest, checkPositive(size) + 1L);
+    List<Hit<V>> hits = finder.find(rest, checkPositive(size) + 1L, Long.MAX_VALUE).hits;
     return hits.size() <= size
         ? new ResultPage<>(decode(hits), Optional.empty())
         : new ResultPage<>(
@@ -119,12 +126,14 @@ public final class Selection<K, V> {
     @Override
     public boolean tryAdvance(Consumer<? super Row<K, V>> action) {
       if (fetched.isEmpty() && rest != null) {
-        fetched.addAll(finder.find(rest, count));
-        rest = fetched.size() < count ? null : window.after(fetched.getLast().position);
-        long bytes =
-            fetched.stream().mapToLong(hit -> requireNonNull(hit.row.bytes).length()).sum();
-        if (bytes < Scan.DEFAULT_PAGE_BYTES / 4 && count <= RecordReads.BATCH) {
-          count *= 4;
+        Found<V> found = finder.find(rest, count, RecordReads.BATCH_BYTES);
+        fetched.addAll(found.hits);
+        rest = found.mayHaveMore ? window.after(fetched.getLast().position) : null;
+        long bytes = fetched.stream().mapToLong(Hit::bytes).sum();
+        if (fetched.size() < count) {
+          count = fetched.size();
+        } else if (bytes < Scan.DEFAULT_PAGE_BYTES / 4 && count <= RecordReads.BATCH) {
+          count = Math.min(4 * count, 4 * RecordReads.BATCH);
         }
       }
       Hit<V> next = fetched.poll();

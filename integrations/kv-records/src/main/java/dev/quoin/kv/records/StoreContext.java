@@ -10,6 +10,8 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Transaction;
+import dev.quoin.kv.spi.internal.StoreMember;
+import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
@@ -40,19 +42,27 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform) {
   }
 
   RecordReads source() {
-    return new RecordReads(keyspace::getAll, keyspace::scan);
+    return new RecordReads(keyspace::getAll, keyspace::scan, isEmbedded());
   }
 
   RecordReads source(Transaction tx) {
     tx.checkSameStore(keyspace);
     return new RecordReads(
-        keys -> tx.getAll(keyspace.name(), keys), scan -> tx.scan(keyspace.name(), scan));
+        keys -> tx.getAll(keyspace.name(), keys),
+        scan -> tx.scan(keyspace.name(), scan),
+        isEmbedded());
   }
 
   RecordReads source(ReadView view) {
     view.checkSameStore(keyspace);
     return new RecordReads(
-        keys -> view.getAll(keyspace.name(), keys), scan -> view.scan(keyspace.name(), scan));
+        keys -> view.getAll(keyspace.name(), keys),
+        scan -> view.scan(keyspace.name(), scan),
+        isEmbedded());
+  }
+
+  private boolean isEmbedded() {
+    return keyspace instanceof StoreMember && !(keyspace instanceof RemoteKeyspace);
   }
 
   /**

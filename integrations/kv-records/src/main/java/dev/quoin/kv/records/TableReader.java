@@ -3,6 +3,9 @@ package dev.quoin.kv.records;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Page;
+import dev.quoin.kv.Scan;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,7 +62,8 @@ public class TableReader<K, V> {
         indexer.entries,
         index.type,
         index.codec,
-        (window, count) -> new IndexSearch<>(indexer, source, window, count).run());
+        (window, count, maxBytes) ->
+            new IndexSearch<>(indexer, source, window, count, maxBytes).run());
   }
 
   /** Returns a lookup of rows by their keys, for pages, prefixes and ranges. */
@@ -72,15 +76,22 @@ public class TableReader<K, V> {
     return byKey().all().stream();
   }
 
-  private List<Selection.Hit<V>> findByKey(ScanWindow window, long count) {
-    return source.list(window.scan(count)).stream()
-        .map(
-            entry ->
-                new Selection.Hit<>(
-                    new ScanWindow.Position(entry.key(), Bytes.EMPTY), schema.stored(entry)))
-        .filter(hit -> window.isAhead(hit.position()))
-        .limit(count)
-        .toList();
+  private Selection.Found<V> findByKey(ScanWindow window, long count, long maxBytes) {
+    List<Selection.Hit<V>> hits = new ArrayList<>();
+    long bytes = 0;
+    Scan rest = window.scan(count);
+    while (rest != null && !rest.range().isEmpty() && bytes < maxBytes) {
+      Page page = source.scanner().apply(rest);
+      for (Entry entry : page.entries()) {
+        ScanWindow.Position position = new ScanWindow.Position(entry.key(), Bytes.EMPTY);
+        if (window.isAhead(position) && hits.size() < count) {
+          hits.add(new Selection.Hit<>(position, schema.stored(entry)));
+          bytes += entry.value().length();
+        }
+      }
+      rest = page.next();
+    }
+    return new Selection.Found<>(hits, hits.size() == count || bytes >= maxBytes);
   }
 
   @Override
