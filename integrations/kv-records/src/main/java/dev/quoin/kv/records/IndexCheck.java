@@ -20,6 +20,7 @@ final class IndexCheck<V> {
   private final Indexer<V> indexer;
   private final TableLayout<?, V> schema;
   private final RecordReads source;
+  private final IndexList list;
   private final State state;
   private final List<String> problems = new ArrayList<>();
 
@@ -27,13 +28,16 @@ final class IndexCheck<V> {
     this.indexer = indexer;
     this.schema = indexer.schema;
     this.source = source;
-    this.state = schema.parse(source.get(schema.listKey)).state(indexer.index.id);
+    this.list = schema.parse(source.get(schema.listKey));
+    this.state = list.state(indexer.index.id);
   }
 
   List<String> run() {
     if (state == State.BUILDING) {
       report(indexer + " is not built yet; wait with Table.awaitIndexes");
-    } else if (state != State.DROPPED) {
+    } else if (state == State.DROPPED) {
+      schema.lostConstraint(indexer, list).ifPresent(this::report);
+    } else {
       source.forEachBatch(Scan.range(Keys.under(schema.rows)), this::checkRows);
       source.forEachBatch(Scan.range(Keys.under(indexer.entries)), this::checkEntries);
     }

@@ -71,7 +71,8 @@ public final class Table<K, V> extends TableWriter<K, V> {
 
   /**
    * Compares the declared indexes with the rows, in one snapshot and without writing. To repair an
-   * index, raise its {@linkplain Index#version(int) version}.
+   * index, raise its {@linkplain Index#version(int) version}. A unique index that is declared but
+   * was dropped is a problem too.
    *
    * @return a description of each problem, up to 100 for each index; empty if there is none
    */

@@ -6,13 +6,21 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.TupleCodec;
 import dev.quoin.kv.Version;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +40,12 @@ import org.jspecify.annotations.Nullable;
  * <p>In this package, a row's {@code id} is its encoded key without the prefix of the table.
  */
 final class TableLayout<K, V> {
+  private static final Logger LOG = System.getLogger(Table.class.getName());
+
+  /** The dropped indexes that were reported. One warning stands for all tenants of a keyspace. */
+  private static final Map<Kv, Set<String>> REPORTED =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   /** The version with which a transaction sees its own writes. */
   private static final Version UNCOMMITTED = new Version(0, 0);
 
@@ -158,7 +172,37 @@ final class TableLayout<K, V> {
     if (entry == null || !entry.version().equals(UNCOMMITTED)) {
       lastSeen = list;
     }
+    warnOfLostConstraints(list);
     return list;
+  }
+
+  private void warnOfLostConstraints(IndexList list) {
+    for (Indexer<V> indexer : indexers.values()) {
+      Optional<String> lost = lostConstraint(indexer, list);
+      if (lost.isPresent()
+          && REPORTED
+              .computeIfAbsent(storage.kv(), first -> ConcurrentHashMap.newKeySet())
+              .add(storage.keyspace().name() + "/" + name + "/" + indexer.index)) {
+        LOG.log(Level.WARNING, lost.get());
+      }
+    }
+  }
+
+  /** Describes a unique index that was dropped, unless another declared version replaces it. */
+  Optional<String> lostConstraint(Indexer<V> indexer, IndexList list) {
+    Index<V, ?> index = indexer.index;
+    boolean isLost =
+        index.isUnique
+            && list.state(index.id) == IndexList.State.DROPPED
+            && indexers.values().stream()
+                .map(each -> each.index)
+                .filter(other -> other.isUnique && other.name().equals(index.name()))
+                .allMatch(other -> list.state(other.id) == IndexList.State.DROPPED);
+    return isLost
+        ? Optional.of(
+            indexer
+                + " is declared unique but was dropped, so it rejects no duplicates; raise its version to build it again, or remove the declaration")
+        : Optional.empty();
   }
 
   /** Like {@link #parse}, and starts the background work that the declared indexes need. */

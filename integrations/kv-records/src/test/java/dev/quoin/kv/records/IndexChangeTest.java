@@ -224,4 +224,28 @@ class IndexChangeTest {
     assertThat(keys(orders.by(CUSTOMER).equalTo("late"))).hasSize(commits.intValue());
     assertThat(orders.verify()).isEmpty();
   }
+
+  @Test
+  void droppedUniqueIndexThatIsStillDeclaredIsReportedOnce(@TestKv Kv kv) {
+    fill(newVersion(kv), 1);
+    oldVersion(kv).dropIndex("reference", 1);
+    oldVersion(kv).dropIndex("customer", 1);
+    try (LoggedWarnings warnings = new LoggedWarnings()) {
+      var raised =
+          manual(kv)
+              .table("orders", Long.class, Order.CODEC, CUSTOMER, REFERENCE, REFERENCE.version(2));
+      raised.awaitIndexes(MINUTE);
+      assertThat(raised.verify()).isEmpty();
+      assertThat(warnings.messages()).isEmpty();
+
+      newVersion(kv).awaitIndexes(MINUTE);
+      newVersion(kv).insert(1L, Order.of("ann", "r0"));
+
+      assertThat(warnings.messages())
+          .singleElement()
+          .asString()
+          .contains("index reference", "dropped");
+      assertThat(newVersion(kv).verify()).isEqualTo(warnings.messages());
+    }
+  }
 }
