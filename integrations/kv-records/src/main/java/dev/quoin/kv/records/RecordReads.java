@@ -6,6 +6,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.spi.internal.EscapedWrites;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,14 +82,17 @@ record RecordReads(
     return entries;
   }
 
-  /** Passes on each item with the value of its key, or null, and holds one batch at a time. */
+  /**
+   * Passes on each item with the value of its key, or null, and holds one batch at a time. This is
+   * for rows that the application has not asked for, so the reads do not count as its own.
+   */
   <T> void forEachValue(
       List<T> items, Function<T, Bytes> key, BiConsumer<T, @Nullable Bytes> action) {
     int size = BATCH;
     for (int done = 0; done < items.size(); ) {
       List<Bytes> keys =
           items.subList(done, Math.min(items.size(), done + size)).stream().map(key).toList();
-      List<@Nullable Entry> entries = getFirst(keys, 1);
+      List<@Nullable Entry> entries = EscapedWrites.unrecorded(() -> getFirst(keys, 1));
       for (Entry entry : entries) {
         action.accept(items.get(done++), entry == null ? null : entry.value());
       }

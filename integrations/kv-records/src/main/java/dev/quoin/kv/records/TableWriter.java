@@ -5,6 +5,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.records.IndexList.State;
+import dev.quoin.kv.spi.internal.EscapedWrites;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -63,6 +64,7 @@ public class TableWriter<K, V> extends TableReader<K, V> {
   /** Adds a row, or replaces the one with this key, even if that cannot be decoded. */
   public void put(K key, V row) {
     StoredRow<V> after = schema.encode(schema.id(key), row);
+    checkOverwrite(after.id);
     var unused =
         write(
             after.id,
@@ -98,6 +100,7 @@ public class TableWriter<K, V> extends TableReader<K, V> {
   /** Deletes a row, even if it cannot be decoded, and returns whether it existed. */
   public boolean delete(K key) {
     Bytes id = schema.id(key);
+    checkOverwrite(id);
     return write(
         id,
         draft -> {
@@ -107,6 +110,13 @@ public class TableWriter<K, V> extends TableReader<K, V> {
           }
           return before.bytes != null;
         });
+  }
+
+  /** Warns if the transaction's function has read this row only outside the transaction. */
+  private void checkOverwrite(Bytes id) {
+    if (tx instanceof EscapedWrites.Checker checker) {
+      checker.checkOverwrite(schema.storage.keyspace().name(), schema.rowKey(id));
+    }
   }
 
   private <T> T write(Bytes id, Function<Draft, T> change) {

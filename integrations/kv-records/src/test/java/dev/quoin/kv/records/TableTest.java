@@ -16,6 +16,9 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.Transaction;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.reference.VirtualTime;
 import dev.quoin.kv.testkit.TestKv;
 import java.math.BigDecimal;
 import java.time.OffsetDateTime;
@@ -284,5 +287,52 @@ class TableTest {
     assertThatThrownBy(
             () -> shop.table("claims", Claim.class, Codec.utf8()).put(new Claim("ann", null), ""))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  private static void transact(Kv kv, Consumer<Transaction> work) {
+    kv.transact(
+        tx -> {
+          work.accept(tx);
+          return true;
+        });
+  }
+
+  @Test
+  void rowThatIsReadOutsideAndPutInsideATransactionIsReported(@TestKv Kv kv) {
+    // The warning is logged once for a keyspace, so no other test may use this one.
+    RecordStore store =
+        RecordStore.of(kv, "escaped-rows")
+            .withPlatform(Platform.system().withScheduler(new VirtualTime(1)));
+    var orders = store.table("orders", Long.class, Order.CODEC, Order.REFERENCE);
+    Order order = Order.of("ann", "a");
+    orders.insert(1L, order);
+    store.table("orders", Long.class, Order.CODEC).insert(2L, Order.of("bob", "noted"));
+    try (LoggedWarnings warnings = new LoggedWarnings()) {
+      transact(kv, tx -> orders.in(tx).put(1L, orders.in(tx).get(1L).orElseThrow().next()));
+      transact(kv, tx -> orders.get(1L).ifPresent(seen -> orders.in(tx).update(1L, Order::next)));
+      transact(
+          kv,
+          tx ->
+              orders
+                  .get(1L)
+                  .flatMap(seen -> orders.in(tx).get(1L))
+                  .ifPresent(row -> orders.in(tx).put(1L, row)));
+      transact(kv, tx -> orders.in(tx).insert(3L, orders.get(3L).orElse(Order.of("cy", "c"))));
+      transact(
+          kv,
+          tx -> {
+            assertThat(orders.by(Order.REFERENCE).find("a")).isPresent();
+            orders.in(tx).insert(4L, Order.of("di", "d"));
+            orders.in(tx).put(2L, Order.of("bob", "b"));
+          });
+      assertThat(warnings.messages()).isEmpty();
+
+      transact(kv, tx -> orders.in(tx).put(1L, orders.get(1L).orElseThrow().next()));
+
+      assertThat(warnings.messages())
+          .singleElement()
+          .asString()
+          .contains("escaped-rows", "table.in(tx)");
+    }
   }
 }

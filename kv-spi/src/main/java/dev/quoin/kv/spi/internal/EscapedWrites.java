@@ -31,6 +31,15 @@ public final class EscapedWrites {
 
   private EscapedWrites() {}
 
+  /** A transaction that can check a write before it is made. */
+  public interface Checker {
+    /**
+     * Warns as a put of this key would now. A layer calls this before it reads an entry only in
+     * order to replace it, because that read validates nothing that its caller has seen.
+     */
+    void checkOverwrite(String keyspace, Bytes key);
+  }
+
   /** The first keys that one function has read through a keyspace. Thread-safe. */
   public static final class Reads {
     private static final int MAX_KEYS = 4_096;
@@ -61,6 +70,11 @@ public final class EscapedWrites {
     } finally {
       IN_FUNCTION.set(outer);
     }
+  }
+
+  /** Makes reads whose results the application does not see, so that they cause no warning. */
+  public static <T> T unrecorded(Supplier<T> reads) {
+    return IN_FUNCTION.get() == null ? reads.get() : detectIn(new Reads(), reads);
   }
 
   /** Called on the application's thread before each write through a keyspace. */
@@ -98,7 +112,7 @@ public final class EscapedWrites {
     logOnce(
         "A transaction writes a key of keyspace "
             + keyspace
-            + " that its function has read outside the transaction, so it can overwrite a concurrent update. Read through the Transaction, or through typedKeyspace.in(tx).");
+            + " that its function has read outside the transaction, so it can overwrite a concurrent update. Read through the Transaction, typedKeyspace.in(tx) or table.in(tx).");
   }
 
   private static void warn(String write) {

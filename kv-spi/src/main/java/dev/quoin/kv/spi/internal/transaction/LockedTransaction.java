@@ -7,6 +7,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
+import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.util.Collection;
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
  * with other threads, as a parallel stream does. A monitor would pin a virtual thread during a
  * read.
  */
-final class LockedTransaction implements Transaction {
+final class LockedTransaction implements Transaction, EscapedWrites.Checker {
   private final RunningTransaction transaction;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -50,6 +51,11 @@ final class LockedTransaction implements Transaction {
   @Override
   public void checkSameStore(Keyspace keyspace) {
     transaction.checkSameStore(keyspace);
+  }
+
+  @Override
+  public void checkOverwrite(String keyspace, Bytes key) {
+    run(() -> transaction.checkOverwrite(keyspace, key));
   }
 
   @Override

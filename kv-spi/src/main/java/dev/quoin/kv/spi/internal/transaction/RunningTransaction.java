@@ -116,6 +116,11 @@ final class RunningTransaction implements Transaction {
     return escapedReads;
   }
 
+  /** See {@link EscapedWrites.Checker}. */
+  void checkOverwrite(String keyspace, Bytes key) {
+    checkEscapedRead(new EntryId(keyspace, key));
+  }
+
   /** Warns if a write may depend on a read of its key that the commit will not validate. */
   private void checkEscapedRead(EntryId id) {
     Object owner = escapedReads.ownerOf(id.keyspace(), id.key());
