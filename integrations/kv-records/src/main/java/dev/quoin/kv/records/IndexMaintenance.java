@@ -2,13 +2,11 @@ package dev.quoin.kv.records;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Runs {@linkplain IndexPass passes} over an index until it is ready. A call that finds an index
@@ -33,6 +31,7 @@ final class IndexMaintenance {
   private Duration pause = MIN_PAUSE;
   private long dueNanos;
   private boolean hasLoggedProblems;
+  private boolean hasLoggedLag;
   private boolean isFailing;
   private boolean isOver;
 
@@ -40,49 +39,6 @@ final class IndexMaintenance {
     this.indexer = indexer;
     this.pass = new IndexPass<>(indexer);
     this.dueNanos = indexer.schema.storage.nanos();
-  }
-
-  /** Runs one pass on the calling thread, and describes the rows that it cannot index. */
-  static Optional<String> await(Indexer<?> indexer, Duration timeout) {
-    StoreContext storage = indexer.schema.storage;
-    long beganNanos = storage.nanos();
-    IndexPass<?> pass = new IndexPass<>(indexer);
-    try {
-      while (true) {
-        KvException failure = null;
-        try {
-          if (!pass.step()) {
-            pass.markReady();
-            break;
-          }
-        } catch (KvException e) {
-          if (!e.code().isRetryable() && e.code() != ErrorCode.SESSION_EXPIRED) {
-            throw e;
-          }
-          failure = e;
-          storage.sleep(MIN_PAUSE);
-        }
-        if (Duration.ofNanos(storage.nanos() - beganNanos).compareTo(timeout) > 0) {
-          indexer.schema.indexers.values().forEach(MaintenanceLoop::add);
-          throw new KvException(
-              ErrorCode.DEADLINE_EXCEEDED,
-              Outcome.NOT_APPLIED,
-              indexer
-                  + (failure == null
-                      ? " is not complete yet; wait again, or use a longer timeout"
-                      : " could not be completed in time: " + failure.getMessage()),
-              failure);
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw KvException.notApplied(
-          ErrorCode.CANCELLED, "interrupted while waiting for " + indexer, e);
-    }
-    if (!pass.isFinal()) {
-      MaintenanceLoop.add(indexer);
-    }
-    return pass.problems();
   }
 
   boolean isDue() {
@@ -119,7 +75,11 @@ final class IndexMaintenance {
       hasLoggedProblems = true;
       LOG.log(Level.WARNING, pass.problems().get());
     }
-    pass = new IndexPass<>(indexer);
+    if (!hasLoggedLag && pass.lag().isPresent()) {
+      hasLoggedLag = true;
+      LOG.log(Level.WARNING, pass.lag().get());
+    }
+    pass = pass.next();
     dueNanos = indexer.schema.storage.nanos() + pause.toNanos();
     pause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
   }

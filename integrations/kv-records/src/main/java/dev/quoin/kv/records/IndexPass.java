@@ -29,12 +29,18 @@ final class IndexPass<V> {
   /** Ends a step early if its rows have many values each. */
   private static final int MAX_WRITES = 4_096;
 
+  /**
+   * A step takes three round trips, in each of which every busy writer leaves a note. So steps over
+   * notes may grow to this size. A build has no such race, and its steps stay small.
+   */
+  private static final int MAX_NOTES_PER_STEP = 1_024;
+
   /** A step of this many rows shrinks no further after a conflict. */
   private static final int MIN_ROWS = 16;
 
   private static final int MAX_NAMED_PROBLEMS = 10;
 
-  /** How long to leave the build to another builder that has just completed the same step. */
+  /** How long to leave the work to another pass that has just completed the same step. */
   private static final Duration YIELD = Duration.ofMillis(200);
 
   private final Indexer<V> indexer;
@@ -44,6 +50,7 @@ final class IndexPass<V> {
   private final List<String> problems = new ArrayList<>();
   private long problemCount;
   private long resolvedNotes;
+  private long resolvedBefore;
   private boolean isFinal;
   private Bytes nextNote;
 
@@ -64,6 +71,14 @@ final class IndexPass<V> {
     this.index = indexer.index.id;
     this.source = schema.storage.source();
     this.nextNote = indexer.notes;
+  }
+
+  /** Returns the pass that follows this one. */
+  IndexPass<V> next() {
+    IndexPass<V> next = new IndexPass<>(indexer);
+    next.resolvedBefore = resolvedNotes;
+    next.size = size;
+    return next;
   }
 
   /**
@@ -100,7 +115,7 @@ final class IndexPass<V> {
     return true;
   }
 
-  private boolean resolveNotes(IndexList list) {
+  private boolean resolveNotes(IndexList list) throws InterruptedException {
     if (endOfNotes == null) {
       endOfNotes = endOf(indexer.notes);
     }
@@ -108,9 +123,12 @@ final class IndexPass<V> {
     if (notes.isEmpty()) {
       return false;
     }
+    long handled = resolvedNotes + problemCount;
     Bytes last = index(list, ids(indexer.notes, notes), null);
     if (last == null) {
       return true;
+    } else if (notes.size() >= RecordReads.BATCH && resolvedNotes + problemCount == handled) {
+      schema.storage.sleep(YIELD);
     }
     nextNote = KeyRange.after(indexer.notes.concat(last));
     return nextNote.compareTo(endOfNotes) < 0;
@@ -142,7 +160,7 @@ final class IndexPass<V> {
     for (boolean isRetry = false; ; isRetry = true) {
       Draft draft = Draft.reading(schema.storage, source);
       List<Bytes> batch = ids.subList(0, Math.min(size, ids.size()));
-      Read<V> read = readUnchanged(draft, batch, firstRead);
+      Read<V> read = readUnchanged(draft, batch, firstRead, list.state(index) == State.NOTED);
       State state = schema.parse(draft.stored(schema.listKey)).state(index);
       if (state != list.state(index) || !Objects.equals(progress, draft.get(progressKey))) {
         return null;
@@ -165,7 +183,9 @@ final class IndexPass<V> {
           results.forEach(this::count);
         }
         if (!isRetry && batch.size() == size) {
-          size = RecordReads.nextSize(size, read.count, RecordReads.BATCH);
+          size =
+              RecordReads.nextSize(
+                  size, read.count, state == State.NOTED ? MAX_NOTES_PER_STEP : RecordReads.BATCH);
         }
         return last;
       }
@@ -178,7 +198,7 @@ final class IndexPass<V> {
 
   /** Reads the list, the progress, and the first rows with their notes, normally in one request. */
   private Read<V> readUnchanged(
-      Draft draft, List<Bytes> ids, Map<Bytes, Optional<Version>> firstRead) {
+      Draft draft, List<Bytes> ids, Map<Bytes, Optional<Version>> firstRead, boolean needsNote) {
     List<Bytes> keys = new ArrayList<>(List.of(schema.listKey, schema.progressKey(index)));
     for (Bytes id : ids) {
       keys.add(schema.rowKey(id));
@@ -192,7 +212,8 @@ final class IndexPass<V> {
     for (int i = 0; i < count; i++) {
       int at = 2 + 2 * i;
       Optional<Version> version = Optional.ofNullable(entries.get(at)).map(Entry::version);
-      if (firstRead.computeIfAbsent(ids.get(i), first -> version).equals(version)) {
+      if (firstRead.computeIfAbsent(ids.get(i), first -> version).equals(version)
+          && !(needsNote && entries.get(at + 1) == null)) {
         draft.know(keys.get(at), entries.get(at));
         draft.know(keys.get(at + 1), entries.get(at + 1));
         StoredRow<V> row = schema.stored(ids.get(i), draft.get(keys.get(at)));
@@ -247,6 +268,15 @@ final class IndexPass<V> {
 
   boolean hasResolvedNotes() {
     return resolvedNotes > 0;
+  }
+
+  /** Describes the backlog if this pass found more notes than the last, and than lookups read. */
+  Optional<String> lag() {
+    return resolvedBefore > IndexSearch.MAX_NOTES && resolvedNotes >= resolvedBefore
+        ? Optional.of(
+            "%s falls behind: while this process indexed %s rows, processes that do not declare the index wrote %s. Lookups fail beyond %s such rows. Finish the deployment, or slow those writers down."
+                .formatted(indexer, resolvedBefore, resolvedNotes, IndexSearch.MAX_NOTES))
+        : Optional.empty();
   }
 
   /** Describes the rows that cannot be indexed, if there are any. */

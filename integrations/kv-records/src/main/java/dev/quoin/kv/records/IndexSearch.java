@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * entries in time for the scan.
  */
 final class IndexSearch<V> {
-  private static final int MAX_NOTES = 10_000;
+  static final int MAX_NOTES = 10_000;
 
   /** A table of up to this size is read whole while its index is being built. */
   private static final int MAX_UNINDEXED_ROWS = 1_000;
@@ -61,6 +61,17 @@ final class IndexSearch<V> {
     this.count = count;
     this.maxBytes = maxBytes;
     this.found = new TreeMap<>(window.order());
+  }
+
+  /** Returns whether a lookup need not wait, if it reads up to {@code maxNotes} noted rows. */
+  static boolean isAvailable(Indexer<?> indexer, int maxNotes) {
+    TableLayout<?, ?> schema = indexer.schema;
+    RecordReads source = schema.storage.source();
+    return switch (schema.parse(source.get(schema.listKey)).state(indexer.index.id)) {
+      case BUILDING -> source.idsUnder(schema.rows, schema.rows, MAX_UNINDEXED_ROWS).isPresent();
+      case NOTED -> source.idsUnder(indexer.notes, indexer.notes, maxNotes).isPresent();
+      case READY, DROPPED -> true;
+    };
   }
 
   Selection.Found<V> run() {
@@ -97,15 +108,17 @@ final class IndexSearch<V> {
   }
 
   private void readRowsListedUnder(Bytes prefix, int max, String otherwise) {
-    List<Entry> listed = source.list(Scan.range(Keys.under(prefix)).keysOnly().limit(max + 1L));
-    if (listed.size() > max) {
-      throw KvException.notApplied(
-          ErrorCode.UNAVAILABLE,
-          "%s %s; Table.awaitIndexes waits for it, and reports any obstacle"
-              .formatted(indexer, otherwise));
-    }
+    List<Bytes> ids =
+        source
+            .idsUnder(prefix, prefix, max)
+            .orElseThrow(
+                () ->
+                    KvException.notApplied(
+                        ErrorCode.UNAVAILABLE,
+                        "%s %s; Table.awaitIndexes waits for it, and reports any obstacle"
+                            .formatted(indexer, otherwise)));
     source.forEachValue(
-        listed.stream().map(each -> Keys.withoutPrefix(prefix, each.key())).toList(),
+        ids,
         schema::rowKey,
         (id, value) -> {
           StoredRow<V> row = schema.stored(id, value);

@@ -3,6 +3,7 @@ package dev.quoin.kv.records;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -103,6 +105,15 @@ record RecordReads(
   /** Returns how many keys to ask for after {@link #getFirst} has read some of those asked for. */
   static int nextSize(int asked, int read, int max) {
     return read < asked ? read : Math.min(2 * asked, max);
+  }
+
+  /** Lists the keys under a prefix from a key on, without the prefix, unless there are too many. */
+  Optional<List<Bytes>> idsUnder(Bytes prefix, Bytes from, int max) {
+    List<Entry> listed =
+        list(Scan.range(KeyRange.of(from, Keys.end(prefix))).keysOnly().limit(max + 1L));
+    return listed.size() > max
+        ? Optional.empty()
+        : Optional.of(listed.stream().map(each -> Keys.withoutPrefix(prefix, each.key())).toList());
   }
 
   /** Reads all entries of a scan, which must have a limit. */

@@ -51,7 +51,11 @@ public final class Table<K, V> extends TableWriter<K, V> {
   /**
    * Builds the declared indexes, and catches up with the writes of processes that lack them. If
    * there is nothing to do, this takes one read for each index. It retries transient failures of
-   * the store.
+   * the store. A process that may only read waits until another has done that work, or enough of it
+   * for lookups.
+   *
+   * <p>If the indexes are built but those writes keep arriving faster than this process can index
+   * them, it logs a warning and returns.
    *
    * @throws KvException with {@link ErrorCode#CONDITION_FAILED} and their keys if some rows cannot
    *     be indexed; {@link ErrorCode#DEADLINE_EXCEEDED} after the timeout, while the build
@@ -61,7 +65,8 @@ public final class Table<K, V> extends TableWriter<K, V> {
     long beganNanos = schema.storage.nanos();
     List<String> problems = new ArrayList<>();
     for (Indexer<V> indexer : schema.indexers.values()) {
-      IndexMaintenance.await(indexer, timeout.minusNanos(schema.storage.nanos() - beganNanos))
+      new IndexWait(indexer)
+          .run(timeout.minusNanos(schema.storage.nanos() - beganNanos))
           .ifPresent(problems::add);
     }
     if (!problems.isEmpty()) {

@@ -14,6 +14,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
@@ -246,6 +247,73 @@ class IndexChangeTest {
           .asString()
           .contains("index reference", "dropped");
       assertThat(newVersion(kv).verify()).isEqualTo(warnings.messages());
+    }
+  }
+
+  private static Table<Long, Order> reader(Kv kv) {
+    Kv readOnly =
+        Intercepted.beforeEachCommit(
+            kv,
+            request -> {
+              throw KvException.notApplied(ErrorCode.FORBIDDEN, "no grant allows this write");
+            });
+    return RecordStore.of(readOnly, "shop").table("orders", Long.class, Order.CODEC, CUSTOMER);
+  }
+
+  @Test
+  void processThatMayNotWriteWaitsUntilLookupsWork(@TestKv Kv kv) {
+    fill(oldVersion(kv), 1_500);
+    assertFails(
+        ErrorCode.DEADLINE_EXCEEDED, () -> reader(kv).awaitIndexes(Duration.ZERO), "may not write");
+
+    CompletableFuture<?> waiting =
+        CompletableFuture.runAsync(() -> reader(kv).awaitIndexes(MINUTE));
+    newVersion(kv).awaitIndexes(MINUTE);
+    waiting.join();
+
+    oldVersion(kv).put(1L, Order.of("noted", ""));
+    reader(kv).awaitIndexes(Duration.ZERO);
+    assertThat(keys(newVersion(kv).by(CUSTOMER).equalTo("noted"))).containsExactly(1L);
+  }
+
+  /**
+   * Returns the table with an index, beside which an old version adds rows for each indexed one.
+   */
+  private static Table<Long, Order> besideOldWriter(Kv kv, int rows, double addedPerRow) {
+    Table<Long, Order> old = oldVersion(kv);
+    manual(kv).table("orders", Long.class, Order.CODEC, CUSTOMER).put(0L, Order.of("", ""));
+    fill(old, rows);
+    AtomicLong ids = new AtomicLong(rows);
+    Kv busy =
+        Intercepted.beforeEachCommit(
+            kv,
+            request -> {
+              for (int i = 0; i < addedPerRow * request.operations().size() / 2; i++) {
+                old.insert(ids.getAndIncrement(), Order.of("late", ""));
+              }
+            });
+    return manual(busy).table("orders", Long.class, Order.CODEC, CUSTOMER);
+  }
+
+  @Test
+  void awaitCatchesUpWithTheWritesThatArriveMeanwhile(@TestKv Kv kv) {
+    Table<Long, Order> orders = besideOldWriter(kv, 21_000, 0.5);
+
+    orders.awaitIndexes(Duration.ofMinutes(2));
+
+    assertThat(orders.by(CUSTOMER).find("late")).isPresent();
+  }
+
+  @Test
+  void awaitThatCannotCatchUpSaysWhyAndLetsTheDeploymentGoOn(@TestKv Kv kv) {
+    Table<Long, Order> orders = besideOldWriter(kv, 10_001, 1.1);
+    try (LoggedWarnings warnings = new LoggedWarnings()) {
+      orders.awaitIndexes(Duration.ofMinutes(2));
+
+      assertThat(warnings.messages())
+          .singleElement()
+          .asString()
+          .contains("index customer falls behind", "10001 rows");
     }
   }
 }
