@@ -26,6 +26,9 @@ final class IndexMaintenance {
    */
   private static final Duration QUIET_PAUSE = Duration.ofSeconds(1);
 
+  /** Shared by all objects for this table in the process. Thread-safe. */
+  final NoteSweeps<?> sweeps;
+
   private final Indexer<?> indexer;
   private IndexPass<?> pass;
   private Duration pause = MIN_PAUSE;
@@ -37,6 +40,7 @@ final class IndexMaintenance {
 
   IndexMaintenance(Indexer<?> indexer) {
     this.indexer = indexer;
+    this.sweeps = new NoteSweeps<>(indexer);
     this.pass = new IndexPass<>(indexer);
     this.dueNanos = indexer.schema.storage.nanos();
   }
@@ -58,7 +62,9 @@ final class IndexMaintenance {
       if (pass.step()) {
         isFailing = false;
         return;
-      } else if (pass.hasResolvedNotes()) {
+      }
+      sweeps.passEnded(pass.stuck());
+      if (pass.hasResolvedNotes()) {
         pause = MIN_PAUSE;
       } else if (pause.compareTo(QUIET_PAUSE) >= 0) {
         pass.markReady();

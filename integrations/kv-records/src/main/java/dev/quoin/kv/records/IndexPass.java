@@ -48,6 +48,7 @@ final class IndexPass<V> {
   private final IndexId index;
   private final RecordReads source;
   private final List<String> problems = new ArrayList<>();
+  private final NotedValues stuck = new NotedValues(null);
   private long problemCount;
   private long resolvedNotes;
   private long resolvedBefore;
@@ -168,7 +169,7 @@ final class IndexPass<V> {
       Bytes last = batch.get(read.count - 1);
       List<@Nullable KvException> results = new ArrayList<>();
       for (StoredRow<V> row : read.rows) {
-        results.add(indexer.rewrite(draft, row, row));
+        results.add(indexer.rewrite(draft, row, row, key -> List.of()));
         if (draft.writeCount() >= MAX_WRITES) {
           last = row.id;
           break;
@@ -180,7 +181,9 @@ final class IndexPass<V> {
       if (draft.commit()) {
         // The build leaves notes for its problems, so they are counted with the notes.
         if (state == State.NOTED) {
-          results.forEach(this::count);
+          for (int i = 0; i < results.size(); i++) {
+            count(read.rows.get(i), results.get(i));
+          }
         }
         if (!isRetry && batch.size() == size) {
           size =
@@ -224,10 +227,13 @@ final class IndexPass<V> {
     return new Read<>(count, rows);
   }
 
-  private void count(@Nullable KvException problem) {
+  private void count(StoredRow<V> row, @Nullable KvException problem) {
     if (problem == null) {
       resolvedNotes++;
-    } else if (problemCount++ < MAX_NAMED_PROBLEMS) {
+      return;
+    }
+    stuck.add(indexer, row);
+    if (problemCount++ < MAX_NAMED_PROBLEMS) {
       problems.add(String.valueOf(problem.getMessage()));
     }
   }
@@ -264,6 +270,11 @@ final class IndexPass<V> {
   /** Returns whether the index was found to need no further pass. */
   boolean isFinal() {
     return isFinal;
+  }
+
+  /** Returns the rows that cannot be indexed. The pass must have ended. */
+  NotedValues stuck() {
+    return stuck;
   }
 
   boolean hasResolvedNotes() {

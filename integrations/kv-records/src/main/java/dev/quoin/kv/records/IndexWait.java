@@ -45,6 +45,7 @@ final class IndexWait {
     if (mayWrite && !pass.isFinal()) {
       MaintenanceLoop.add(indexer);
     }
+    MaintenanceLoop.find(indexer).ifPresent(work -> work.sweeps.passEnded(pass.stuck()));
     return pass.problems();
   }
 

@@ -6,11 +6,13 @@ import static java.util.Objects.requireNonNull;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,9 +128,11 @@ final class Indexer<V> {
    *   value                       did not                 the write fails
    * </pre>
    *
+   * @param noted gives the noted rows that may have the value of a unique entry
    * @return why the row keeps a note, or null if it is fully indexed
    */
-  @Nullable KvException rewrite(Draft draft, StoredRow<V> before, StoredRow<V> after) {
+  @Nullable KvException rewrite(
+      Draft draft, StoredRow<V> before, StoredRow<V> after, Function<Bytes, List<Bytes>> noted) {
     Computed old = compute(before);
     Computed wanted = Objects.equals(before.bytes, after.bytes) ? old : compute(after);
     KvException problem = wanted.failure;
@@ -144,6 +148,9 @@ final class Indexer<V> {
     deleteOwned(draft, stale, after.id);
     for (Bytes key : wanted.keys) {
       KvException obstacle = obstacle(draft, key, after);
+      if (obstacle == null && index.isUnique && !old.keys.contains(key)) {
+        obstacle = duplicate(draft, key, after, noted.apply(key));
+      }
       if (obstacle == null) {
         draft.put(key, after.id);
       } else if (old.keys.contains(key)) {
@@ -179,15 +186,22 @@ final class Indexer<V> {
               .formatted(describe(row), key.length(), Keys.MAX_BYTES));
     }
     Bytes owner = index.isUnique ? draft.get(key) : null;
-    if (owner == null
-        || owner.equals(row.id)
-        || !hasValue(schema.stored(owner, draft.get(schema.rowKey(owner))), key)) {
-      return null;
+    return owner == null ? null : duplicate(draft, key, row, List.of(owner));
+  }
+
+  /** Returns the failure for a row if one of the candidates has the value of its entry. */
+  private @Nullable KvException duplicate(
+      Draft draft, Bytes key, StoredRow<V> row, List<Bytes> candidates) {
+    for (Bytes other : candidates) {
+      if (!other.equals(row.id)
+          && hasValue(schema.stored(other, draft.get(schema.rowKey(other))), key)) {
+        return new DuplicateException(
+            index.name(),
+            "%s: the row with key %s has the same value, which must be unique"
+                .formatted(describe(row), schema.keyText(other)));
+      }
     }
-    return new DuplicateException(
-        index.name(),
-        "%s: the row with key %s has the same value, which must be unique"
-            .formatted(describe(row), schema.keyText(owner)));
+    return null;
   }
 
   /**

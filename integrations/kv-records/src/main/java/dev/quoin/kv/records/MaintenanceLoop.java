@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,14 +23,23 @@ record MaintenanceLoop(Kv kv, Platform platform) {
   private static final Map<MaintenanceLoop, Map<Target, IndexMaintenance>> WORK = new HashMap<>();
 
   /** Maintains an index in the background until it is ready, unless that is already happening. */
-  static void add(Indexer<?> indexer) {
+  static IndexMaintenance add(Indexer<?> indexer) {
     StoreContext storage = indexer.schema.storage;
     MaintenanceLoop loop = new MaintenanceLoop(storage.kv(), storage.platform());
     synchronized (WORK) {
-      WORK.computeIfAbsent(loop, absent -> loop.start(storage))
+      return WORK.computeIfAbsent(loop, absent -> loop.start(storage))
           .computeIfAbsent(
               new Target(storage.keyspace().name(), indexer.entries),
               absent -> new IndexMaintenance(indexer));
+    }
+  }
+
+  /** Returns the background work on an index, if there is any. */
+  static Optional<IndexMaintenance> find(Indexer<?> indexer) {
+    StoreContext storage = indexer.schema.storage;
+    synchronized (WORK) {
+      return Optional.ofNullable(WORK.get(new MaintenanceLoop(storage.kv(), storage.platform())))
+          .map(work -> work.get(new Target(storage.keyspace().name(), indexer.entries)));
     }
   }
 

@@ -6,6 +6,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.records.IndexList.State;
 import dev.quoin.kv.spi.internal.EscapedWrites;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -148,7 +149,12 @@ public class TableWriter<K, V> extends TableReader<K, V> {
       if (state == State.READY) {
         indexer.update(draft, before, after);
       } else if (state != State.DROPPED) {
-        var unused = indexer.rewrite(draft, before, after);
+        var unused =
+            indexer.rewrite(
+                draft,
+                before,
+                after,
+                key -> state == State.NOTED ? notedRowsWith(indexer, key) : List.of());
       }
     }
     for (IndexId index : stored.items().keySet()) {
@@ -165,5 +171,9 @@ public class TableWriter<K, V> extends TableReader<K, V> {
     } else {
       draft.put(schema.rowKey(after.id), after.bytes);
     }
+  }
+
+  private List<Bytes> notedRowsWith(Indexer<V> indexer, Bytes entry) {
+    return MaintenanceLoop.add(indexer).sweeps.read(tx).candidates(entry);
   }
 }
