@@ -1,6 +1,7 @@
 package dev.quoin.kv;
 
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Converts keys or values to and from bytes, for use with {@link Keyspace#typed}. Implementations
@@ -21,6 +22,17 @@ public interface Codec<T> {
    * operation fails with {@link ErrorCode#INVALID_ARGUMENT} and names the keyspace and the key.
    */
   T decode(Bytes bytes);
+
+  /**
+   * Decodes {@code stored}, applies {@code change} once, and encodes the result in its place. A
+   * codec whose decoding skips data, such as a field that a later release has added, overrides this
+   * to keep that data. An update of a table's row calls it.
+   *
+   * <p>{@code change} may modify its argument. Its exceptions propagate unchanged.
+   */
+  default Bytes rewrite(Bytes stored, UnaryOperator<T> change) {
+    return encode(change.apply(decode(stored)));
+  }
 
   /**
    * Returns false if encoded values are known not to sort as the values do. {@link
@@ -45,8 +57,7 @@ public interface Codec<T> {
    */
   default <U> Codec<U> map(
       Function<? super T, ? extends U> read, Function<? super U, ? extends T> write) {
-    return new FunctionCodec<>(
-        value -> encode(write.apply(value)), bytes -> read.apply(decode(bytes)), keepsOrder());
+    return new MappedCodec<>(this, read, write);
   }
 
   /** Returns a UTF-8 codec that rejects malformed input. As keys, strings sort by code point. */

@@ -18,6 +18,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.function.UnaryOperator;
 
 /**
  * A codec that stores objects as UTF-8 JSON, using Jackson: {@code keyspace.typed(Codec.utf8(),
@@ -25,7 +26,8 @@ import java.io.UncheckedIOException;
  *
  * <p>By default, records and beans are written property by property, and {@code java.time} values
  * as ISO-8601 text. Classes may evolve: an unknown JSON property is ignored, and a missing one is
- * read as null, 0 or false. Pass your own {@link ObjectMapper} to change this behavior.
+ * read as null, 0 or false. Pass your own {@link ObjectMapper} to change this behavior. An update
+ * of a table's row {@linkplain #rewrite keeps} the unknown properties.
  *
  * @param <T> the type of the objects
  */
@@ -37,6 +39,7 @@ public final class JsonCodec<T> implements Codec<T> {
   private final ObjectWriter writer;
   private final ObjectReader reader;
   private final LostProperties lostProperties;
+  private final UnknownProperties unknownProperties;
 
   private JsonCodec(JavaType type, ObjectMapper mapper) {
     this.type = type;
@@ -44,6 +47,7 @@ public final class JsonCodec<T> implements Codec<T> {
     this.writer = mapper.writerFor(type);
     this.reader = mapper.readerFor(type);
     this.lostProperties = new LostProperties(mapper);
+    this.unknownProperties = new UnknownProperties(mapper, writer);
   }
 
   static JsonMapper.Builder defaults() {
@@ -101,6 +105,39 @@ public final class JsonCodec<T> implements Codec<T> {
           e);
     }
     return json;
+  }
+
+  /**
+   * Replaces a value, and keeps the properties of {@code stored} that Jackson does not know, also
+   * in nested objects and in the values of maps. An ignored property and an alias are known. An
+   * unchanged list or number keeps its stored form. A changed list, or an object of another class,
+   * is replaced as a whole. With a mapper for another format than JSON, nothing is kept.
+   *
+   * @throws KvException for the reasons of {@link #encode}
+   */
+  @Override
+  public Bytes rewrite(Bytes stored, UnaryOperator<T> change) {
+    T old = decode(stored);
+    if (isWrittenAs(old, stored) || !unknownProperties.isJson()) {
+      return encode(change.apply(old));
+    }
+    UnknownProperties.Outline before;
+    try {
+      before = unknownProperties.outline(old);
+    } catch (IOException e) {
+      before = null; // a getter may need a field that the change is about to set
+    }
+    T value = change.apply(old);
+    var unused = encode(value);
+    try {
+      return unknownProperties.merge(stored, before, unknownProperties.outline(value));
+    } catch (IOException e) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "cannot keep the unknown properties of a value of type %s: %s"
+              .formatted(type.toCanonical(), e.getMessage()),
+          e);
+    }
   }
 
   private boolean isWrittenAs(T copy, Bytes json) {

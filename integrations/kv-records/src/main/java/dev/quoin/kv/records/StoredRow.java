@@ -6,6 +6,8 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,13 +40,38 @@ final class StoredRow<V> {
       try {
         value = requireNonNull(codec.decode(existing), "the codec returned null");
       } catch (RuntimeException e) {
-        throw KvException.notApplied(
-            ErrorCode.INVALID_ARGUMENT,
-            schema.describe(index, id)
-                + ": the codec cannot decode the row; correct the codec, or replace or delete the row",
-            e);
+        throw undecodable(index, e);
       }
     }
     return value;
+  }
+
+  /**
+   * Applies a function to a copy of this row, which must exist. The result keeps what the codec
+   * preserves of the stored bytes.
+   */
+  StoredRow<V> rewrite(UnaryOperator<V> function) {
+    AtomicBoolean isDecoded = new AtomicBoolean();
+    try {
+      return schema.stored(
+          id,
+          codec.rewrite(
+              requireNonNull(bytes),
+              old -> {
+                requireNonNull(old, "the codec returned null");
+                isDecoded.set(true);
+                return requireNonNull(function.apply(old), "row");
+              }));
+    } catch (RuntimeException e) {
+      throw isDecoded.get() ? e : undecodable(null, e);
+    }
+  }
+
+  private KvException undecodable(@Nullable IndexId index, RuntimeException cause) {
+    return KvException.notApplied(
+        ErrorCode.INVALID_ARGUMENT,
+        schema.describe(index, id)
+            + ": the codec cannot decode the row; correct the codec, or replace or delete the row",
+        cause);
   }
 }

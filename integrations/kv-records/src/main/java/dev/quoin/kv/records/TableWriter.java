@@ -1,5 +1,7 @@
 package dev.quoin.kv.records;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
@@ -8,6 +10,7 @@ import dev.quoin.kv.records.IndexList.State;
 import dev.quoin.kv.spi.internal.EscapedWrites;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -62,7 +65,7 @@ public class TableWriter<K, V> extends TableReader<K, V> {
             });
   }
 
-  /** Adds a row, or replaces the one with this key, even if that cannot be decoded. */
+  /** Adds a row, or replaces the whole row with this key, even if that cannot be decoded. */
   public void put(K key, V row) {
     StoredRow<V> after = schema.encode(schema.id(key), row);
     checkOverwrite(after.id);
@@ -80,6 +83,9 @@ public class TableWriter<K, V> extends TableReader<K, V> {
    * Atomically replaces a row with the result of a function. The function runs again after a
    * concurrent write, so it must have no side effects. It must not return null.
    *
+   * <p>Stored fields that this release does not know are kept if the codec {@linkplain
+   * dev.quoin.kv.Codec#rewrite supports that}, as {@code JsonCodec} does.
+   *
    * @return the new row, or empty if there is no row with this key
    */
   public Optional<V> update(K key, UnaryOperator<V> function) {
@@ -91,10 +97,17 @@ public class TableWriter<K, V> extends TableReader<K, V> {
           if (before.bytes == null) {
             return Optional.empty();
           }
-          // The function may modify its argument, so it gets a copy.
-          V row = function.apply(schema.stored(id, before.bytes).value(null));
-          replace(draft, before, schema.encode(id, row));
-          return Optional.of(row);
+          AtomicReference<V> row = new AtomicReference<>();
+          replace(
+              draft,
+              before,
+              before.rewrite(
+                  old -> {
+                    V changed = function.apply(old);
+                    row.set(changed);
+                    return changed;
+                  }));
+          return Optional.of(requireNonNull(row.get()));
         });
   }
 

@@ -335,4 +335,32 @@ class TableTest {
           .contains("escaped-rows", "table.in(tx)");
     }
   }
+
+  @Test
+  void updateKeepsAFieldThatTheReleaseDoesNotKnowAndPutReplacesIt(@TestKv Kv kv) {
+    RecordStore shop = RecordStore.of(kv, "shop");
+    var earlier = shop.table("orders", Long.class, Colored.UNAWARE);
+    var later = shop.table("orders", Long.class, Colored.CODEC);
+    Order order = Order.of("ann", "a");
+    later.insert(1L, new Colored(order, (byte) 7));
+
+    assertThat(earlier.update(1L, Order::next)).contains(order.next());
+    assertThat(later.get(1L)).contains(new Colored(order.next(), (byte) 7));
+    earlier.put(1L, order);
+    assertThat(later.get(1L)).contains(new Colored(order, (byte) 0));
+
+    assertFails(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> shop.table("orders", Long.class, Codec.int64()).update(1L, number -> number),
+        "key 1",
+        "cannot decode");
+    assertThatThrownBy(
+            () ->
+                earlier.update(
+                    1L,
+                    old -> {
+                      throw new IllegalStateException("own");
+                    }))
+        .hasMessage("own");
+  }
 }

@@ -1,0 +1,114 @@
+package dev.quoin.kv.json;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.UnsafeBytes;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries what Jackson has skipped in a stored value over to the value that replaces it.
+ * Thread-safe.
+ *
+ * <p>Jackson does not report every property that it skips, nor where it was. So this is a three-way
+ * merge of the stored JSON, the decoded value as it would be written, and the new value.
+ */
+final class UnknownProperties {
+  /** A value as it is written, with the class of each of its JSON objects. */
+  record Outline(JsonNode tree, Map<JsonPointer, Class<?>> classes) {}
+
+  private final ObjectMapper mapper;
+  private final ObjectWriter writer;
+  private final Map<Class<?>, KnownProperties> known = new ConcurrentHashMap<>();
+
+  UnknownProperties(ObjectMapper mapper, ObjectWriter writer) {
+    this.mapper = mapper;
+    this.writer = writer;
+  }
+
+  /** Returns false if the mapper is that of another format, such as CBOR. */
+  boolean isJson() {
+    return JsonFactory.FORMAT_NAME_JSON.equals(mapper.getFactory().getFormatName());
+  }
+
+  Outline outline(@Nullable Object value) throws IOException {
+    Map<JsonPointer, Class<?>> classes = new HashMap<>();
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (JsonGenerator generator =
+        new JsonGeneratorDelegate(writer.createGenerator(out)) {
+          @Override
+          public void writeStartObject(@Nullable Object source) throws IOException {
+            super.writeStartObject(source);
+            if (source != null) {
+              classes.put(getOutputContext().getParent().pathAsPointer(), source.getClass());
+            }
+          }
+        }) {
+      writer.writeValue(generator, value);
+    }
+    return new Outline(
+        JsonTrees.read(mapper.getFactory(), UnsafeBytes.wrap(out.toByteArray())), classes);
+  }
+
+  /**
+   * Returns the JSON of {@code after} with the unknown properties of {@code stored}.
+   *
+   * @param before the decoded value, or null if that cannot be written
+   */
+  Bytes merge(Bytes stored, @Nullable Outline before, Outline after) throws IOException {
+    return JsonTrees.write(
+        merge(JsonPointer.empty(), JsonTrees.read(mapper.getFactory(), stored), before, after));
+  }
+
+  private JsonNode merge(
+      JsonPointer path, JsonNode stored, @Nullable Outline before, Outline after) {
+    JsonNode fresh = after.tree.at(path);
+    JsonNode old = before == null ? null : before.tree.at(path);
+    if (!(fresh instanceof ObjectNode object) || !stored.isObject()) {
+      // The elements of a changed list cannot be paired with the stored ones.
+      boolean hasStoredForm =
+          (fresh.isArray() && stored.isArray())
+              || (JsonTrees.isNumber(fresh) && JsonTrees.isNumber(stored));
+      return hasStoredForm && fresh.equals(old) ? stored : fresh;
+    }
+    Class<?> type = after.classes.get(path);
+    KnownProperties properties = type == null ? null : propertiesOf(type);
+    if (before != null
+        && properties != null
+        && properties.isBean()
+        && !Objects.equals(type, before.classes.get(path))) {
+      return fresh;
+    }
+    for (Iterator<String> names = stored.fieldNames(); names.hasNext(); ) {
+      String storedName = names.next();
+      String name =
+          properties == null || object.has(storedName) || (old != null && old.has(storedName))
+              ? storedName
+              : properties.currentName(storedName);
+      if (name == null) {
+        object.set(storedName, stored.get(storedName));
+      } else if (object.has(name) && (name.equals(storedName) || !stored.has(name))) {
+        object.set(name, merge(path.appendProperty(name), stored.get(storedName), before, after));
+      }
+    }
+    return object;
+  }
+
+  private KnownProperties propertiesOf(Class<?> type) {
+    return known.computeIfAbsent(
+        type, first -> new KnownProperties(mapper, mapper.constructType(type)));
+  }
+}

@@ -1,0 +1,197 @@
+package dev.quoin.kv.json;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.io.IOContext;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quoin.kv.Codec;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The JSON in these tests has apostrophes for quotes. */
+class UnknownPropertiesTest {
+  record City(String name) {}
+
+  record User(int logins, @Nullable City city) {}
+
+  private static <T> String rewrite(Codec<T> codec, String stored, UnaryOperator<T> change) {
+    return codec.rewrite(utf8(stored.replace('\'', '"')), change).toUtf8().replace('"', '\'');
+  }
+
+  private static <T> String rewrite(Class<T> type, String stored, UnaryOperator<T> change) {
+    return rewrite(JsonCodec.of(type), stored, change);
+  }
+
+  @Test
+  void unknownPropertiesStayAtEveryDepthWithTheirDigits() {
+    String stored =
+        "{'a':1.10,'logins':1,'city':{'zip':[1e400,{'b':null}],'name':'Oslo'},'c':12345678901234567890.0}";
+
+    assertThat(rewrite(User.class, stored, user -> new User(2, new City("Bern"))))
+        .isEqualTo(
+            "{'logins':2,'city':{'name':'Bern','zip':[1e400,{'b':null}]},'a':1.10,'c':12345678901234567890.0}");
+    assertThat(rewrite(User.class, stored, user -> new User(2, null)))
+        .isEqualTo("{'logins':2,'city':null,'a':1.10,'c':12345678901234567890.0}");
+  }
+
+  @Test
+  void unchangedNumberKeepsTheDigitsThatItsTypeCannotHold() {
+    assertThat(
+            rewrite(User.class, "{'logins':1.50}", user -> new User(user.logins, new City("Oslo"))))
+        .isEqualTo("{'logins':1.50,'city':{'name':'Oslo'}}");
+  }
+
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  @JsonIgnoreProperties(value = "legacy", ignoreUnknown = true)
+  record Renamed(
+      @JsonAlias("nick") @Nullable String name,
+      @JsonAlias("town") @Nullable City city,
+      @JsonIgnore @Nullable String secret) {}
+
+  @Test
+  void aliasedIgnoredAndClearedPropertiesAreKnown() {
+    String stored = "{'nick':'ann','town':{'name':'Oslo','zip':1},'secret':'s','legacy':1,'new':2}";
+
+    assertThat(rewrite(Renamed.class, stored, old -> new Renamed(null, old.city, null)))
+        .isEqualTo("{'city':{'name':'Oslo','zip':1},'new':2}");
+    assertThat(
+            rewrite(
+                Renamed.class,
+                "{'name':'ann','city':null,'new':2}",
+                old -> new Renamed(null, null, null)))
+        .isEqualTo("{'new':2}");
+  }
+
+  static class Trip {
+    public List<City> stops = new ArrayList<>();
+
+    @JsonAlias("length")
+    public int days;
+
+    @JsonUnwrapped(prefix = "by_")
+    public @Nullable Renamed owner;
+  }
+
+  @Test
+  void onlyAnUnchangedListKeepsItsStoredFormEvenIfTheValueIsModifiedInPlace() {
+    String stored = "{'stops':[{'name':'Oslo','zip':1}],'length':1,'by_name':'ann','by_age':3}";
+
+    assertThat(
+            rewrite(
+                Trip.class,
+                stored,
+                trip -> {
+                  trip.days++;
+                  trip.owner = new Renamed(null, null, null);
+                  return trip;
+                }))
+        .isEqualTo("{'stops':[{'name':'Oslo','zip':1}],'days':2,'by_age':3}");
+    assertThat(
+            rewrite(
+                Trip.class,
+                stored,
+                trip -> {
+                  trip.stops.add(0, new City("Bern"));
+                  return trip;
+                }))
+        .startsWith("{'stops':[{'name':'Bern'},{'name':'Oslo'}],");
+  }
+
+  record Atlas(Map<String, City> cities, Optional<City> capital) {}
+
+  @Test
+  void removedKeyOfAMapStaysRemovedAndItsOtherValuesAreMerged() {
+    assertThat(
+            rewrite(
+                Atlas.class,
+                "{'cities':{'a':{'name':'A'},'0/~':{'name':'B','zip':1}},'capital':{'name':'C','zip':2}}",
+                atlas -> new Atlas(Map.of("0/~", new City("b")), Optional.of(new City("c")))))
+        .isEqualTo("{'cities':{'0/~':{'name':'b','zip':1}},'capital':{'name':'c','zip':2}}");
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+  @JsonSubTypes({
+    @JsonSubTypes.Type(value = Card.class, name = "card"),
+    @JsonSubTypes.Type(value = Cash.class, name = "cash")
+  })
+  sealed interface Payment {}
+
+  record Card(int digits) implements Payment {}
+
+  record Cash() implements Payment {}
+
+  @Test
+  void objectOfAnotherClassInheritsNothing() {
+    String stored = "{'type':'card','digits':1,'expires':2}";
+
+    assertThat(rewrite(Payment.class, stored, card -> new Card(5)))
+        .isEqualTo("{'type':'card','digits':5,'expires':2}");
+    assertThat(rewrite(Payment.class, stored, card -> new Cash())).isEqualTo("{'type':'cash'}");
+    assertThat(rewrite(Payment.class, "{'type':'cash','tip':1}", cash -> cash))
+        .isEqualTo("{'type':'cash','tip':1}");
+  }
+
+  record Greeting(String name) {
+    public int getLength() {
+      return name.length();
+    }
+  }
+
+  @Test
+  void valueThatOnlyTheChangeMakesWritableKeepsItsUnknownProperties() {
+    assertThat(rewrite(Greeting.class, "{'new':1}", old -> new Greeting("ann")))
+        .isEqualTo("{'name':'ann','length':3,'new':1}");
+  }
+
+  @Test
+  void mappedCodecKeepsThemToo() {
+    Codec<String> names = JsonCodec.of(City.class).map(City::name, City::new);
+
+    assertThat(rewrite(names, "{'name':'a','zip':1}", name -> name + "b"))
+        .isEqualTo("{'name':'ab','zip':1}");
+  }
+
+  @SuppressWarnings("serial")
+  private static final class CountingFactory extends JsonFactory {
+    int parsers;
+
+    @Override
+    protected JsonParser _createParser(byte[] data, int offset, int length, IOContext context)
+        throws IOException {
+      parsers++;
+      return super._createParser(data, offset, length, context);
+    }
+
+    @Override
+    public String getFormatName() {
+      return FORMAT_NAME_JSON;
+    }
+  }
+
+  @Test
+  void valueWithoutUnknownPropertiesIsNotParsedAgain() {
+    CountingFactory factory = new CountingFactory();
+    JsonCodec<City> codec = JsonCodec.of(City.class, new ObjectMapper(factory));
+    var unused = codec.encode(codec.decode(utf8("{\"name\":\"a\"}")));
+    int plain = factory.parsers;
+
+    assertThat(rewrite(codec, "{'name':'a'}", city -> new City("b"))).isEqualTo("{'name':'b'}");
+    assertThat(factory.parsers).isPositive().isEqualTo(2 * plain);
+  }
+}
