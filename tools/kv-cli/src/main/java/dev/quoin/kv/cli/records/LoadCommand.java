@@ -74,21 +74,28 @@ public final class LoadCommand extends StoreCommand {
 
   @Override
   protected int run(OpenStore opened, Keyspace keyspace) throws IOException {
-    RecordFormat chosen = recordFormat != null ? recordFormat : RecordFormat.ofExisting(file);
     LoadTarget target =
         opened.embedded() != null
             ? LoadTarget.embedded(keyspace)
             : new ConcurrentPuts(keyspace.async());
+    IndexedRows rows = new IndexedRows();
+    load(opened, keyspace, target.observedBy(rows::add));
+    rows.warning(keyspace).ifPresent(new HintPrinter(terminal())::warn);
+    return 0;
+  }
+
+  private void load(OpenStore opened, Keyspace keyspace, LoadTarget target) throws IOException {
+    RecordFormat chosen = recordFormat != null ? recordFormat : RecordFormat.ofExisting(file);
     if (file.equals(STANDARD_INPUT)) {
       copy(new RecordReader(terminal().in(), chosen), target, null, 0);
-      return 0;
+      return;
     }
     if (!Files.isRegularFile(file)) {
       // A pipe cannot be read twice, so the load cannot be resumed.
       try (InputStream in = Files.newInputStream(file)) {
         copy(new RecordReader(in, chosen), target, null, 0);
       }
-      return 0;
+      return;
     }
     LoadCheckpoint checkpoint = LoadCheckpoint.of(opened.kv(), keyspace.name(), file);
     if (checkpoint == null) {
@@ -103,12 +110,12 @@ public final class LoadCommand extends StoreCommand {
       LoadCheckpoint.Position position = restart || checkpoint == null ? null : checkpoint.read();
       if (position == null) {
         copy(reader, target, checkpoint, 0);
-        return 0;
+        return;
       }
       if (reader.skip(position.offset()) && reader.checksum() == position.checksum()) {
         terminal().err().println("resuming after record " + position.records());
         copy(reader, target, checkpoint, position.records());
-        return 0;
+        return;
       }
       terminal()
           .err()
@@ -117,7 +124,6 @@ public final class LoadCommand extends StoreCommand {
     try (InputStream in = Files.newInputStream(file)) {
       copy(new RecordReader(in, chosen), target, checkpoint, 0);
     }
-    return 0;
   }
 
   private void copy(

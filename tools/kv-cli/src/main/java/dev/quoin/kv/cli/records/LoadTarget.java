@@ -1,9 +1,11 @@
 package dev.quoin.kv.cli.records;
 
 import dev.quoin.kv.Batch;
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** The destination of a load. Not thread-safe. */
 interface LoadTarget {
@@ -17,6 +19,23 @@ interface LoadTarget {
 
   /** Returns how many writes may be in flight while the next records are read. */
   int maxInFlight();
+
+  /** Returns a target that passes each key to an observer, and then writes to this one. */
+  default LoadTarget observedBy(Consumer<Bytes> observer) {
+    LoadTarget target = this;
+    return new LoadTarget() {
+      @Override
+      public CompletableFuture<?> write(List<FileRecord> records) {
+        records.forEach(record -> observer.accept(record.key()));
+        return target.write(records);
+      }
+
+      @Override
+      public int maxInFlight() {
+        return target.maxInFlight();
+      }
+    };
+  }
 
   /**
    * Returns a target for an embedded store. It writes each list of records as one atomic batch, or
