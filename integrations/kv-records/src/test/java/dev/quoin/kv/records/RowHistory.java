@@ -77,6 +77,25 @@ final class RowHistory {
     }
   }
 
+  /** Returns the keys whose rows have satisfied a condition from {@code began} until now. */
+  List<Long> always(long began, Predicate<Order> condition) {
+    return writes.keySet().stream()
+        .filter(
+            key ->
+                valuesSince(key, began).stream().allMatch(row -> row.filter(condition).isPresent()))
+        .toList();
+  }
+
+  /**
+   * Returns whether a write other than {@code own} may have left a row that satisfies a condition.
+   */
+  boolean mayHaveHad(long key, long began, Order own, Predicate<Order> condition) {
+    return valuesSince(key, began).stream()
+        .flatMap(Optional::stream)
+        .filter(row -> !row.equals(own))
+        .anyMatch(condition);
+  }
+
   /** Returns how many rows the checked lookups had to find. */
   long requiredRows() {
     return requiredRows;
@@ -85,7 +104,7 @@ final class RowHistory {
   private List<Optional<Order>> valuesSince(long key, long time) {
     List<Write> all = requireNonNull(writes.get(key));
     long overwrittenUpTo =
-        all.stream().filter(it -> it.ended < time).mapToLong(it -> it.began).max().orElseThrow();
+        all.stream().filter(it -> it.ended < time).mapToLong(it -> it.began).max().orElse(0);
     return all.stream()
         .filter(it -> !it.isWithdrawn && it.ended > overwrittenUpTo)
         .map(it -> it.value)

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -29,6 +30,9 @@ import org.junit.jupiter.api.Test;
  * Checks lookups against a {@link RowHistory} during endless rolling deployments and rollbacks.
  * Each version of the application has its own versions of three indexes, and processes are replaced
  * by killing them. Odd seeds also have failovers; in the others, no call may fail.
+ *
+ * <p>A build must end while writers go on. {@link Registrations} checks unique values and row
+ * classes.
  */
 class TableSearchTest {
   private static final int ROWS = 300;
@@ -41,6 +45,8 @@ class TableSearchTest {
     private final SplittableRandom random;
     private final RowHistory history = new RowHistory();
     private final List<Application> applications = new ArrayList<>();
+    private final Registrations registrations;
+    private long ascendingKey = 2 * ROWS;
     private long numbers;
     private int droppedVersion;
 
@@ -48,6 +54,7 @@ class TableSearchTest {
       this.cluster = cluster;
       this.hasFaults = hasFaults;
       this.random = cluster.newRandom();
+      this.registrations = new Registrations(random, this::excuse);
     }
 
     /**
@@ -92,6 +99,7 @@ class TableSearchTest {
           () -> true,
           () -> record(writes -> insert(inserts, ROWS + random.nextLong(ROWS), writes)));
       application.repeat(120, () -> true, () -> lookUp(application.kv, orders, version));
+      registrations.start(application, version);
       return application;
     }
 
@@ -217,6 +225,38 @@ class TableSearchTest {
       orders.dropIndex("reference", version + 1);
     }
 
+    /** Adds an index beside the running applications, and beside inserts with ascending keys. */
+    private void checkProgress(int version) {
+      Application inserter = new Application(cluster);
+      Application builder = new Application(cluster);
+      applications.addAll(List.of(inserter, builder));
+      Table<Long, Order> old = table(inserter, version);
+      AtomicBoolean isBuilding = new AtomicBoolean(true);
+      long rows = old.stream().count();
+      for (int i = 0; i < 3; i++) {
+        inserter.repeat(2, isBuilding::get, () -> append(old));
+      }
+      Index<Order, Long> number = Index.of("number", Long.class, Order::number);
+      var orders = builder.store.table("orders", Long.class, Order.CODEC, number);
+      cluster.runOnThread("build", () -> orders.awaitIndexes(Duration.ofMillis(1_000 + 10 * rows)));
+      assertThat(orders.by(number).all().first(1)).isNotEmpty();
+      assertThat(ascendingKey).as("the keys appended during the build").isGreaterThan(2 * ROWS + 3);
+      isBuilding.set(false);
+      assertThat(orders.verify()).isEmpty();
+      builder.close();
+    }
+
+    private void append(Table<Long, Order> orders) {
+      long key = ascendingKey++;
+      Order order = new Order(letter(), "", "", ++numbers);
+      history.begin(key, null).acknowledge();
+      record(
+          writes -> {
+            writes.add(history.begin(key, order));
+            orders.insert(key, order);
+          });
+    }
+
     void search() {
       Application operator = new Application(cluster);
       applications.add(operator);
@@ -247,6 +287,10 @@ class TableSearchTest {
         }
       }
       faults.end();
+      if (hasFaults) {
+        cluster.run(Duration.ofSeconds(10));
+      }
+      checkProgress(version);
       applications.subList(1, 3).forEach(Application::close);
       cluster.run(Duration.ofSeconds(10));
       for (int last : List.of(version, version + 1)) {
@@ -260,6 +304,7 @@ class TableSearchTest {
             any -> true);
       }
       assertThat(history.requiredRows()).isGreaterThan(ROWS);
+      assertThat(registrations.checkedWrites()).isPositive();
     }
   }
 
