@@ -46,7 +46,7 @@ public final class ApiSearch {
   }
 
   /** Creates a search of the programs that {@code generator} makes from seeds. */
-  ApiSearch(LongFunction<List<Step>> generator, LongFunction<Stack> stacks) {
+  public ApiSearch(LongFunction<List<Step>> generator, LongFunction<Stack> stacks) {
     this.generator = generator;
     this.stacks = stacks;
   }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * the {@link Model}, so a call means the same inside and outside a transaction. A call that the
  * store must reject throws the {@link KvException} to expect.
  */
-final class Draft {
+public final class Draft {
   static final int MAX_KEY_BYTES = 480;
   private static final Version UNCOMMITTED = new Version(0, 0);
 
@@ -63,7 +63,7 @@ final class Draft {
     }
   }
 
-  Optional<Stored> find(Id id) {
+  public Optional<Stored> find(Id id) {
     checkKey(id);
     return Optional.ofNullable(entries.get(id)).filter(this::isLive);
   }
@@ -92,18 +92,18 @@ final class Draft {
     }
   }
 
-  Optional<Expected> get(Id id) {
+  public Optional<Expected> get(Id id) {
     return find(id).map(stored -> entry(stored, stored.value()));
   }
 
-  Map<Bytes, Expected> getAll(String keyspace, List<Bytes> keys) {
+  public Map<Bytes, Expected> getAll(String keyspace, List<Bytes> keys) {
     Map<Bytes, Expected> found = new LinkedHashMap<>();
     keys.forEach(key -> get(new Id(keyspace, key)).ifPresent(entry -> found.put(key, entry)));
     return found;
   }
 
   /** Returns the entries of all pages of a scan. */
-  List<Expected> scan(String keyspace, Scan scan) {
+  public List<Expected> scan(String keyspace, Scan scan) {
     return select(keyspace, scan).stream()
         .map(stored -> entry(stored, scan.isKeysOnly() ? Bytes.EMPTY : stored.value()))
         .toList();
@@ -131,7 +131,7 @@ final class Draft {
                     : stored.stamp().learn(entry.version())));
   }
 
-  Object expiry(Id id) {
+  public Object expiry(Id id) {
     End end = endOf(id);
     if (end.lease() != null) {
       return new Expected("any, because a lease owns the entry", actual -> true);
@@ -160,11 +160,11 @@ final class Draft {
   }
 
   /** Writes an entry, and returns its version. */
-  Expected put(Id id, Bytes value, Expiry expiry) {
+  public Expected put(Id id, Bytes value, Expiry expiry) {
     return put(id, value, resolve(id, expiry));
   }
 
-  Expected put(Id id, Bytes value, End end) {
+  public Expected put(Id id, Bytes value, End end) {
     checkKey(id);
     Stored stored = new Stored(id, value, end, new Stamp(model.versions(id)), commit);
     entries.put(id, stored);
@@ -173,11 +173,11 @@ final class Draft {
   }
 
   /** Writes an entry if {@link #has} holds. */
-  Optional<Expected> putIf(Id id, @Nullable Version version, Bytes value, Expiry expiry) {
+  public Optional<Expected> putIf(Id id, @Nullable Version version, Bytes value, Expiry expiry) {
     return has(id, version) ? Optional.of(put(id, value, expiry)) : Optional.empty();
   }
 
-  boolean delete(Id id) {
+  public boolean delete(Id id) {
     boolean existed = find(id).isPresent();
     entries.remove(id);
     writes.computeIfAbsent(id, first -> new ArrayList<>()).add(Optional.empty());

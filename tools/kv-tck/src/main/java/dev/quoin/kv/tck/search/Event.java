@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A change that watches should deliver. */
-final class Event {
+public final class Event {
   final long commit;
 
   /** The entry that was written, or null if one was removed. */

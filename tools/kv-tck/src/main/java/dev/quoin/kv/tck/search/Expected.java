@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param text describes the results that {@code test} accepts
  */
-record Expected(String text, Predicate<@Nullable Object> test) {
+public record Expected(String text, Predicate<@Nullable Object> test) {
   /** The result of a call that returns nothing. */
-  static final String DONE = "done";
+  public static final String DONE = "done";
 
   /** Returns whether a normalized result is the expected one. Lists may nest expectations. */
   static boolean matches(@Nullable Object expected, @Nullable Object actual) {

@@ -5,7 +5,7 @@ import dev.quoin.kv.KeyRange;
 import java.util.Comparator;
 
 /** A key in a keyspace. */
-record Id(String keyspace, Bytes key) implements Comparable<Id> {
+public record Id(String keyspace, Bytes key) implements Comparable<Id> {
   private static final Comparator<Id> ORDER =
       Comparator.comparing(Id::keyspace).thenComparing(Id::key);
 

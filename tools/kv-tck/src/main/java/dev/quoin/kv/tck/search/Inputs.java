@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /**
  * The random arguments of one program. They come from small sets, so that calls meet each other.
  */
-final class Inputs {
+public final class Inputs {
   private static final List<String> TAGS = List.of("{a}", "{b}", "{c}", "{d}");
   private static final Bytes ZERO = Bytes.copyOf(new byte[] {0});
   private static final Bytes ONES = Bytes.copyOf(new byte[] {-1});
@@ -31,7 +31,7 @@ final class Inputs {
   private final List<Bytes> keys;
   private final boolean isRace;
 
-  Inputs(long seed, Set<Capability> capabilities) {
+  public Inputs(long seed, Set<Capability> capabilities) {
     this.random = new SplittableRandom(seed);
     this.capabilities = capabilities;
     this.keyspaces = oneIn(2) ? Stack.KEYSPACES : List.of(pick(Stack.KEYSPACES));
@@ -64,15 +64,15 @@ final class Inputs {
     return capabilities.contains(capability);
   }
 
-  int below(int bound) {
+  public int below(int bound) {
     return random.nextInt(bound);
   }
 
-  boolean oneIn(int cases) {
+  public boolean oneIn(int cases) {
     return below(cases) == 0;
   }
 
-  <T> T pick(List<T> choices) {
+  public <T> T pick(List<T> choices) {
     return choices.get(below(choices.size()));
   }
 
@@ -91,11 +91,11 @@ final class Inputs {
     };
   }
 
-  String keyspace() {
+  public String keyspace() {
     return pick(keyspaces);
   }
 
-  Bytes validKey() {
+  public Bytes validKey() {
     return pick(keys);
   }
 
@@ -109,7 +109,7 @@ final class Inputs {
   }
 
   /** Returns a value, which is usually a counter. */
-  Bytes value() {
+  public Bytes value() {
     return switch (below(16)) {
       case 0 -> Bytes.utf8(pick(List.of("", "", "07", "+7", "-0", "text")));
       case 1 -> Bytes.utf8(pick(EXTREMES).toString());

@@ -17,18 +17,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What a store should contain, and the changes that led there. A {@link Draft} modifies it. */
-final class Model {
+public final class Model {
   /** A store may report an expiry late by 1/32 of the time to live, and programs use short ones. */
   private static final long EXPIRY_DELAY_MILLIS = 1_000;
 
   /** The entries that have not expired. */
-  final NavigableMap<Id, Stored> entries = new TreeMap<>();
+  public final NavigableMap<Id, Stored> entries = new TreeMap<>();
 
-  final Map<Id, List<Event>> history = new TreeMap<>();
+  public final Map<Id, List<Event>> history = new TreeMap<>();
   final Map<String, Capacity> capacities = new TreeMap<>();
 
   /** The keyspaces that must exist. */
-  final Set<String> keyspaces = new TreeSet<>();
+  public final Set<String> keyspaces = new TreeSet<>();
 
   /** See {@link Stack#clockToleranceMillis}. */
   final long toleranceMillis;

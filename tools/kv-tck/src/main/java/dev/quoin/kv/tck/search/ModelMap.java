@@ -14,12 +14,12 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The model of {@link TypedKeyspace#asMap}. The JDK derives most of its methods from these few. */
-final class ModelMap extends AbstractMap<Bytes, Bytes> {
+public final class ModelMap extends AbstractMap<Bytes, Bytes> {
   private final Draft draft;
   private final String keyspace;
   private final Expiry expiry;
 
-  ModelMap(Draft draft, String keyspace, Expiry expiry) {
+  public ModelMap(Draft draft, String keyspace, Expiry expiry) {
     this.draft = draft;
     this.keyspace = keyspace;
     this.expiry = expiry;

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Follows the pages of a scan. */
-final class Pages {
+public final class Pages {
   /** More pages than any program has keys. */
   private static final int MAX_PAGES = 1_000;
 
   private Pages() {}
 
   /** Returns the entries of all pages, each of which is a {@link Page} or a {@link TypedPage}. */
-  static List<Object> all(Scan scan, Function<Scan, Object> read) {
+  public static List<Object> all(Scan scan, Function<Scan, Object> read) {
     List<Object> entries = new ArrayList<>();
     Scan next = scan;
     for (int pages = 0; next != null; pages++) {

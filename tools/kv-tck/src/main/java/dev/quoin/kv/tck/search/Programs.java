@@ -17,7 +17,7 @@ import java.util.function.Function;
  * Generates programs. Each leaves out a random third of the kinds of steps, because some hide the
  * effects of others (Groce et al., "Swarm Testing", 2012).
  */
-final class Programs {
+public final class Programs {
   private static final int STEPS = 200;
 
   /** A kind of step, its relative frequency, and what it needs. */
@@ -78,7 +78,7 @@ final class Programs {
   }
 
   /** Returns the program of a seed, which does not depend on the store that runs it. */
-  static List<Step> generate(long seed, Set<Capability> capabilities) {
+  public static List<Step> generate(long seed, Set<Capability> capabilities) {
     Inputs inputs = new Inputs(seed, capabilities);
     List<Kind> choices = new ArrayList<>();
     while (choices.isEmpty()) {

@@ -21,9 +21,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One execution of a program on a stack, and on a model of it. */
-final class Run implements AutoCloseable {
-  final Stack stack;
-  final Model model;
+public final class Run implements AutoCloseable {
+  public final Stack stack;
+  public final Model model;
   final Holdings holdings = new Holdings();
 
   /** The open watch of each keyspace. */
@@ -37,7 +37,7 @@ final class Run implements AutoCloseable {
     this.model = new Model(stack.clockToleranceMillis());
   }
 
-  Kv kv() {
+  public Kv kv() {
     return stack.kv();
   }
 
@@ -67,7 +67,7 @@ final class Run implements AutoCloseable {
   }
 
   /** Makes one atomic call on the model and on the store, and compares the results or failures. */
-  void check(
+  public void check(
       Function<Draft, @Nullable Object> onModel, Supplier<? extends @Nullable Object> onStore) {
     Race pending = race;
     if (pending != null) {
@@ -155,7 +155,7 @@ final class Run implements AutoCloseable {
   }
 
   /** Lets background work run until it has made a condition true. */
-  void await(Supplier<String> what, BooleanSupplier condition) {
+  public void await(Supplier<String> what, BooleanSupplier condition) {
     Clock clock = Platform.system().clock();
     long end = clock.nanos() + TimeUnit.SECONDS.toNanos(Awaits.patienceSeconds());
     while (!condition.getAsBoolean()) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The version of one write. The store chooses it, so the model accepts the first one that it sees,
  * provided that it exceeds the earlier versions of the key.
  */
-final class Stamp {
+public final class Stamp {
   /** The versions of the key that the store has revealed, in ascending order. */
   private final NavigableSet<Version> revealed;
 
@@ -25,7 +25,7 @@ final class Stamp {
     return version;
   }
 
-  boolean allows(Version found) {
+  public boolean allows(Version found) {
     return version != null ? version.equals(found) : floor == null || found.compareTo(floor) > 0;
   }
 

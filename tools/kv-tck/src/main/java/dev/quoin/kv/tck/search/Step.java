@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param action calls the store and the model, and throws if they differ
  * @param shorter returns the variants of this step that lack one of its parts
  */
-record Step(String text, Consumer<Run> action, Supplier<List<Step>> shorter) {
+public record Step(String text, Consumer<Run> action, Supplier<List<Step>> shorter) {
   private static final int MAX_SHOWN_BYTES = 24;
 
-  Step(String text, Consumer<Run> action) {
+  public Step(String text, Consumer<Run> action) {
     this(text, action, List::of);
   }
 
@@ -43,7 +43,7 @@ record Step(String text, Consumer<Run> action, Supplier<List<Step>> shorter) {
   }
 
   /** Formats a method call. */
-  static String call(String method, Object... arguments) {
+  public static String call(String method, Object... arguments) {
     return Stream.of(arguments)
         .map(Step::show)
         .collect(Collectors.joining(", ", method + "(", ")"));

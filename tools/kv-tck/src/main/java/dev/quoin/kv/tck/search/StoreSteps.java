@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Generates the steps that concern the whole store: time, restarts, backups and splits. */
-final class StoreSteps {
+public final class StoreSteps {
   static final Step COMPACT = new Step("compact", run -> run.stack.compact());
   static final Step SPLIT = new Step("split", run -> run.stack.split());
 
@@ -43,7 +43,7 @@ final class StoreSteps {
 
   private StoreSteps() {}
 
-  static Step advance(Inputs inputs) {
+  public static Step advance(Inputs inputs) {
     long millis = inputs.millis();
     return new Step(
         "advance " + millis + " ms", run -> run.stack.advance(Duration.ofMillis(millis)));

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param commit the number of the commit that wrote it, and so its place in the order of eviction
  */
-record Stored(Id id, Bytes value, End end, Stamp stamp, long commit) {
+public record Stored(Id id, Bytes value, End end, Stamp stamp, long commit) {
   /**
    * What ends an entry's life.
    *
    * @param millis the expiration time, or {@code Long.MAX_VALUE} for none
    * @param lease the owner, if any
    */
-  record End(long millis, @Nullable Lease lease) {
+  public record End(long millis, @Nullable Lease lease) {
     static final End NEVER = new End(Long.MAX_VALUE, null);
   }
 

@@ -14,14 +14,14 @@ import java.util.function.Function;
  * One of the four interfaces to a keyspace. A step gives its call in each form, and the view makes
  * one of them.
  */
-record View(String name, boolean isTyped, boolean isAsync, boolean hasTimeout) {
+public record View(String name, boolean isTyped, boolean isAsync, boolean hasTimeout) {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   static View random(Inputs inputs) {
     return new View(inputs.keyspace(), inputs.oneIn(3), inputs.oneIn(3), inputs.oneIn(8));
   }
 
-  static TypedKeyspace<Bytes, Bytes> typed(Run run, String name) {
+  public static TypedKeyspace<Bytes, Bytes> typed(Run run, String name) {
     return run.kv().keyspace(name).typed(Codec.bytes(), Codec.bytes());
   }
 

@@ -125,6 +125,35 @@ public final class Testbed implements AutoCloseable {
         new RandomFaults(cluster, kinds, 2_000, RequestFaults.Plan.NONE, RequestFaults.Plan.NONE));
   }
 
+  /** Runs under partitions, bad links, pauses, crashes and splits, and waits for the splits. */
+  public void runWithPartitionsAndSplits(Duration time) {
+    List<RandomFaults.Fault> kinds =
+        List.of(
+            RandomFaults.Fault.KILL,
+            RandomFaults.Fault.PAUSE,
+            RandomFaults.Fault.ISOLATION,
+            RandomFaults.Fault.PARTITION,
+            RandomFaults.Fault.BAD_LINK,
+            RandomFaults.Fault.CUT_CLIENTS);
+    RandomFaults faults =
+        new RandomFaults(cluster, kinds, 900, RequestFaults.Plan.NONE, RequestFaults.Plan.NONE);
+    Splitter splitter = new Splitter(cluster, faults);
+    splitter.begin();
+    faults.begin();
+    cluster.run(time);
+    faults.end();
+    cluster.until("the splits to finish", splitter::hasEnded);
+  }
+
+  public void awaitServing() {
+    cluster.until("the shards to serve", cluster::isServing);
+  }
+
+  /** Returns the simulated time, without the drift of any process. */
+  public long nanos() {
+    return cluster.world().time().nanos();
+  }
+
   /** Returns a new generator, which depends on the seed. */
   public SplittableRandom newRandom() {
     return cluster.world().random().split();

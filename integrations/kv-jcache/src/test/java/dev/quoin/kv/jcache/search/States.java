@@ -1,4 +1,4 @@
-package dev.quoin.kv.tck.search;
+package dev.quoin.kv.jcache.search;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.testkit.simulation;
+package dev.quoin.kv.nearcache;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,12 +14,13 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.TypedEntry;
-import dev.quoin.kv.nearcache.NearCache;
 import dev.quoin.kv.spi.internal.cache.CallObserver;
 import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.tck.internal.search.SeedSearch;
+import dev.quoin.kv.testkit.simulation.SimulationOptions;
+import dev.quoin.kv.testkit.simulation.Testbed;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -39,10 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Checks the bound of near caches under partitions, pauses, crashes and splits. It is in the
- * package of the simulation, whose faults are not public.
- */
+/** Checks the bound of near caches under partitions, pauses, crashes and splits. */
 class NearCacheSimulationTest {
   private static final Duration BOUND = Duration.ofMillis(300);
   private static final Duration TIME_TO_LIVE = Duration.ofMillis(200);
@@ -56,20 +54,20 @@ class NearCacheSimulationTest {
 
   /** One seed. Counters only grow, so a smaller value is an older one. */
   private static final class Run {
-    private final VirtualCluster cluster;
+    private final Testbed cluster;
     private final SplittableRandom random;
     private final Map<String, List<Written>> written = new HashMap<>();
     private final List<NearCache<String, Long>> caches = new ArrayList<>();
     private boolean isOver;
     private int temporaries;
 
-    Run(VirtualCluster cluster) {
+    Run(Testbed cluster) {
       this.cluster = cluster;
-      this.random = cluster.world().random().split();
+      this.random = cluster.newRandom();
     }
 
     private long now() {
-      return cluster.world().time().nanos();
+      return cluster.nanos();
     }
 
     private String key() {
@@ -77,27 +75,29 @@ class NearCacheSimulationTest {
     }
 
     private void repeat(String name, int maxPauseMillis, Runnable round) {
-      cluster.thread(
-          name,
-          () -> {
-            while (!isOver) {
-              try {
-                round.run();
-              } catch (KvException e) {
-                assertThat(e.code().isRetryable() || e.outcome() != Outcome.NOT_APPLIED)
-                    .as("%s", e)
-                    .isTrue();
-              } catch (AssertionError e) {
-                isOver = true;
-                throw e;
-              }
-              cluster.run(Duration.ofMillis(random.nextInt(1, maxPauseMillis)));
-            }
-          });
+      cluster
+          .cluster()
+          .thread(
+              name,
+              () -> {
+                while (!isOver) {
+                  try {
+                    round.run();
+                  } catch (KvException e) {
+                    assertThat(e.code().isRetryable() || e.outcome() != Outcome.NOT_APPLIED)
+                        .as("%s", e)
+                        .isTrue();
+                  } catch (AssertionError e) {
+                    isOver = true;
+                    throw e;
+                  }
+                  cluster.run(Duration.ofMillis(random.nextInt(1, maxPauseMillis)));
+                }
+              });
     }
 
     void startClient(UnaryOperator<Keyspace> mutation) {
-      Kv kv = cluster.client();
+      Kv kv = cluster.cluster().client();
       Keyspace keyspace = mutation.apply(kv.keyspace(KEYSPACE).withTimeout(Duration.ofSeconds(1)));
       // Large enough never to evict, because Caffeine's choice of a victim is not repeatable.
       NearCache<String, Long> near =
@@ -157,51 +157,19 @@ class NearCacheSimulationTest {
     }
   }
 
-  private static Mix faults() {
-    return new Mix(
-        2,
-        NodeLimits.TIGHT,
-        MembershipChange.of(0),
-        List.of(),
-        0,
-        0,
-        0,
-        1,
-        List.of(
-            RandomFaults.Fault.KILL,
-            RandomFaults.Fault.PAUSE,
-            RandomFaults.Fault.ISOLATION,
-            RandomFaults.Fault.PARTITION,
-            RandomFaults.Fault.BAD_LINK,
-            RandomFaults.Fault.CUT_CLIENTS),
-        900,
-        RequestFaults.Plan.NONE,
-        RequestFaults.Plan.NONE,
-        Duration.ofSeconds(1),
-        0,
-        List.of());
-  }
-
   private static void run(long seed, UnaryOperator<Keyspace> mutation) {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults().shards(2), seed)) {
-      cluster.until("the shards to serve", cluster::isServing);
+    try (Testbed cluster = Testbed.start(SimulationOptions.defaults().shards(2), seed)) {
+      cluster.awaitServing();
       Run run = new Run(cluster);
       run.startClient(mutation);
       run.startClient(mutation);
-      RandomFaults faults = new RandomFaults(cluster, faults());
-      Splitter splitter = new Splitter(cluster, faults);
-      splitter.begin();
-      faults.begin();
-      cluster.run(LENGTH);
-      faults.end();
-      cluster.until("the splits to finish", splitter::hasEnded);
+      cluster.runWithPartitionsAndSplits(LENGTH);
       for (NearCache<String, Long> near : run.caches) {
         long before = near.hits();
         cluster.until("hits after the faults", () -> run.isOver || near.hits() > before + 10);
       }
       run.isOver = true;
-      cluster.join();
+      cluster.cluster().join();
     }
   }
 

@@ -1,8 +1,14 @@
-package dev.quoin.kv.tck.search;
+package dev.quoin.kv.jcache.search;
 
+import dev.quoin.kv.jcache.search.TwoClientStack.Client;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.internal.search.SeedSearch;
-import dev.quoin.kv.tck.search.TwoClientStack.Client;
+import dev.quoin.kv.tck.search.ApiSearch;
+import dev.quoin.kv.tck.search.Capability;
+import dev.quoin.kv.tck.search.Inputs;
+import dev.quoin.kv.tck.search.Programs;
+import dev.quoin.kv.tck.search.Step;
+import dev.quoin.kv.tck.search.StoreSteps;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -13,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the programs of the API search with two clients, and adds calls of near caches and JCache.
- * It is in the package of the search, whose steps are not public.
  */
 class TwoClientSearchTest {
   private static final Set<Capability> CAPABILITIES =

@@ -1,8 +1,11 @@
-package dev.quoin.kv.tck.search;
+package dev.quoin.kv.jcache.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.tck.search.TwoClientStack.Client;
+import dev.quoin.kv.jcache.search.TwoClientStack.Client;
+import dev.quoin.kv.tck.search.Expected;
+import dev.quoin.kv.tck.search.Inputs;
+import dev.quoin.kv.tck.search.Step;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,8 +1,8 @@
-package dev.quoin.kv.tck.search;
+package dev.quoin.kv.jcache.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.tck.search.TwoClientStack.Client;
+import dev.quoin.kv.jcache.search.TwoClientStack.Client;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

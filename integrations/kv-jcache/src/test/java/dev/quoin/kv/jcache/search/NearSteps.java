@@ -1,4 +1,4 @@
-package dev.quoin.kv.tck.search;
+package dev.quoin.kv.jcache.search;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
@@ -7,8 +7,17 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TypedEntry;
 import dev.quoin.kv.TypedKeyspace;
+import dev.quoin.kv.jcache.search.TwoClientStack.Client;
 import dev.quoin.kv.nearcache.NearCache;
-import dev.quoin.kv.tck.search.TwoClientStack.Client;
+import dev.quoin.kv.tck.search.Draft;
+import dev.quoin.kv.tck.search.Id;
+import dev.quoin.kv.tck.search.Inputs;
+import dev.quoin.kv.tck.search.ModelMap;
+import dev.quoin.kv.tck.search.Pages;
+import dev.quoin.kv.tck.search.Run;
+import dev.quoin.kv.tck.search.Step;
+import dev.quoin.kv.tck.search.Stored;
+import dev.quoin.kv.tck.search.View;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

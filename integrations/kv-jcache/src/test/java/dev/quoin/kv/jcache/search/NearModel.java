@@ -1,5 +1,8 @@
-package dev.quoin.kv.tck.search;
+package dev.quoin.kv.jcache.search;
 
+import dev.quoin.kv.tck.search.Id;
+import dev.quoin.kv.tck.search.Model;
+import dev.quoin.kv.tck.search.Stored;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.tck.search;
+package dev.quoin.kv.jcache.search;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
@@ -14,6 +14,8 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.internal.SkippingTime;
+import dev.quoin.kv.tck.search.Run;
+import dev.quoin.kv.tck.search.Stack;
 import dev.quoin.kv.transport.netty.NettyOptions;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
