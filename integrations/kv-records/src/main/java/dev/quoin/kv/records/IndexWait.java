@@ -26,6 +26,7 @@ final class IndexWait {
   private IndexPass<?> pass;
   private boolean mayWrite = true;
   private boolean hasCompletedPass;
+  private boolean isOver;
 
   IndexWait(Indexer<?> indexer) {
     this.indexer = indexer;
@@ -33,8 +34,24 @@ final class IndexWait {
     this.pass = new IndexPass<>(indexer);
   }
 
-  /** Waits, and describes the rows that cannot be indexed. */
-  Optional<String> run(Duration timeout) {
+  /** Completes one pass, or fails. */
+  void build(Duration timeout) {
+    run(timeout);
+  }
+
+  /**
+   * Indexes the rows that were written during {@link #build}, if they are too many for lookups, and
+   * describes the rows that cannot be indexed. Running out of time is no failure.
+   */
+  Optional<String> catchUp(Duration timeout) {
+    if (!isOver) {
+      pass = new IndexPass<>(indexer);
+      run(timeout);
+    }
+    return pass.problems();
+  }
+
+  private void run(Duration timeout) {
     try {
       await(timeout);
     } catch (InterruptedException e) {
@@ -42,11 +59,12 @@ final class IndexWait {
       throw KvException.notApplied(
           ErrorCode.CANCELLED, "interrupted while waiting for " + indexer, e);
     }
-    if (mayWrite && !pass.isFinal()) {
-      MaintenanceLoop.add(indexer);
+    if (isOver) {
+      if (mayWrite && !pass.isFinal()) {
+        MaintenanceLoop.add(indexer);
+      }
+      MaintenanceLoop.find(indexer).ifPresent(work -> work.sweeps.passEnded(pass.stuck()));
     }
-    MaintenanceLoop.find(indexer).ifPresent(work -> work.sweeps.passEnded(pass.stuck()));
-    return pass.problems();
   }
 
   private void await(Duration timeout) throws InterruptedException {
@@ -75,7 +93,7 @@ final class IndexWait {
   }
 
   /**
-   * Does one step, and returns whether the wait is over. It also ends if the passes fall behind,
+   * Does one step, and returns whether this phase is over. It also ends if the passes fall behind,
    * because only a finished deployment stops the writers that cause this.
    */
   private boolean work() throws InterruptedException {
@@ -83,21 +101,25 @@ final class IndexWait {
       return false;
     }
     pass.markReady();
-    if (pass.isFinal()
-        || pass.problems().isPresent()
-        || IndexSearch.isAvailable(indexer, MAX_BACKLOG)) {
-      return true;
-    } else if (pass.lag().isPresent()) {
+    isOver =
+        pass.isFinal()
+            || pass.problems().isPresent()
+            || IndexSearch.isAvailable(indexer, MAX_BACKLOG);
+    if (!isOver && pass.lag().isPresent()) {
       LOG.log(Level.WARNING, pass.lag().get());
+      isOver = true;
+    }
+    if (isOver || !hasCompletedPass) {
+      hasCompletedPass = true;
       return true;
     }
-    hasCompletedPass = true;
     pass = pass.next();
     return false;
   }
 
   private boolean poll() throws InterruptedException {
     if (IndexSearch.isAvailable(indexer, IndexSearch.MAX_NOTES)) {
+      isOver = true;
       return true;
     }
     storage.sleep(READER_PAUSE);
@@ -112,6 +134,7 @@ final class IndexWait {
           indexer
               + " is built, but has not caught up with the processes that do not declare it. Lookups may fail until it has.",
           failure);
+      isOver = true;
       return;
     }
     String why = " is not complete yet; wait again, or use a longer timeout";

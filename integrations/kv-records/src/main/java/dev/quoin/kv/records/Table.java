@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Rows by key, with indexes that every write keeps up to date. Obtain one from {@link
@@ -63,12 +64,12 @@ public final class Table<K, V> extends TableWriter<K, V> {
    */
   public void awaitIndexes(Duration timeout) {
     long beganNanos = schema.storage.nanos();
+    Supplier<Duration> remaining = () -> timeout.minusNanos(schema.storage.nanos() - beganNanos);
+    // Catching up may use all of the time, so every index is built first.
+    List<IndexWait> waits = schema.indexers.values().stream().map(IndexWait::new).toList();
+    waits.forEach(wait -> wait.build(remaining.get()));
     List<String> problems = new ArrayList<>();
-    for (Indexer<V> indexer : schema.indexers.values()) {
-      new IndexWait(indexer)
-          .run(timeout.minusNanos(schema.storage.nanos() - beganNanos))
-          .ifPresent(problems::add);
-    }
+    waits.forEach(wait -> wait.catchUp(remaining.get()).ifPresent(problems::add));
     if (!problems.isEmpty()) {
       throw KvException.notApplied(ErrorCode.CONDITION_FAILED, String.join("\n", problems));
     }

@@ -313,7 +313,7 @@ class IndexChangeTest {
       assertThat(warnings.messages())
           .singleElement()
           .asString()
-          .contains("index customer falls behind", "10001 rows");
+          .contains("index customer falls behind", "Finish the deployment");
     }
   }
 }
