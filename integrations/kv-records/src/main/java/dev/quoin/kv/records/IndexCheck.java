@@ -20,6 +20,7 @@ final class IndexCheck<V> {
   private final Indexer<V> indexer;
   private final TableLayout<?, V> schema;
   private final RecordReads source;
+  private final IndexList list;
   private final State state;
   private final List<String> problems = new ArrayList<>();
 
@@ -27,13 +28,16 @@ final class IndexCheck<V> {
     this.indexer = indexer;
     this.schema = indexer.schema;
     this.source = source;
-    this.state = schema.parse(source.get(schema.listKey)).state(indexer.index.id);
+    this.list = schema.parse(source.get(schema.listKey));
+    this.state = list.state(indexer.index.id);
   }
 
   List<String> run() {
     if (state == State.BUILDING) {
       report(indexer + " is not built yet; wait with Table.awaitIndexes");
-    } else if (state != State.DROPPED) {
+    } else if (state == State.DROPPED) {
+      schema.lostConstraint(indexer, list).ifPresent(this::report);
+    } else {
       source.forEachBatch(Scan.range(Keys.under(schema.rows)), this::checkRows);
       source.forEachBatch(Scan.range(Keys.under(indexer.entries)), this::checkEntries);
     }
@@ -67,14 +71,15 @@ final class IndexCheck<V> {
   }
 
   private void checkEntries(List<Entry> batch) {
-    Draft reads = Draft.reading(schema.storage, source);
-    batch.forEach(entry -> reads.prefetch(schema.rowKey(entry.value())));
-    for (Entry entry : batch) {
-      StoredRow<V> row = schema.stored(entry.value(), reads.get(schema.rowKey(entry.value())));
-      if (!indexer.entriesOrNone(row).contains(entry.key()) && !isNoted(row)) {
-        report(indexer.describe(row) + ": an index entry does not match the row");
-      }
-    }
+    source.forEachValue(
+        batch,
+        entry -> schema.rowKey(entry.value()),
+        (entry, value) -> {
+          StoredRow<V> row = schema.stored(entry.value(), value);
+          if (!indexer.entriesOrNone(row).contains(entry.key()) && !isNoted(row)) {
+            report(indexer.describe(row) + ": an index entry does not match the row");
+          }
+        });
   }
 
   private boolean isNoted(StoredRow<V> row) {

@@ -2,13 +2,11 @@ package dev.quoin.kv.records;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Runs {@linkplain IndexPass passes} over an index until it is ready. A call that finds an index
@@ -28,61 +26,23 @@ final class IndexMaintenance {
    */
   private static final Duration QUIET_PAUSE = Duration.ofSeconds(1);
 
+  /** Shared by all objects for this table in the process. Thread-safe. */
+  final NoteSweeps<?> sweeps;
+
   private final Indexer<?> indexer;
   private IndexPass<?> pass;
   private Duration pause = MIN_PAUSE;
   private long dueNanos;
   private boolean hasLoggedProblems;
+  private boolean hasLoggedLag;
   private boolean isFailing;
   private boolean isOver;
 
   IndexMaintenance(Indexer<?> indexer) {
     this.indexer = indexer;
+    this.sweeps = new NoteSweeps<>(indexer);
     this.pass = new IndexPass<>(indexer);
     this.dueNanos = indexer.schema.storage.nanos();
-  }
-
-  /** Runs one pass on the calling thread, and describes the rows that it cannot index. */
-  static Optional<String> await(Indexer<?> indexer, Duration timeout) {
-    StoreContext storage = indexer.schema.storage;
-    long beganNanos = storage.nanos();
-    IndexPass<?> pass = new IndexPass<>(indexer);
-    try {
-      while (true) {
-        KvException failure = null;
-        try {
-          if (!pass.step()) {
-            pass.markReady();
-            break;
-          }
-        } catch (KvException e) {
-          if (!e.code().isRetryable() && e.code() != ErrorCode.SESSION_EXPIRED) {
-            throw e;
-          }
-          failure = e;
-          storage.sleep(MIN_PAUSE);
-        }
-        if (Duration.ofNanos(storage.nanos() - beganNanos).compareTo(timeout) > 0) {
-          indexer.schema.indexers.values().forEach(MaintenanceLoop::add);
-          throw new KvException(
-              ErrorCode.DEADLINE_EXCEEDED,
-              Outcome.NOT_APPLIED,
-              indexer
-                  + (failure == null
-                      ? " is not complete yet; wait again, or use a longer timeout"
-                      : " could not be completed in time: " + failure.getMessage()),
-              failure);
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw KvException.notApplied(
-          ErrorCode.CANCELLED, "interrupted while waiting for " + indexer, e);
-    }
-    if (!pass.isFinal()) {
-      MaintenanceLoop.add(indexer);
-    }
-    return pass.problems();
   }
 
   boolean isDue() {
@@ -102,7 +62,9 @@ final class IndexMaintenance {
       if (pass.step()) {
         isFailing = false;
         return;
-      } else if (pass.hasResolvedNotes()) {
+      }
+      sweeps.passEnded(pass.stuck());
+      if (pass.hasResolvedNotes()) {
         pause = MIN_PAUSE;
       } else if (pause.compareTo(QUIET_PAUSE) >= 0) {
         pass.markReady();
@@ -119,7 +81,11 @@ final class IndexMaintenance {
       hasLoggedProblems = true;
       LOG.log(Level.WARNING, pass.problems().get());
     }
-    pass = new IndexPass<>(indexer);
+    if (!hasLoggedLag && pass.lag().isPresent()) {
+      hasLoggedLag = true;
+      LOG.log(Level.WARNING, pass.lag().get());
+    }
+    pass = pass.next();
     dueNanos = indexer.schema.storage.nanos() + pause.toNanos();
     pause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
   }

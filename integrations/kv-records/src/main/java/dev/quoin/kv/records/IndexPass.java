@@ -23,15 +23,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A step that insisted on all its rows would never commit on a busy table. It need not: once the
  * index is listed, every writer indexes or notes its own row. So after a conflict, the step leaves
- * out the rows that have changed.
+ * out the rows that have changed, and takes half as many.
  */
 final class IndexPass<V> {
   /** Ends a step early if its rows have many values each. */
   private static final int MAX_WRITES = 4_096;
 
+  /**
+   * A step takes three round trips, in each of which every busy writer leaves a note. So steps over
+   * notes may grow to this size. A build has no such race, and its steps stay small.
+   */
+  private static final int MAX_NOTES_PER_STEP = 1_024;
+
+  /** A step of this many rows shrinks no further after a conflict. */
+  private static final int MIN_ROWS = 16;
+
   private static final int MAX_NAMED_PROBLEMS = 10;
 
-  /** How long to leave the build to another builder that has just completed the same step. */
+  /** How long to leave the work to another pass that has just completed the same step. */
   private static final Duration YIELD = Duration.ofMillis(200);
 
   private final Indexer<V> indexer;
@@ -39,13 +48,23 @@ final class IndexPass<V> {
   private final IndexId index;
   private final RecordReads source;
   private final List<String> problems = new ArrayList<>();
+  private final NotedValues stuck = new NotedValues(null);
   private long problemCount;
   private long resolvedNotes;
+  private long resolvedBefore;
   private boolean isFinal;
   private Bytes nextNote;
 
-  /** Writers may append notes forever, so the pass ends with the last one that it saw at first. */
-  private Bytes lastNote = Bytes.EMPTY;
+  /** How many rows the next step takes. */
+  private int size = RecordReads.BATCH;
+
+  /**
+   * Writers may append rows and notes forever, so the pass ends after the last ones that it saw at
+   * first. The index was listed by then, so a later row has its entries or a note.
+   */
+  private @Nullable Bytes endOfRows;
+
+  private @Nullable Bytes endOfNotes;
 
   IndexPass(Indexer<V> indexer) {
     this.indexer = indexer;
@@ -53,6 +72,14 @@ final class IndexPass<V> {
     this.index = indexer.index.id;
     this.source = schema.storage.source();
     this.nextNote = indexer.notes;
+  }
+
+  /** Returns the pass that follows this one. */
+  IndexPass<V> next() {
+    IndexPass<V> next = new IndexPass<>(indexer);
+    next.resolvedBefore = resolvedNotes;
+    next.size = size;
+    return next;
   }
 
   /**
@@ -73,7 +100,10 @@ final class IndexPass<V> {
       draft.put(schema.listKey, list.including(indexer.index).encode());
     } else {
       Bytes from = draft.get(progressKey);
-      List<Entry> rows = next(schema.rows, from == null ? schema.rows : from);
+      if (endOfRows == null) {
+        endOfRows = endOf(schema.rows);
+      }
+      List<Entry> rows = next(from == null ? schema.rows : from, endOfRows);
       if (rows.isEmpty()) {
         draft.delete(progressKey);
         draft.put(schema.listKey, list.with(index, State.NOTED).encode());
@@ -86,27 +116,33 @@ final class IndexPass<V> {
     return true;
   }
 
-  private boolean resolveNotes(IndexList list) {
-    List<Entry> notes = next(indexer.notes, nextNote);
+  private boolean resolveNotes(IndexList list) throws InterruptedException {
+    if (endOfNotes == null) {
+      endOfNotes = endOf(indexer.notes);
+    }
+    List<Entry> notes = next(nextNote, endOfNotes);
     if (notes.isEmpty()) {
       return false;
     }
-    if (lastNote.isEmpty()) {
-      source
-          .list(Scan.range(Keys.under(indexer.notes)).reversed().keysOnly().limit(1))
-          .forEach(note -> lastNote = note.key());
-    }
+    long handled = resolvedNotes + problemCount;
     Bytes last = index(list, ids(indexer.notes, notes), null);
     if (last == null) {
       return true;
+    } else if (notes.size() >= RecordReads.BATCH && resolvedNotes + problemCount == handled) {
+      schema.storage.sleep(YIELD);
     }
     nextNote = KeyRange.after(indexer.notes.concat(last));
-    return nextNote.compareTo(lastNote) <= 0;
+    return nextNote.compareTo(endOfNotes) < 0;
   }
 
-  private List<Entry> next(Bytes prefix, Bytes from) {
-    return source.firstPage(
-        Scan.range(KeyRange.of(from, Keys.end(prefix))).limit(RecordReads.BATCH));
+  /** Returns the key after the last one that is stored under a prefix now. */
+  private Bytes endOf(Bytes prefix) {
+    List<Entry> last = source.list(Scan.range(Keys.under(prefix)).reversed().keysOnly().limit(1));
+    return last.isEmpty() ? prefix : KeyRange.after(last.get(0).key());
+  }
+
+  private List<Entry> next(Bytes from, Bytes end) {
+    return source.list(Scan.range(KeyRange.of(from, end)).keysOnly().limit(size));
   }
 
   private static List<Bytes> ids(Bytes prefix, List<Entry> entries) {
@@ -122,19 +158,18 @@ final class IndexPass<V> {
   private @Nullable Bytes index(IndexList list, List<Bytes> ids, @Nullable Bytes progress) {
     Bytes progressKey = schema.progressKey(index);
     Map<Bytes, Optional<Version>> firstRead = new HashMap<>();
-    while (true) {
+    for (boolean isRetry = false; ; isRetry = true) {
       Draft draft = Draft.reading(schema.storage, source);
-      draft.prefetch(schema.listKey);
-      draft.prefetch(progressKey);
-      List<StoredRow<V>> rows = readUnchanged(draft, ids, firstRead);
+      List<Bytes> batch = ids.subList(0, Math.min(size, ids.size()));
+      Read<V> read = readUnchanged(draft, batch, firstRead, list.state(index) == State.NOTED);
       State state = schema.parse(draft.stored(schema.listKey)).state(index);
       if (state != list.state(index) || !Objects.equals(progress, draft.get(progressKey))) {
         return null;
       }
-      Bytes last = ids.get(ids.size() - 1);
+      Bytes last = batch.get(read.count - 1);
       List<@Nullable KvException> results = new ArrayList<>();
-      for (StoredRow<V> row : rows) {
-        results.add(indexer.rewrite(draft, row, row));
+      for (StoredRow<V> row : read.rows) {
+        results.add(indexer.rewrite(draft, row, row, key -> List.of()));
         if (draft.writeCount() >= MAX_WRITES) {
           last = row.id;
           break;
@@ -146,39 +181,59 @@ final class IndexPass<V> {
       if (draft.commit()) {
         // The build leaves notes for its problems, so they are counted with the notes.
         if (state == State.NOTED) {
-          results.forEach(this::count);
+          for (int i = 0; i < results.size(); i++) {
+            count(read.rows.get(i), results.get(i));
+          }
+        }
+        if (!isRetry && batch.size() == size) {
+          size =
+              RecordReads.nextSize(
+                  size, read.count, state == State.NOTED ? MAX_NOTES_PER_STEP : RecordReads.BATCH);
         }
         return last;
       }
+      size = Math.max(Math.min(MIN_ROWS, size), batch.size() / 2);
     }
   }
 
-  private List<StoredRow<V>> readUnchanged(
-      Draft draft, List<Bytes> ids, Map<Bytes, Optional<Version>> firstRead) {
+  /** How many rows of a batch were read, and those of them that the step must index. */
+  private record Read<V>(int count, List<StoredRow<V>> rows) {}
+
+  /** Reads the list, the progress, and the first rows with their notes, normally in one request. */
+  private Read<V> readUnchanged(
+      Draft draft, List<Bytes> ids, Map<Bytes, Optional<Version>> firstRead, boolean needsNote) {
+    List<Bytes> keys = new ArrayList<>(List.of(schema.listKey, schema.progressKey(index)));
     for (Bytes id : ids) {
-      draft.prefetch(schema.rowKey(id));
-      draft.prefetch(indexer.notes.concat(id));
+      keys.add(schema.rowKey(id));
+      keys.add(indexer.notes.concat(id));
     }
+    List<@Nullable Entry> entries = source.getFirst(keys, 4);
+    draft.know(keys.get(0), entries.get(0));
+    draft.know(keys.get(1), entries.get(1));
+    int count = entries.size() / 2 - 1;
     List<StoredRow<V>> rows = new ArrayList<>();
-    for (Bytes id : ids) {
-      Bytes key = schema.rowKey(id);
-      Optional<Version> version = Optional.ofNullable(draft.stored(key)).map(Entry::version);
-      if (firstRead.computeIfAbsent(id, first -> version).equals(version)) {
-        StoredRow<V> row = schema.stored(id, draft.get(key));
+    for (int i = 0; i < count; i++) {
+      int at = 2 + 2 * i;
+      Optional<Version> version = Optional.ofNullable(entries.get(at)).map(Entry::version);
+      if (firstRead.computeIfAbsent(ids.get(i), first -> version).equals(version)
+          && !(needsNote && entries.get(at + 1) == null)) {
+        draft.know(keys.get(at), entries.get(at));
+        draft.know(keys.get(at + 1), entries.get(at + 1));
+        StoredRow<V> row = schema.stored(ids.get(i), draft.get(keys.get(at)));
         indexer.forEachUniqueEntry(row, draft::prefetch);
         rows.add(row);
-      } else {
-        draft.forget(key);
-        draft.forget(indexer.notes.concat(id));
       }
     }
-    return rows;
+    return new Read<>(count, rows);
   }
 
-  private void count(@Nullable KvException problem) {
+  private void count(StoredRow<V> row, @Nullable KvException problem) {
     if (problem == null) {
       resolvedNotes++;
-    } else if (problemCount++ < MAX_NAMED_PROBLEMS) {
+      return;
+    }
+    stuck.add(indexer, row);
+    if (problemCount++ < MAX_NAMED_PROBLEMS) {
       problems.add(String.valueOf(problem.getMessage()));
     }
   }
@@ -217,8 +272,22 @@ final class IndexPass<V> {
     return isFinal;
   }
 
+  /** Returns the rows that cannot be indexed. The pass must have ended. */
+  NotedValues stuck() {
+    return stuck;
+  }
+
   boolean hasResolvedNotes() {
     return resolvedNotes > 0;
+  }
+
+  /** Describes the backlog if this pass found more notes than the last, and than lookups read. */
+  Optional<String> lag() {
+    return resolvedBefore > IndexSearch.MAX_NOTES && resolvedNotes >= resolvedBefore
+        ? Optional.of(
+            "%s falls behind: while this process indexed %s rows, processes that do not declare the index wrote %s. Lookups fail beyond %s such rows. Finish the deployment, or slow those writers down."
+                .formatted(indexer, resolvedBefore, resolvedNotes, IndexSearch.MAX_NOTES))
+        : Optional.empty();
   }
 
   /** Describes the rows that cannot be indexed, if there are any. */

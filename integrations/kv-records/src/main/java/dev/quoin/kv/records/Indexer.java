@@ -6,11 +6,13 @@ import static java.util.Objects.requireNonNull;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class Indexer<V> {
   /** The value of a note for a row that has no entries. The empty value could be a row. */
   private static final Bytes NO_ROW = utf8("\0no row\0");
+
+  /** The keys of a row's entries, or none and the reason why they cannot be computed. */
+  private record Computed(NavigableSet<Bytes> keys, @Nullable KvException failure) {}
 
   final TableLayout<?, V> schema;
   final Index<V, ?> index;
@@ -60,8 +65,7 @@ final class Indexer<V> {
     if (row.bytes != null) {
       V value = row.value(index.id);
       try {
-        index.forEachValue(
-            value, each -> keys.add(entries.concat(index.isUnique ? each : each.concat(row.id))));
+        index.forEachValue(value, row.id, each -> keys.add(entries.concat(each)));
       } catch (RuntimeException e) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
@@ -75,10 +79,14 @@ final class Indexer<V> {
 
   /** Like {@link #entriesOf}, but a row whose values cannot be computed has no entries. */
   NavigableSet<Bytes> entriesOrNone(StoredRow<V> row) {
+    return compute(row).keys;
+  }
+
+  private Computed compute(StoredRow<V> row) {
     try {
-      return entriesOf(row);
-    } catch (KvException reportedByBuildAndVerify) {
-      return new TreeSet<>();
+      return new Computed(entriesOf(row), null);
+    } catch (KvException e) {
+      return new Computed(new TreeSet<>(), e);
     }
   }
 
@@ -108,47 +116,44 @@ final class Indexer<V> {
   }
 
   /**
-   * Writes all entries of a row that may lack some or have a note. A value that cannot be indexed
-   * fails the write only if it is new. If the row already had it, the row keeps a note.
+   * Writes all entries of a row that may lack some or have a note. A fault fails the write only if
+   * the write introduces it, so a row that a build cannot index stays writable.
    *
+   * <pre>
+   * the new row                   the old row             result
+   * can be indexed                any                     has its entries, and no note
+   * has no computable values      had none either         has no entries, and a note
+   *                               had some, or is absent  the write fails
+   * has a duplicate or oversized  had that value          has its other entries, and a note
+   *   value                       did not                 the write fails
+   * </pre>
+   *
+   * @param noted gives the noted rows that may have the value of a unique entry
    * @return why the row keeps a note, or null if it is fully indexed
    */
-  @Nullable KvException rewrite(Draft draft, StoredRow<V> before, StoredRow<V> after) {
-    Bytes noteKey = notes.concat(after.id);
-    Bytes note = draft.get(noteKey);
-    Set<Bytes> old = Set.of();
-    KvException problem = null;
-    try {
-      old = entriesOf(before);
-    } catch (KvException e) {
-      problem = e;
-    }
-    Set<Bytes> wanted = old;
-    if (!Objects.equals(before.bytes, after.bytes)) {
-      try {
-        wanted = entriesOf(after);
-        problem = null;
-      } catch (KvException e) {
-        if (problem == null) {
-          throw e;
-        }
-      }
+  @Nullable KvException rewrite(
+      Draft draft, StoredRow<V> before, StoredRow<V> after, Function<Bytes, List<Bytes>> noted) {
+    Computed old = compute(before);
+    Computed wanted = Objects.equals(before.bytes, after.bytes) ? old : compute(after);
+    KvException problem = wanted.failure;
+    if (problem != null && old.failure == null) {
+      throw problem;
     }
 
+    Bytes noteKey = notes.concat(after.id);
+    Bytes note = draft.get(noteKey);
     Set<Bytes> stale = entriesOrNone(schema.stored(after.id, NO_ROW.equals(note) ? null : note));
-    stale.addAll(old);
-    stale.removeAll(wanted);
-    for (Bytes key : stale) {
-      // Another row may own a unique value by now.
-      if (fits(key) && (!index.isUnique || after.id.equals(draft.get(key)))) {
-        draft.delete(key);
-      }
-    }
-    for (Bytes key : wanted) {
+    stale.addAll(old.keys);
+    stale.removeAll(wanted.keys);
+    deleteOwned(draft, stale, after.id);
+    for (Bytes key : wanted.keys) {
       KvException obstacle = obstacle(draft, key, after);
+      if (obstacle == null && index.isUnique && !old.keys.contains(key)) {
+        obstacle = duplicate(draft, key, after, noted.apply(key));
+      }
       if (obstacle == null) {
         draft.put(key, after.id);
-      } else if (old.contains(key)) {
+      } else if (old.keys.contains(key)) {
         problem = obstacle;
       } else {
         throw obstacle;
@@ -163,6 +168,15 @@ final class Indexer<V> {
     return problem;
   }
 
+  /** Deletes a row's entries, except those of unique values that another row has taken since. */
+  private void deleteOwned(Draft draft, Set<Bytes> keys, Bytes id) {
+    for (Bytes key : keys) {
+      if (fits(key) && (!index.isUnique || id.equals(draft.get(key)))) {
+        draft.delete(key);
+      }
+    }
+  }
+
   /** Returns why a row cannot have an entry, or null if it can. */
   @Nullable KvException obstacle(Draft draft, Bytes key, StoredRow<V> row) {
     if (!fits(key)) {
@@ -172,26 +186,30 @@ final class Indexer<V> {
               .formatted(describe(row), key.length(), Keys.MAX_BYTES));
     }
     Bytes owner = index.isUnique ? draft.get(key) : null;
-    if (owner == null
-        || owner.equals(row.id)
-        || !hasValue(schema.stored(owner, draft.get(schema.rowKey(owner))), key)) {
-      return null;
+    return owner == null ? null : duplicate(draft, key, row, List.of(owner));
+  }
+
+  /** Returns the failure for a row if one of the candidates has the value of its entry. */
+  private @Nullable KvException duplicate(
+      Draft draft, Bytes key, StoredRow<V> row, List<Bytes> candidates) {
+    for (Bytes other : candidates) {
+      if (!other.equals(row.id)
+          && hasValue(schema.stored(other, draft.get(schema.rowKey(other))), key)) {
+        return new DuplicateException(
+            index.name(),
+            "%s: the row with key %s has the same value, which must be unique"
+                .formatted(describe(row), schema.keyText(other)));
+      }
     }
-    return new DuplicateException(
-        index.name(),
-        "%s: the row with key %s has the same value, which must be unique"
-            .formatted(describe(row), schema.keyText(owner)));
+    return null;
   }
 
   /**
    * An entry may be stale, so its row decides. A row that this process cannot read keeps its value.
    */
   private boolean hasValue(StoredRow<V> owner, Bytes key) {
-    try {
-      return entriesOf(owner).contains(key);
-    } catch (KvException unreadable) {
-      return true;
-    }
+    Computed values = compute(owner);
+    return values.failure != null || values.keys.contains(key);
   }
 
   static boolean fits(Bytes key) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Rows by key, with indexes that every write keeps up to date. Obtain one from {@link
@@ -51,7 +52,11 @@ public final class Table<K, V> extends TableWriter<K, V> {
   /**
    * Builds the declared indexes, and catches up with the writes of processes that lack them. If
    * there is nothing to do, this takes one read for each index. It retries transient failures of
-   * the store.
+   * the store. A process that may only read waits until another has done that work, or enough of it
+   * for lookups.
+   *
+   * <p>If the indexes are built but those writes keep arriving faster than this process can index
+   * them, it logs a warning and returns.
    *
    * @throws KvException with {@link ErrorCode#CONDITION_FAILED} and their keys if some rows cannot
    *     be indexed; {@link ErrorCode#DEADLINE_EXCEEDED} after the timeout, while the build
@@ -59,11 +64,12 @@ public final class Table<K, V> extends TableWriter<K, V> {
    */
   public void awaitIndexes(Duration timeout) {
     long beganNanos = schema.storage.nanos();
+    Supplier<Duration> remaining = () -> timeout.minusNanos(schema.storage.nanos() - beganNanos);
+    // Catching up may use all of the time, so every index is built first.
+    List<IndexWait> waits = schema.indexers.values().stream().map(IndexWait::new).toList();
+    waits.forEach(wait -> wait.build(remaining.get()));
     List<String> problems = new ArrayList<>();
-    for (Indexer<V> indexer : schema.indexers.values()) {
-      IndexMaintenance.await(indexer, timeout.minusNanos(schema.storage.nanos() - beganNanos))
-          .ifPresent(problems::add);
-    }
+    waits.forEach(wait -> wait.catchUp(remaining.get()).ifPresent(problems::add));
     if (!problems.isEmpty()) {
       throw KvException.notApplied(ErrorCode.CONDITION_FAILED, String.join("\n", problems));
     }
@@ -71,7 +77,8 @@ public final class Table<K, V> extends TableWriter<K, V> {
 
   /**
    * Compares the declared indexes with the rows, in one snapshot and without writing. To repair an
-   * index, raise its {@linkplain Index#version(int) version}.
+   * index, raise its {@linkplain Index#version(int) version}. A unique index that is declared but
+   * was dropped is a problem too.
    *
    * @return a description of each problem, up to 100 for each index; empty if there is none
    */

@@ -1,11 +1,16 @@
 package dev.quoin.kv.records;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.records.IndexList.State;
+import dev.quoin.kv.spi.internal.EscapedWrites;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -60,9 +65,10 @@ public class TableWriter<K, V> extends TableReader<K, V> {
             });
   }
 
-  /** Adds a row, or replaces the one with this key, even if that cannot be decoded. */
+  /** Adds a row, or replaces the whole row with this key, even if that cannot be decoded. */
   public void put(K key, V row) {
     StoredRow<V> after = schema.encode(schema.id(key), row);
+    checkOverwrite(after.id);
     var unused =
         write(
             after.id,
@@ -77,6 +83,9 @@ public class TableWriter<K, V> extends TableReader<K, V> {
    * Atomically replaces a row with the result of a function. The function runs again after a
    * concurrent write, so it must have no side effects. It must not return null.
    *
+   * <p>Stored fields that this release does not know are kept if the codec {@linkplain
+   * dev.quoin.kv.Codec#rewrite supports that}, as {@code JsonCodec} does.
+   *
    * @return the new row, or empty if there is no row with this key
    */
   public Optional<V> update(K key, UnaryOperator<V> function) {
@@ -88,16 +97,24 @@ public class TableWriter<K, V> extends TableReader<K, V> {
           if (before.bytes == null) {
             return Optional.empty();
           }
-          // The function may modify its argument, so it gets a copy.
-          V row = function.apply(schema.stored(id, before.bytes).value(null));
-          replace(draft, before, schema.encode(id, row));
-          return Optional.of(row);
+          AtomicReference<V> row = new AtomicReference<>();
+          replace(
+              draft,
+              before,
+              before.rewrite(
+                  old -> {
+                    V changed = function.apply(old);
+                    row.set(changed);
+                    return changed;
+                  }));
+          return Optional.of(requireNonNull(row.get()));
         });
   }
 
   /** Deletes a row, even if it cannot be decoded, and returns whether it existed. */
   public boolean delete(K key) {
     Bytes id = schema.id(key);
+    checkOverwrite(id);
     return write(
         id,
         draft -> {
@@ -107,6 +124,13 @@ public class TableWriter<K, V> extends TableReader<K, V> {
           }
           return before.bytes != null;
         });
+  }
+
+  /** Warns if the transaction's function has read this row only outside the transaction. */
+  private void checkOverwrite(Bytes id) {
+    if (tx instanceof EscapedWrites.Checker checker) {
+      checker.checkOverwrite(schema.storage.keyspace().name(), schema.rowKey(id));
+    }
   }
 
   private <T> T write(Bytes id, Function<Draft, T> change) {
@@ -138,7 +162,12 @@ public class TableWriter<K, V> extends TableReader<K, V> {
       if (state == State.READY) {
         indexer.update(draft, before, after);
       } else if (state != State.DROPPED) {
-        var unused = indexer.rewrite(draft, before, after);
+        var unused =
+            indexer.rewrite(
+                draft,
+                before,
+                after,
+                key -> state == State.NOTED ? notedRowsWith(indexer, key) : List.of());
       }
     }
     for (IndexId index : stored.items().keySet()) {
@@ -155,5 +184,9 @@ public class TableWriter<K, V> extends TableReader<K, V> {
     } else {
       draft.put(schema.rowKey(after.id), after.bytes);
     }
+  }
+
+  private List<Bytes> notedRowsWith(Indexer<V> indexer, Bytes entry) {
+    return MaintenanceLoop.add(indexer).sweeps.read(tx).candidates(entry);
   }
 }

@@ -4,13 +4,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.kv.Bytes;
-import java.io.ByteArrayOutputStream;
-import java.math.BigInteger;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
+import dev.quoin.kv.internal.TupleReader;
+import dev.quoin.kv.internal.TupleReader.Kind;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -52,70 +54,68 @@ final class KeyFormatter {
     if (LosslessText.isText(text) && text.chars().noneMatch(Character::isISOControl)) {
       return null;
     }
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    String tag = escape(take(in, KeyParser.tagLength(new String(bytes, ISO_8859_1))));
-    StringJoiner tuple = new StringJoiner(", ", tag + "(", ")");
+    int start = KeyParser.tagLength(new String(bytes, ISO_8859_1));
+    TupleReader in = new TupleReader(Arrays.copyOfRange(bytes, start, bytes.length));
+    StringJoiner tuple = new StringJoiner(", ", escape(Arrays.copyOf(bytes, start)) + "(", ")");
     try {
+      // Binary numbers begin like a null, and text may begin like a float (" ") or a double ("!").
+      Kind first = in.peek();
+      if (first == Kind.NULL
+          || (LosslessText.isText(text) && (first == Kind.FLOAT || first == Kind.DOUBLE))) {
+        return null;
+      }
       do {
-        String component = component(in);
-        if (component == null) {
-          return null;
-        }
-        tuple.add(component);
-      } while (in.hasRemaining());
-    } catch (BufferUnderflowException e) {
+        tuple.add(component(in));
+      } while (in.hasNext());
+    } catch (IllegalArgumentException notATuple) {
       return null;
     }
     return tuple.toString();
   }
 
-  private static @Nullable String component(ByteBuffer in) {
-    int code = in.get() & 0xFF;
-    return switch (code) {
-      case KeyParser.BYTES -> "0x" + HexFormat.of().formatHex(terminated(in));
-      case KeyParser.STRING -> '"' + escape(terminated(in)).replace("\"", "\\\"") + '"';
-      case KeyParser.FALSE -> "false";
-      case KeyParser.TRUE -> "true";
-      case KeyParser.UUID_CODE -> new UUID(in.getLong(), in.getLong()).toString();
-      default -> integer(in, code - KeyParser.ZERO);
+  private static String component(TupleReader in) {
+    return switch (in.peek()) {
+      case NULL -> {
+        in.skipNulls(1);
+        yield "null";
+      }
+      case FLOAT -> {
+        float value = in.float32();
+        yield shortest(value, digits -> (float) Double.parseDouble(digits) == value) + "f";
+      }
+      case DOUBLE -> {
+        double value = in.float64();
+        yield shortest(value, digits -> Double.parseDouble(digits) == value) + "d";
+      }
+      case DECIMAL -> decimal(in.decimal());
+      case BYTES -> "0x" + HexFormat.of().formatHex(in.bytes());
+      case STRING -> '"' + escape(in.string()).replace("\"", "\\\"") + '"';
+      case INTEGER -> Long.toString(in.integer(Long.MIN_VALUE, Long.MAX_VALUE));
+      case FLAG -> Boolean.toString(in.flag());
+      case UUID -> in.uuid().toString();
     };
   }
 
-  /**
-   * Returns null unless this is the shortest encoding of a long, the one that the parser writes.
-   */
-  private static @Nullable String integer(ByteBuffer in, int signedLength) {
-    int length = Math.abs(signedLength);
-    if (length > Long.BYTES) {
-      return null;
+  /** Rounds to the fewest digits that identify a number. {@code toString} varies between JDKs. */
+  private static String shortest(double value, Predicate<String> identifies) {
+    if (!Double.isFinite(value)) {
+      return Double.toString(value);
     }
-    BigInteger value = new BigInteger(1, take(in, length));
-    if (signedLength < 0) {
-      value = value.add(BigInteger.ONE).subtract(BigInteger.ONE.shiftLeft(Byte.SIZE * length));
-    }
-    return value.bitLength() < Long.SIZE && KeyParser.length(value.longValue()) == length
-        ? value.toString()
-        : null;
-  }
-
-  private static byte[] take(ByteBuffer in, int length) {
-    byte[] bytes = new byte[length];
-    in.get(bytes);
-    return bytes;
-  }
-
-  private static byte[] terminated(ByteBuffer in) {
-    ByteArrayOutputStream content = new ByteArrayOutputStream();
-    while (true) {
-      byte next = in.get();
-      if (next == 0) {
-        if (!in.hasRemaining() || in.get(in.position()) != KeyParser.ESCAPE) {
-          return content.toByteArray();
-        }
-        in.get();
+    for (int precision = 1; ; precision++) {
+      String digits = decimal(new BigDecimal(value).round(new MathContext(precision)));
+      if (identifies.test(digits)) {
+        return digits;
       }
-      content.write(next);
     }
+  }
+
+  /** Writes a number with a point, and with an exponent where JavaScript would. */
+  private static String decimal(BigDecimal value) {
+    BigDecimal number = value.stripTrailingZeros();
+    long exponent = number.precision() - 1L - number.scale();
+    return exponent >= -6 && exponent <= 20
+        ? number.setScale(Math.max(1, number.scale())).toPlainString()
+        : decimal(new BigDecimal(number.unscaledValue(), number.precision() - 1)) + "e" + exponent;
   }
 
   /** Keeps the visible characters of UTF-8 text, but only those of ASCII in other data. */

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
-import java.io.ByteArrayOutputStream;
+import dev.quoin.kv.internal.TupleWriter;
+import java.math.BigDecimal;
 import java.util.HexFormat;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,16 +16,8 @@ import java.util.regex.Pattern;
  * malformed.
  */
 final class KeyParser {
-  // The type codes of FoundationDB's tuples. That of an integer is ZERO plus or minus its length.
-  static final int BYTES = 0x01;
-  static final int STRING = 0x02;
-  static final int ZERO = 0x14;
-  static final int FALSE = 0x26;
-  static final int TRUE = 0x27;
-  static final int UUID_CODE = 0x30;
-
-  /** Follows a zero byte that is content, and not the end of a string. */
-  static final byte ESCAPE = (byte) 0xFF;
+  /** Sorts after the first byte of every component. */
+  private static final Bytes END = Bytes.copyOf(new byte[] {(byte) 0xFF});
 
   private static final Pattern COMPONENT =
       Pattern.compile(
@@ -31,6 +25,9 @@ final class KeyParser {
               + "|0x(?<bytes>(?:\\p{XDigit}{2})*+)"
               + "|(?<uuid>\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})"
               + "|(?<integer>-?\\d+)"
+              + "|(?<decimal>-?\\d+\\.\\d+(?:e-?\\d+)?)"
+              + "|(?<real>-?\\d+(?:\\.\\d+(?:e-?\\d+)?)?|NaN|-?Infinity)(?<width>[df])"
+              + "|(?<null>null)"
               + "|(?<flag>true|false)) *(?:,(?!\\z)|\\z)");
 
   private static final Pattern ESCAPED = Pattern.compile("\\\\(x\\p{XDigit}{2}|[\\\\\"])?");
@@ -40,7 +37,7 @@ final class KeyParser {
   /** The argument with one character per byte, because it need not be valid UTF-8. */
   private final String text;
 
-  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private final TupleWriter out = new TupleWriter();
 
   private KeyParser(Bytes argument) {
     this.argument = argument;
@@ -55,9 +52,9 @@ final class KeyParser {
   static KeyRange prefix(Bytes argument) {
     KeyParser parser = new KeyParser(argument);
     Bytes from = parser.parse();
-    // The bytes of ("a") are also a prefix of those of ("a\x00"), which continue with ESCAPE.
+    // The bytes of ("a") are also a prefix of those of ("a\x00"), which continue with 0xFF.
     return parser.isTuple() && !from.isEmpty()
-        ? KeyRange.of(from, from.concat(Bytes.copyOf(new byte[] {ESCAPE})))
+        ? KeyRange.of(from, from.concat(END))
         : KeyRange.prefix(from);
   }
 
@@ -75,11 +72,6 @@ final class KeyParser {
     return key.startsWith("{") ? key.indexOf('}') + 1 : 0;
   }
 
-  /** Returns the number of bytes in an integer's magnitude. */
-  static int length(long value) {
-    return Long.BYTES - Long.numberOfLeadingZeros(value < 0 ? -value : value) / Byte.SIZE;
-  }
-
   private boolean isTuple() {
     return text.startsWith("(", tagLength(text));
   }
@@ -92,16 +84,16 @@ final class KeyParser {
     }
     int start = tagLength(text);
     int end = text.length() - 1;
-    out.writeBytes(unescape(text.substring(0, start)));
+    Bytes tag = Bytes.copyOf(unescape(text.substring(0, start)));
     Matcher component = COMPONENT.matcher(text);
     for (int at = start + 1; at < end; at = component.end()) {
       if (!component.region(at, end).lookingAt()) {
         throw malformed(
-            "separate the components with commas, and write each as \"text\", an integer, true, false, a UUID or bytes such as 0x00ff");
+            "separate the components with commas, and write each as \"text\", an integer, a decimal such as 9.5, a double such as 9.5d, a float such as 9.5f, true, false, null, a UUID or bytes such as 0x00ff");
       }
       write(component);
     }
-    return Bytes.copyOf(out.toByteArray());
+    return tag.concat(Bytes.copyOf(out.finish()));
   }
 
   private void write(Matcher component) {
@@ -109,43 +101,43 @@ final class KeyParser {
     String bytes = component.group("bytes");
     String uuid = component.group("uuid");
     String integer = component.group("integer");
+    String decimal = component.group("decimal");
+    String real = component.group("real");
     if (string != null) {
-      writeTerminated(STRING, unescape(string));
+      out.string(unescape(string));
     } else if (bytes != null) {
-      writeTerminated(BYTES, HexFormat.of().parseHex(bytes));
+      out.bytes(HexFormat.of().parseHex(bytes));
     } else if (uuid != null) {
-      out.write(UUID_CODE);
-      out.writeBytes(HexFormat.of().parseHex(uuid.replace("-", "")));
+      out.uuid(UUID.fromString(uuid));
     } else if (integer != null) {
       writeInteger(integer);
+    } else if (decimal != null) {
+      writeDecimal(decimal);
+    } else if (real != null && "f".equals(component.group("width"))) {
+      // The console can round only by way of a double.
+      out.float32((float) Double.parseDouble(real));
+    } else if (real != null) {
+      out.float64(Double.parseDouble(real));
+    } else if (component.group("null") != null) {
+      out.nothing();
     } else {
-      out.write("true".equals(component.group("flag")) ? TRUE : FALSE);
+      out.flag("true".equals(component.group("flag")));
     }
   }
 
-  private void writeTerminated(int code, byte[] content) {
-    out.write(code);
-    for (byte each : content) {
-      out.write(each);
-      if (each == 0) {
-        out.write(ESCAPE);
-      }
-    }
-    out.write(0);
-  }
-
-  /** Writes a negative number as the one's complement of its magnitude. */
   private void writeInteger(String digits) {
-    long value;
     try {
-      value = Long.parseLong(digits);
+      out.integer(Long.parseLong(digits));
     } catch (NumberFormatException e) {
       throw malformed(digits + " does not fit in 64 bits");
     }
-    out.write(ZERO + Long.signum(value) * length(value));
-    long bits = value < 0 ? value - 1 : value;
-    for (int i = length(value) - 1; i >= 0; i--) {
-      out.write((int) (bits >>> (Byte.SIZE * i)));
+  }
+
+  private void writeDecimal(String digits) {
+    try {
+      out.decimal(new BigDecimal(digits));
+    } catch (NumberFormatException e) {
+      throw malformed("the exponent of " + digits + " is out of range");
     }
   }
 

@@ -2,21 +2,33 @@ package dev.quoin.kv.cli.command;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.TupleCodec;
 import dev.quoin.kv.cli.CommandLineFixture;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigDecimal;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +37,9 @@ final class KeyNotationTest {
   private final CommandLineFixture command = new CommandLineFixture();
 
   record Order(String table, long number) {}
+
+  record Offer(
+      int id, @Nullable BigDecimal price, double x, float y, @Nullable LocalDateTime time) {}
 
   record Everything(
       Order order,
@@ -35,13 +50,9 @@ final class KeyNotationTest {
       LocalDate date,
       DayOfWeek day) {}
 
-  private static void assertNotation(Bytes key, String text) {
-    assertThat(KeyFormatter.format(key)).isEqualTo(text);
-    assertThat(KeyParser.key(utf8(text))).isEqualTo(key);
-  }
-
-  @Test
-  void notationCoversEveryTypeOfTheCodec() {
+  /** Returns keys with their notation, on which the command and the console must agree. */
+  private static Map<Bytes, String> vectors() {
+    Map<Bytes, String> vectors = new LinkedHashMap<>();
     Everything key =
         new Everything(
             new Order("<é\"\\\0), ", -256),
@@ -51,40 +62,111 @@ final class KeyNotationTest {
             Instant.ofEpochSecond(60, 5),
             LocalDate.ofEpochDay(3),
             DayOfWeek.MONDAY);
-    assertNotation(
+    vectors.put(
         utf8("{shop}").concat(TupleCodec.of(Everything.class).encode(key)),
         "{shop}(\"<é\\\"\\\\\\x00), \", -256, true, 0x00ff, 00000000-0000-0001-ffff-ffffffffffff, 60, 5, 3, \"MONDAY\")");
     TupleCodec<Order> orders = TupleCodec.of(Order.class);
     for (int bit = 0; bit < Long.SIZE; bit++) {
       for (long number : new long[] {1L << bit, (1L << bit) - 1, -1L << bit, 1 - (1L << bit)}) {
-        assertNotation(orders.encode(new Order("", number)), "(\"\", " + number + ")");
+        vectors.put(orders.encode(new Order("", number)), "(\"\", " + number + ")");
       }
     }
-    assertNotation(
+    vectors.put(
         orders.encode(new Order("x".repeat(30_000), 0)), "(\"" + "x".repeat(30_000) + "\", 0)");
-  }
-
-  @Test
-  void textStaysText() {
     for (String text : List.of("user:1", "Zoë B.", "&", "00000000000000017", "{shop}", "f(1)")) {
-      assertNotation(utf8(text), text);
+      vectors.put(utf8(text), text);
     }
-    assertNotation(utf8("{shop}(17)"), "{shop}\\x2817)");
-    assertNotation(utf8(" a\n\\ "), "\\x20a\\x0a\\\\\\x20");
+    vectors.put(utf8("{shop}(17)"), "{shop}\\x2817)");
+    vectors.put(utf8(" a\n\\ "), "\\x20a\\x0a\\\\\\x20");
+    vectors.put(Bytes.copyOf(new byte[] {0, 0, 0, 20}), "\\x00\\x00\\x00\\x14");
+
+    TupleCodec<Offer> offers = TupleCodec.of(Offer.class).allowingNulls();
+    Map.of(
+            new Offer(1, new BigDecimal("9.50"), -5.5, 0.1f, LocalDateTime.of(1970, 1, 1, 0, 1)),
+            "(1, 9.5, -5.5d, 0.1f, 60, 0)",
+            new Offer(2, new BigDecimal("-100"), 1e21, 1e-7f, null),
+            "(2, -100.0, 1.0e21d, 1.0e-7f, null)",
+            new Offer(3, BigDecimal.ZERO, -0.0, Float.NEGATIVE_INFINITY, null),
+            "(3, 0.0, 0.0d, -Infinityf, null)",
+            new Offer(4, null, Double.NaN, 0.000_001f, null),
+            "(4, null, NaNd, 0.000001f, null)")
+        .forEach((offer, text) -> vectors.put(offers.encode(offer), text));
+    Random random = new Random(2);
+    for (int i = 0; i < 2_000; i++) {
+      BigDecimal price =
+          BigDecimal.valueOf(random.nextLong() >> random.nextInt(64), random.nextInt(-30, 30));
+      double x = i % 2 == 0 ? Double.longBitsToDouble(random.nextLong()) : price.doubleValue();
+      Bytes offer =
+          offers.encode(new Offer(i, price, x, Float.intBitsToFloat(random.nextInt()), null));
+      vectors.put(offer, requireNonNull(KeyFormatter.asTuple(offer)));
+    }
+    return vectors;
   }
 
-  @Test
-  void everyKeySurvivesTheRoundTrip() {
-    byte[] alphabet = HexFormat.of().parseHex("000001020c1314151c262730ff7b7d28295c2220782cc3a980");
+  private static List<Bytes> randomKeys(int count) {
+    List<Bytes> keys = new ArrayList<>();
+    byte[] alphabet =
+        HexFormat.of().parseHex("000001020c1314151c214040262730ff7b7d28295c2220782cc3a980");
     Random random = new Random(1);
-    for (int i = 0; i < 50_000; i++) {
+    for (int i = 0; i < count; i++) {
       byte[] bytes = new byte[1 + random.nextInt(10)];
       for (int at = 0; at < bytes.length; at++) {
         bytes[at] = alphabet[random.nextInt(alphabet.length)];
       }
-      Bytes key = Bytes.copyOf(bytes);
+      keys.add(Bytes.copyOf(bytes));
+    }
+    return keys;
+  }
+
+  @Test
+  void notationCoversTextAndEveryTypeOfTheCodec() {
+    vectors()
+        .forEach(
+            (key, text) -> {
+              assertThat(KeyFormatter.format(key)).isEqualTo(text);
+              assertThat(KeyParser.key(utf8(text))).isEqualTo(key);
+            });
+  }
+
+  @Test
+  void everyKeySurvivesTheRoundTrip() {
+    for (Bytes key : randomKeys(50_000)) {
       assertThat(KeyParser.key(utf8(KeyFormatter.format(key)))).isEqualTo(key);
     }
+  }
+
+  @Test
+  void consoleHasTheSameNotation() throws IOException, InterruptedException {
+    assumeTrue(
+        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+            .anyMatch(folder -> new File(folder, "node").canExecute()),
+        "node is not on the PATH");
+    Map<Bytes, String> vectors = vectors();
+    randomKeys(5_000).forEach(key -> vectors.putIfAbsent(key, KeyFormatter.format(key)));
+    List<String> lines = new ArrayList<>();
+    vectors.forEach(
+        (key, text) -> lines.add(HexFormat.of().formatHex(key.toByteArray()) + "\t" + text));
+    for (String name :
+        List.of("http/console/notation.js", "http/console/bytes.js", "cli/command/notation.mjs")) {
+      try (InputStream in =
+          requireNonNull(getClass().getResourceAsStream("/dev/quoin/kv/" + name))) {
+        Files.copy(in, directory.resolve(Path.of(name).getFileName()));
+      }
+    }
+    Files.writeString(directory.resolve("package.json"), "{\"type\": \"module\"}");
+
+    Process node =
+        new ProcessBuilder("node", "notation.mjs")
+            .directory(directory.toFile())
+            .redirectInput(Files.write(directory.resolve("vectors"), lines).toFile())
+            .redirectErrorStream(true)
+            .start();
+
+    List<String> printed = new String(node.getInputStream().readAllBytes(), UTF_8).lines().toList();
+    for (int i = 0; i < lines.size(); i++) {
+      assertThat(printed.get(i)).isEqualTo(lines.get(i));
+    }
+    assertThat(node.waitFor()).isZero();
   }
 
   @Test
