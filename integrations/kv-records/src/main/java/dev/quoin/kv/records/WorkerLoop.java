@@ -114,25 +114,22 @@ final class WorkerLoop {
       return false;
     }
     Throwable rejected = rejection.getAndSet(null);
-    if (!wasLastRoundWritten || rejected != null) {
-      // New claims can keep colliding, and a full store accepts only deletes. So completions are
-      // written first, and the other results and extensions next.
-      exchange(toSettle(attempt -> attempt.result() == Result.COMPLETED), List.of());
-      exchange(toSettle(attempt -> true), List.of());
-      wasLastRoundWritten = true;
-      wake();
-    }
     if (rejected != null) {
-      LOG.log(
-          hasLoggedRejection ? Level.DEBUG : Level.WARNING,
-          "The executor rejected a job of " + layout + ", which returns to the queue.",
-          rejected);
-      hasLoggedRejection = true;
-      pause();
-      return true;
+      backOffFromExecutor(rejected);
+    } else if (isClosing) {
+      settleAndClaim(0);
+    } else {
+      settleAndClaim(Math.min(concurrency - running.size(), RecordReads.BATCH));
+      logResumption();
     }
+    return true;
+  }
 
-    int free = isClosing ? 0 : Math.min(concurrency - running.size(), RecordReads.BATCH);
+  /** Stores results and extends claims, claims up to {@code free} jobs, or else waits. */
+  private void settleAndClaim(int free) throws InterruptedException {
+    if (!wasLastRoundWritten) {
+      settleWithoutClaiming();
+    }
     // After an outage, this process's own claims are due. They are extended, not claimed again.
     List<Slot> candidates =
         free == 0
@@ -148,11 +145,35 @@ final class WorkerLoop {
     } else {
       exchange(attempts, candidates);
     }
-    if (isFailing && !isClosing) {
+  }
+
+  /**
+   * New claims can keep colliding, and a full store may accept only deletes. So completions are
+   * written first, and the other results and extensions next.
+   */
+  private void settleWithoutClaiming() throws InterruptedException {
+    exchange(toSettle(attempt -> attempt.result() == Result.COMPLETED), List.of());
+    exchange(toSettle(attempt -> true), List.of());
+    wasLastRoundWritten = true;
+    wake();
+  }
+
+  /** Returns the jobs that the executor has rejected to the queue, and pauses. */
+  private void backOffFromExecutor(Throwable rejected) throws InterruptedException {
+    settleWithoutClaiming();
+    LOG.log(
+        hasLoggedRejection ? Level.DEBUG : Level.WARNING,
+        "The executor rejected a job of " + layout + ", which returns to the queue.",
+        rejected);
+    hasLoggedRejection = true;
+    pause();
+  }
+
+  private void logResumption() {
+    if (isFailing) {
       isFailing = false;
       LOG.log(Level.INFO, "The workers of " + layout + " have resumed.");
     }
-    return true;
   }
 
   /**
