@@ -1,5 +1,6 @@
 package dev.quoin.kv.records;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -10,9 +11,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The run of a handler for one claim. The handler, its time limit and the dispatcher can each
- * decide the result, and the first one counts. So a handler that swallows its interrupt and returns
- * does not complete a job that it has left undone. Thread-safe.
+ * The run of a handler for one claim. The handler, its time limit and the loop can each decide the
+ * result, and the first one counts. So a handler that swallows its interrupt and returns does not
+ * complete a job that it has left undone. Thread-safe.
  */
 final class Attempt {
   private static final Logger LOG = System.getLogger(Workers.class.getName());
@@ -41,10 +42,16 @@ final class Attempt {
   private final Runnable onChange;
   private final long claimedNanos;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private @Nullable Thread thread;
+
+  @GuardedBy("this")
   private @Nullable Result result;
+
+  @GuardedBy("this")
   private @Nullable Throwable failure;
+
+  @GuardedBy("this")
   private boolean wasInterrupted;
 
   Attempt(Claim claim, StoreContext storage, WorkerOptions options, Runnable onChange) {
