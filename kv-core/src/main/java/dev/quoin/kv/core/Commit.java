@@ -6,6 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.operation.Exchange;
 import dev.quoin.kv.core.operation.ExpireOperation;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Result;
@@ -28,24 +29,29 @@ import org.jspecify.annotations.Nullable;
  * <p>A write obtains its revision under the locks, so the versions of a key become visible in
  * increasing order.
  *
- * <p><b>On a full disk</b>, an operation fails only if it puts an entry. The changes of the others
- * are written again without their session records, whose results stay in memory. Those operations
- * are not executed again, because the failed write may already have deleted their keys.
+ * <p><b>On a full disk</b>, an operation fails only if it puts an entry and is no {@link Exchange}.
+ * The changes of those without a put are written again without their session records, whose results
+ * stay in memory. Those operations are not executed again, because the failed write may already
+ * have deleted their keys.
  */
 final class Commit {
   /** The session record of an operation that puts no entry. */
   private record Deferrable(Receipt receipt, Result result) {}
 
+  private final EmbeddedStore store;
   private final StagedChanges changes;
   private final LockedView view;
 
   /** Null until an operation has put no entry. */
   private @Nullable List<Deferrable> deferrable;
 
+  /** The operation that {@link #stageAlone} has staged. */
+  private @Nullable Operation alone;
+
   private boolean wroteAllButPuts;
 
   private Commit(EmbeddedStore store, BitSet stripes, Deadline deadline) {
-
+    this.store = store;
     this.changes = new StagedChanges(store);
     this.view = new LockedView(store, changes, stripes, deadline);
   }
@@ -150,6 +156,7 @@ final class Commit {
     if (receipt == null && operation.changesOneRecord()) {
       changes.expectOneRecord();
     }
+    alone = operation;
     Result result = stage(operation, receipt);
     if (changes.puts() > 0 && putsOnlyExpiries(operation)) {
       changes.batch().markAsExpiryChange();
@@ -200,14 +207,35 @@ final class Commit {
       }
       changes.write(durability);
     } catch (KvException e) {
-      if (e.code() != ErrorCode.NO_SPACE || deferrable == null) {
+      if (e.code() != ErrorCode.NO_SPACE) {
         throw e;
+      } else if (deferrable == null) {
+        writeAsExchange(durability, e);
+        return;
       }
       writeAllButPuts(deferrable, durability, e);
       if (changes.puts() > 0) {
         throw e;
       }
     }
+  }
+
+  /** Repeats a rejected write if it is an {@link Exchange}, and otherwise throws the rejection. */
+  private void writeAsExchange(Durability durability, KvException rejection) {
+    Exchange exchange =
+        alone == null || rejection.outcome() != Outcome.NOT_APPLIED ? null : Exchange.of(alone);
+    if (exchange == null || !exchange.addsNoKey(this::isStored)) {
+      throw rejection;
+    }
+    // These open a part of the engine's reserves of memory and of disk space.
+    changes.batch().markAsRestored();
+    changes.batch().markAsExpiryChange();
+    changes.write(durability);
+  }
+
+  private boolean isStored(Exchange.Key key) {
+    KeyspaceTable keyspace = store.directory.find(key.keyspace());
+    return keyspace != null && store.engine.get(keyspace.table(), key.key()) != null;
   }
 
   private void writeAllButPuts(List<Deferrable> records, Durability durability, KvException first) {

@@ -235,8 +235,17 @@ class FullDiskTest {
         new Request.Put("new", utf8("a"), utf8("2"), PutOptions.ALWAYS),
         update(new Edit.Increment(1)),
         update(new Edit.Append(utf8("x"))),
-        new Request.Batch("k", Batch.builder().delete(utf8("a")).put(utf8("b"), utf8("2")).build()),
-        transact(delete("a"), put("b", "2")),
+        new Request.Batch(
+            "k", Batch.builder().delete(utf8("absent")).put(utf8("b"), utf8("2")).build()),
+        transact(delete("absent"), put("new", "2")),
+        transact(delete("a"), put("new", "2"), put("second", "2")),
+        transact(delete("a"), delete("a"), put("new", "2"), put("second", "2")),
+        transact(delete("a"), put("a", "2"), put("new", "2")),
+        transact(delete("a"), put("new", "x".repeat(64 << 10))),
+        transact(
+            delete("a"),
+            new Request.Put("k", utf8("new"), utf8("2"), PutOptions.ALWAYS.expiresAfter(HOUR))),
+        transact(delete("a"), new Request.Update("k", utf8("b"), new Edit.Append(utf8("x")))),
         transact(EXPIRE, put("b", "2")),
         ifAbsent(delete("a"), put("b", "2")),
         transact(lease(Action.ATTACH, "a", HOUR)));
@@ -263,6 +272,15 @@ class FullDiskTest {
 
   static Stream<Arguments> expiryChanges() {
     return onEveryRoute(EXPIRE, transact(EXPIRE, delete("b")));
+  }
+
+  static Stream<Arguments> exchanges() {
+    return onEveryRoute(
+        new Request.Batch(
+            "k", Batch.builder().delete(utf8("a")).put(utf8("new"), utf8("2")).build()),
+        transact(delete("a"), put("b", "2")),
+        transact(delete("a"), put("new", "2"), put("b", "2")),
+        transact(delete("b"), update(new Edit.Increment(1))));
   }
 
   private static ServedStore filled(StorageEngine engine) {
@@ -326,6 +344,21 @@ class FullDiskTest {
   @MethodSource({"writesWithoutAPut", "expiryChanges"})
   void writeThatAddsNoDataHasTheSameEffectOnAFullDisk(Route route, Request write) {
     assertUnaffected(route, write, engine -> engine.full = true);
+  }
+
+  @ParameterizedTest
+  @MethodSource("exchanges")
+  void exchangeHasTheSameEffectOnAFullDiskUntilItsKeyIsGone(Route route, Request write) {
+    FullDiskEngine engine = new FullDiskEngine(Stores.engine(directory.resolve("full")));
+    try (ServedStore store = filled(engine);
+        ServedStore roomy = filled(Stores.engine(directory.resolve("roomy")))) {
+      engine.full = true;
+      assertThat(send(store, route, write)).isNotInstanceOf(Response.Failed.class);
+      send(roomy, route, write);
+      assertThat(contents(store)).isEqualTo(contents(roomy));
+      assertThat(((Response.Failed) send(store, Route.ALONE, write)).code())
+          .isEqualTo(ErrorCode.NO_SPACE);
+    }
   }
 
   @ParameterizedTest

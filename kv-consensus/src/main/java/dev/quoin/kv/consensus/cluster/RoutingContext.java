@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Exchange;
 import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.session.SessionWindow;
@@ -19,16 +20,28 @@ import org.jspecify.annotations.Nullable;
  *
  * @param seen has no positions if the caller's token belongs to another cluster's history
  * @param snapshot the snapshot to read, whose shard map {@code map} then is; not kept by the copies
+ * @param isExchange whether the request is an {@link Exchange} that a full cluster has rejected
+ *     once
  */
 @Internal
 public record RoutingContext(
-    RequestContext context, ShardMap map, ReadToken seen, @Nullable Snapshot snapshot) {
+    RequestContext context,
+    ShardMap map,
+    ReadToken seen,
+    @Nullable Snapshot snapshot,
+    boolean isExchange) {
   /** A snapshot, and the hybrid time that decides which of its entries have expired. */
   public record Snapshot(SnapshotQuery.Id id, long time) {}
 
   /** Creates the context of a request on the current state. */
   public RoutingContext(RequestContext context, ShardMap map, ReadToken seen) {
     this(context, map, seen, null);
+  }
+
+  /** Creates the context of a request on a snapshot. */
+  public RoutingContext(
+      RequestContext context, ShardMap map, ReadToken seen, @Nullable Snapshot snapshot) {
+    this(context, map, seen, snapshot, false);
   }
 
   /** Throws INVALID_ARGUMENT if the context has a malformed read token. */
@@ -60,25 +73,33 @@ public record RoutingContext(
   }
 
   public RoutingContext withSequence(long sequence) {
-    return new RoutingContext(
+    return copy(
         context.withSession(context.session(), sequence, context.acknowledged()), map, seen);
   }
 
   public RoutingContext withDeadline(long nanos) {
-    return new RoutingContext(context.withDeadline(nanos), map, seen);
+    return copy(context.withDeadline(nanos), map, seen);
   }
 
   public RoutingContext withMap(ShardMap newer) {
-    return new RoutingContext(context, newer, seen);
+    return copy(context, newer, seen);
   }
 
   /** Returns this context with {@code more} merged into what the caller has seen. */
   public RoutingContext withSeen(ReadToken more) {
-    return more.seen().isEmpty() ? this : new RoutingContext(context, map, seen.merge(more));
+    return more.seen().isEmpty() ? this : copy(context, map, seen.merge(more));
   }
 
   public RoutingContext withoutSession() {
-    return new RoutingContext(context.withSession(RequestContext.NO_SESSION, 0, 0), map, seen);
+    return copy(context.withSession(RequestContext.NO_SESSION, 0, 0), map, seen);
+  }
+
+  public RoutingContext asExchange() {
+    return new RoutingContext(context, map, seen, null, true);
+  }
+
+  private RoutingContext copy(RequestContext newContext, ShardMap newMap, ReadToken newSeen) {
+    return new RoutingContext(newContext, newMap, newSeen, null, isExchange);
   }
 
   public long deadlineNanos() {
@@ -94,10 +115,11 @@ public record RoutingContext(
   public Submission submission(Command untraced) {
     Command command = Command.Traced.of(untraced, context.trace());
     if (context.session() == RequestContext.NO_SESSION) {
-      return Submission.of(command);
+      return Submission.of(command).asExchange(isExchange);
     }
     SessionWindow.checkSequence(context);
-    return new Submission(context.session(), context.sequence(), context.acknowledged(), command);
+    return new Submission(
+        context.session(), context.sequence(), context.acknowledged(), command, isExchange);
   }
 
   /** Returns the response to send, with an updated read token if the request carried one. */

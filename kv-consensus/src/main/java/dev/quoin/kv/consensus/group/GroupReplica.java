@@ -197,7 +197,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
 
   private @Nullable KvException admit(Submission submission) {
     KvException rejection =
-        parts.admission().admit(spec.number(), monitor.followers(), keys, submission.command());
+        parts.admission().admit(spec.number(), monitor.followers(), keys, submission);
     return (rejection != null || replica.isStalledOnDisk()) && monitor.isHandingOverForSpace()
         ? handingOver()
         : rejection;

@@ -94,6 +94,9 @@ public final class Kind {
   /** Like {@link #SUBMIT}, for several puts and deletes. See {@link ForwardedWrites}. */
   public static final int SUBMIT_MANY = 34;
 
+  /** Like {@link #SUBMIT}, for a part of an exchange, which a full node may still admit. */
+  public static final int SUBMIT_EXCHANGE = 35;
+
   /** Gets committed entries from a replica's log. See {@link LogPage}. */
   public static final int ENTRIES = 40;
 

@@ -55,6 +55,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
       Set.of(
           Kind.SUBMIT,
           Kind.SUBMIT_TRACED,
+          Kind.SUBMIT_EXCHANGE,
           Kind.READ,
           Kind.READ_MANY,
           Kind.HEARTBEAT,

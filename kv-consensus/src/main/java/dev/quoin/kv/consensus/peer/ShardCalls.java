@@ -63,6 +63,9 @@ public final class ShardCalls implements GroupPeers {
   public CompletableFuture<Applied> submit(
       String node, long group, Submission submission, long deadlineNanos) {
     Bytes body = CommandCodec.encode(submission);
+    if (submission.isExchange()) {
+      return submitOrFallBack(node, Kind.SUBMIT_EXCHANGE, group, body, body, deadlineNanos);
+    }
     if (CombinedWrites.accepts(submission.command())
         && body.length() <= ForwardedWrites.MAX_WRITE_BYTES
         && !calls.isRelayed(node)) {
@@ -72,14 +75,19 @@ public final class ShardCalls implements GroupPeers {
       return submit(node, Kind.SUBMIT, group, body, deadlineNanos);
     }
     Bytes both = new BinaryWriter().text(traced.trace()).finish().concat(body);
-    return submit(node, Kind.SUBMIT_TRACED, group, both, deadlineNanos)
+    return submitOrFallBack(node, Kind.SUBMIT_TRACED, group, both, body, deadlineNanos);
+  }
+
+  /** Sends {@code plain} instead if the node runs an older release, which lacks the kind. */
+  private CompletableFuture<Applied> submitOrFallBack(
+      String node, int kind, long group, Bytes body, Bytes plain, long deadlineNanos) {
+    return submit(node, kind, group, body, deadlineNanos)
         .exceptionallyCompose(
             failure ->
                 failure instanceof KvException why
                         && why.code() == ErrorCode.UNSUPPORTED
                         && why.outcome() == Outcome.NOT_APPLIED
-                    // The node runs an older release that does not support tracing.
-                    ? submit(node, Kind.SUBMIT, group, body, deadlineNanos)
+                    ? submit(node, Kind.SUBMIT, group, plain, deadlineNanos)
                     : CompletableFuture.failedFuture(failure));
   }
 

@@ -92,6 +92,14 @@ public final class ShardService {
                 .submit(traced(request.body()), request.deadline(clock.nanos()))
                 .thenApply(ShardCalls::encode));
     serve(
+        Kind.SUBMIT_EXCHANGE,
+        (shard, request) ->
+            shard
+                .submit(
+                    CommandCodec.decode(request.body()).asExchange(true),
+                    request.deadline(clock.nanos()))
+                .thenApply(ShardCalls::encode));
+    serve(
         Kind.TRACED_ENTRY,
         (shard, request) -> {
           shard.traced(TracedEntry.decode(request.body()));

@@ -33,7 +33,8 @@ public final class TracedCommands {
             submission.session(),
             submission.sequence(),
             submission.acknowledged(),
-            new Command.Traced(traced.command(), trace));
+            new Command.Traced(traced.command(), trace),
+            submission.isExchange());
     return step.apply(part).whenComplete((applied, why) -> span.end(failure(applied, why)));
   }
 

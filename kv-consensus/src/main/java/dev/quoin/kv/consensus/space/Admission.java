@@ -3,7 +3,7 @@ package dev.quoin.kv.consensus.space;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.space.Fullness.Use;
-import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.Cell;
 import java.util.List;
 import java.util.Map;
@@ -107,8 +107,10 @@ public final class Admission {
    * @return null if the command may be proposed, or else why not, as NOT_APPLIED
    */
   public @Nullable KvException admit(
-      long group, List<String> peers, StoredKeys keys, Command command) {
-    return command.addsData() ? admit(group, peers, keys, command, Growth::add) : null;
+      long group, List<String> peers, StoredKeys keys, Submission submission) {
+    return submission.command().addsData()
+        ? admit(group, peers, keys, submission, Growth::add)
+        : null;
   }
 
   /** Admits writes to the local replica of an eventual shard. Each replica decides for itself. */
@@ -206,7 +208,9 @@ public final class Admission {
   }
 
   private static boolean isPaced(Priority priority) {
-    return priority == Priority.DATA || priority == Priority.TOMBSTONES;
+    return priority == Priority.DATA
+        || priority == Priority.TOMBSTONES
+        || priority == Priority.EXCHANGE;
   }
 
   /** Returns the failure for a full node or, without a warning, for background work before that. */

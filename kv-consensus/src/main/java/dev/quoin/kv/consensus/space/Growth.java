@@ -9,6 +9,7 @@ import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.ExpireOperation;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.PutOperation;
+import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactOperation;
 import dev.quoin.kv.core.operation.WriteAllOperation;
 import dev.quoin.kv.core.operation.WriteCost;
@@ -54,8 +55,16 @@ final class Growth {
     return diskPriority;
   }
 
+  /** Adds a submission. What an exchange deletes does not count, as it frees space only later. */
+  void add(Submission submission) {
+    add(submission.command());
+    if (submission.isExchange()) {
+      raiseTo(Priority.EXCHANGE);
+    }
+  }
+
   /** Adds a command. Both branches of a transaction count, because either may run. */
-  Growth add(Command command) {
+  private void add(Command command) {
     if (command instanceof PutOperation put) {
       addEntry(put.keyspace(), put.key(), put.value().length(), !put.changesOneRecord());
     } else if (command instanceof Command.Traced traced) {
@@ -87,7 +96,6 @@ final class Growth {
       int valueBytes = edit instanceof AppendOperation append ? append.suffix().length() : 0;
       addEntry(edit.keyspace(), edit.key(), valueBytes, !edit.changesOneRecord());
     }
-    return this;
   }
 
   /** Adds the writes to an eventual shard. A tombstone takes the place of its key's entry. */

@@ -14,6 +14,9 @@ public enum Priority {
   /** Tombstones for keys that an eventual replica lacks, and that another one may have. */
   TOMBSTONES(1),
 
+  /** Small writes that delete as many keys as they create, such as the claim of a job. */
+  EXCHANGE(2),
+
   /** The copies that a quorum read of an eventual pool must store before it answers. */
   READ_REPAIR(2),
 

@@ -246,7 +246,7 @@ public final class TransactionCoordinator {
               failedStep == null ? part.steps() : List.of(),
               mode,
               mode == PrepareMode.AS_OF ? preparedAt : 0);
-      return send(group, Submission.of(prepare))
+      return send(group, Submission.of(prepare).asExchange(routing.isExchange()))
           .thenApply(
               applied -> {
                 advanceReadToken(group, applied);

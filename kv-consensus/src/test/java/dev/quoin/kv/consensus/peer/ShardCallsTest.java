@@ -263,6 +263,20 @@ class ShardCallsTest {
   }
 
   @Test
+  void exchangeKeepsItsMarkUnlessThePeerRunsAnOlderRelease() {
+    var unused = calls.submit("b", GROUP, PUT.asExchange(true), soon);
+    pair.time.run();
+    pair.b.serve(
+        Kind.SUBMIT_EXCHANGE,
+        (from, request) -> {
+          throw KvException.notApplied(ErrorCode.UNSUPPORTED, "unknown request kind");
+        });
+    unused = calls.submit("b", GROUP, PUT.asExchange(true), soon);
+    pair.time.run();
+    assertThat(replica.received).containsExactly(PUT.asExchange(true), soon, PUT, soon);
+  }
+
+  @Test
   void everyReadResponseTypeRoundTripsBetweenPeers() {
     Entry one = new Entry(utf8("a"), utf8("1"), new Version(300, 2));
     Entry other = new Entry(utf8("b"), Bytes.EMPTY, new Version(1, 0));

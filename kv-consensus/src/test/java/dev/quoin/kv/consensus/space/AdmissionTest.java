@@ -8,6 +8,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.space.Fullness.Use;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.operation.PutOperation;
+import dev.quoin.kv.core.operation.Submission;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -27,12 +28,17 @@ class AdmissionTest {
 
   /** Returns the code with which a put is rejected, or null. Only the key "old" exists. */
   private @Nullable ErrorCode put(int keyspace, String key) {
+    return put(keyspace, key, false);
+  }
+
+  private @Nullable ErrorCode put(int keyspace, String key, boolean isExchange) {
     KvException rejection =
         admission.admit(
             1,
             List.of("n2", "n3"),
             (number, stored) -> stored.equals(utf8("old")),
-            new PutOperation(keyspace, utf8(key), utf8("v"), Condition.ALWAYS, 0));
+            Submission.of(new PutOperation(keyspace, utf8(key), utf8("v"), Condition.ALWAYS, 0))
+                .asExchange(isExchange));
     return rejection == null ? null : rejection.code();
   }
 
@@ -51,6 +57,18 @@ class AdmissionTest {
 
     reportMemory("n2", 61_600);
     assertThat(put(DATA, "new")).isNull();
+  }
+
+  @Test
+  void exchangesArePacedAndStopAtHalfOfTheHeadroom() {
+    reportMemory("n2", 67_900);
+    assertThat(put(DATA, "new")).isEqualTo(ErrorCode.NO_SPACE);
+    assertThat(put(DATA, "new", true)).isNull();
+    assertThat(put(DATA, "new", true)).isEqualTo(ErrorCode.OVERLOADED);
+
+    reportMemory("n2", 68_000);
+    assertThat(put(DATA, "new", true)).isEqualTo(ErrorCode.NO_SPACE);
+    assertThat(put(LOCKS, "new")).isNull();
   }
 
   @Test
@@ -113,6 +131,6 @@ class AdmissionTest {
     meanwhile.set(() -> racing.report("n1", full));
     PutOperation put = new PutOperation(DATA, utf8("old"), utf8("v"), Condition.ALWAYS, 0);
 
-    assertThat(racing.admit(1, List.of(), (keyspace, key) -> true, put)).isNull();
+    assertThat(racing.admit(1, List.of(), (keyspace, key) -> true, Submission.of(put))).isNull();
   }
 }

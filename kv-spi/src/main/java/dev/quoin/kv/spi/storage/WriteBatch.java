@@ -31,16 +31,17 @@ public interface WriteBatch extends AutoCloseable {
   void delete(Table table, Bytes key);
 
   /**
-   * Declares, until the batch is cleared, that its entries come from a backup or a salvage. An
-   * engine that limits the memory for its keys should then allow a margin, because the same keys
-   * may take slightly more memory than they did in the original store.
+   * Declares, until the batch is cleared, that its entries come from a backup or a salvage, or take
+   * the place of as many that it deletes. An engine that limits the memory for its keys should then
+   * allow a margin, because the same keys may take slightly more memory than they did in the
+   * original store.
    */
   default void markAsRestored() {}
 
   /**
-   * Declares, until the batch is cleared, that it changes only when entries expire, which is a way
-   * to free space. An engine that keeps disk space free for deletes should let the batch use up to
-   * half of that space.
+   * Declares, until the batch is cleared, that it is a step toward freeing space: it changes only
+   * when entries expire, or it is small and deletes as many entries as it creates. An engine that
+   * keeps disk space free for deletes should let the batch use up to half of that space.
    */
   default void markAsExpiryChange() {}
 

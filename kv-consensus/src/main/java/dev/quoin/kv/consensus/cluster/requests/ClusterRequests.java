@@ -144,6 +144,18 @@ public final class ClusterRequests implements RequestService {
   }
 
   private void dispatch(RoutingContext routing, Request request, Receiver receiver) {
+    if (request instanceof Request.Transact || request instanceof Request.Batch) {
+      dispatchOnce(
+          routing,
+          request,
+          new Exchanges(
+              shards, routing, request, receiver, again -> dispatchOnce(again, request, receiver)));
+    } else {
+      dispatchOnce(routing, request, receiver);
+    }
+  }
+
+  private void dispatchOnce(RoutingContext routing, Request request, Receiver receiver) {
     try {
       switch (RequestType.of(request)) {
         case PUT, UPDATE, DELETE, BATCH, WRITE_ALL -> writes.start(routing, request, receiver);
@@ -340,7 +352,7 @@ public final class ClusterRequests implements RequestService {
     if (!cluster.catalog().quotas().isEmpty()) {
       for (Request part : transact.parts()) {
         KeyspaceRoute keyspace = routing.keyspace(String.valueOf(part.keyspace()));
-        shards.checkQuota(keyspace, part, Operation.step(keyspace, part));
+        shards.checkQuota(routing, keyspace, part, Operation.step(keyspace, part));
       }
     }
     SortedSet<Long> groups = TransactionPlan.groups(routing, transact, cutovers.lineage().order());

@@ -44,7 +44,8 @@ record KeyWrites(Shards shards, UnknownKeyspaces unknown) {
     } else if (moved != null) {
       receiver.answer(moved);
     } else if (keyspace != null) {
-      new Write(shards, routing, keyspace, request, admit(keyspace, request), receiver).start();
+      new Write(shards, routing, keyspace, request, admit(routing, keyspace, request), receiver)
+          .start();
     } else {
       receiver.after(
           unknown.find(routing, request),
@@ -58,14 +59,14 @@ record KeyWrites(Shards shards, UnknownKeyspaces unknown) {
     }
   }
 
-  private Operation admit(KeyspaceRoute keyspace, Request request) {
+  private Operation admit(RoutingContext routing, KeyspaceRoute keyspace, Request request) {
     if (request instanceof Request.WriteAll all) {
       shards.checkOrdered(keyspace, Feature.WRITE_ALL.description());
       return WriteAllOperation.of(
           keyspace, all, (part, write) -> shards.countTowardQuota(keyspace, part, write) == null);
     }
     Operation operation = Operation.of(keyspace, request, RangeDeletions.REMOVED_PER_STEP);
-    shards.checkQuota(keyspace, request, operation);
+    shards.checkQuota(routing, keyspace, request, operation);
     return operation;
   }
 

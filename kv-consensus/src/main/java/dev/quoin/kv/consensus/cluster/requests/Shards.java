@@ -125,11 +125,12 @@ final class Shards {
   }
 
   /**
-   * Counts a write toward its keyspace's quota. Throws NO_SPACE if it adds data to a full keyspace.
+   * Counts a write toward its keyspace's quota. Throws NO_SPACE if it adds data to a full keyspace,
+   * unless {@link Exchanges} has judged it.
    */
-  void checkQuota(KeyspaceRoute keyspace, Request request, Command write) {
+  void checkQuota(RoutingContext routing, KeyspaceRoute keyspace, Request request, Command write) {
     CatalogState.Quota exceeded = countTowardQuota(keyspace, request, write);
-    if (exceeded != null) {
+    if (exceeded != null && !routing.isExchange()) {
       throw KvException.notApplied(
           ErrorCode.NO_SPACE,
           "keyspace %s has reached its quota of %s bytes; delete entries, or raise the quota with \"kv keyspace quota\""
@@ -149,6 +150,11 @@ final class Shards {
     }
     cluster.countWrite(keyspace.number(), request.bytes());
     return null;
+  }
+
+  boolean isOverQuota(int keyspace) {
+    CatalogState.Quota quota = cluster.catalog().quotas().get(keyspace);
+    return quota != null && quota.isExceeded();
   }
 
   /** Returns whether this node knows the leader of a shard, or reaches a coordinator of it. */

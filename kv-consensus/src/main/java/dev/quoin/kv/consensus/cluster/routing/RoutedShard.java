@@ -141,7 +141,10 @@ public final class RoutedShard implements Shard {
             (waited, earlier) ->
                 write.attempt(
                     leadsHere(),
-                    sent -> submitOnce(sent, !sent.equals(submission), waited, deadlineNanos)),
+                    sent -> {
+                      Submission next = sent.asExchange(submission.isExchange());
+                      return submitOnce(next, !next.equals(submission), waited, deadlineNanos);
+                    }),
             write::isInSession,
             deadlineNanos)
         .whenComplete((applied, failure) -> write.end())

@@ -4,6 +4,7 @@ import static dev.quoin.kv.Bytes.utf8;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
@@ -12,12 +13,14 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.Scan;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
@@ -26,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that a cluster fills up without failing. Its nodes have small and unequal memory budgets
  * or disks, and clients load it until writes are rejected, in some runs while a node loses power or
- * a split begins. The smallest node must warn first and stay within its headroom. Reads, locks and
- * deletes must work on the full cluster, and writes must resume after the deletes.
+ * a split begins. The smallest node must warn first and stay within its headroom. Writers then
+ * exchange entries, for larger ones too, which must stay within the headroom as well. Reads, locks
+ * and deletes must work on the full cluster, and writes must resume after the deletes.
  */
 final class Overfill {
   /** The resource that runs out. */
@@ -52,6 +56,12 @@ final class Overfill {
 
   /** Several times the batches that fit in the largest node. */
   private static final int MAX_BATCHES = 5_000;
+
+  /** How many entries each writer tries to exchange. */
+  private static final int EXCHANGES = 150;
+
+  /** Enough for the exchanges to overrun the headroom of a disk, if nothing stopped them. */
+  private static final int LARGE_VALUE_BYTES = 60 << 10;
 
   private static final Duration PAUSE = Duration.ofMillis(50);
   private static final Duration LEASE = Duration.ofSeconds(10);
@@ -110,6 +120,7 @@ final class Overfill {
     check(
         count >= storedBatches && count <= storedBatches + batchesInDoubt,
         "%s batches were acknowledged, but %s are stored".formatted(storedBatches, count));
+    exchangeEntries();
     try (Lease lease = kv.lease(LEASE);
         Hold hold = lease.lock("lock").lock(LEASE)) {
       check(hold.token() > 0, "a lock on the full cluster has no token");
@@ -157,11 +168,7 @@ final class Overfill {
     while (true) {
       check(batches < MAX_BATCHES, "the cluster accepts more than its smallest node can hold");
       KvException failure = write(keyspace);
-      Cluster node = Objects.requireNonNull(cluster.node(smallest).cluster());
-      Fullness fullness = Objects.requireNonNull(node.fullness().get(smallest));
-      Fullness.Use use = resource == Resource.DISK ? fullness.disk() : fullness.memory();
-      hasWarned |= !use.isFull() && !node.warnings().isEmpty();
-      check(!use.isExhausted(), "%s has used up its headroom: %s".formatted(smallest, use));
+      hasWarned |= !checkedUse().isFull() && !smallestNode().warnings().isEmpty();
       if (failure != null && failure.code() == ErrorCode.NO_SPACE) {
         String cause =
             resource == Resource.DISK ? "the disk of node " : "the index memory of node ";
@@ -172,6 +179,76 @@ final class Overfill {
       }
       cluster.run(PAUSE);
     }
+  }
+
+  private Cluster smallestNode() {
+    return Objects.requireNonNull(cluster.node(smallest).cluster());
+  }
+
+  /** Returns how much of the resource the smallest node uses, which must be within its headroom. */
+  private Fullness.Use checkedUse() {
+    Fullness fullness = Objects.requireNonNull(smallestNode().fullness().get(smallest));
+    Fullness.Use use = resource == Resource.DISK ? fullness.disk() : fullness.memory();
+    check(!use.isExhausted(), "%s has used up its headroom: %s".formatted(smallest, use));
+    return use;
+  }
+
+  /**
+   * Replaces entries of the full cluster with new ones, on any shard. In the second round the
+   * writers all spend the same entries, and may put large values, so the cluster may reject them.
+   */
+  private void exchangeEntries() {
+    Kv kv = cluster.client();
+    List<Entry> entries =
+        kv.keyspace(KEYSPACE).page(Scan.range(KeyRange.all()), 2 * EXCHANGES, null).entries();
+    // In so small a budget, the empty tables of a split can take the room for exchanges.
+    Fullness.Use before = checkedUse();
+    boolean hasRoom = before.usedBytes() - before.limitBytes() < before.headroomBytes() / 4;
+    for (Entry entry : entries.subList(0, hasRoom ? EXCHANGES : 0)) {
+      // A deleted key takes memory until the node merges its index, which it does every second.
+      for (int attempt = 0; exchange(kv, entry.key(), value) != null; attempt++) {
+        check(attempt < 5, "exchanges have stopped, from %s to %s".formatted(before, checkedUse()));
+        cluster.run(Duration.ofSeconds(1));
+      }
+    }
+    Bytes other = random.nextBoolean() ? value : Bytes.copyOf(new byte[LARGE_VALUE_BYTES]);
+    for (int i = 0; i < WRITERS; i++) {
+      Kv client = cluster.client();
+      cluster.thread(
+          "exchanger " + i,
+          () -> {
+            for (Entry entry : entries.subList(EXCHANGES, entries.size())) {
+              KvException failure = exchange(client, entry.key(), other);
+              check(
+                  failure == null || failure.code() == ErrorCode.NO_SPACE || failure.isRetryable(),
+                  "an exchange has failed: " + failure);
+            }
+          });
+    }
+    cluster.join();
+  }
+
+  /** Deletes a key and puts a new one, in a transaction or a batch. Returns the failure or null. */
+  private @Nullable KvException exchange(Kv kv, Bytes old, Bytes newValue) {
+    Bytes name = utf8("/" + random.nextLong());
+    KvException failure = null;
+    try {
+      if (random.nextBoolean()) {
+        kv.keyspace(KEYSPACE)
+            .batch(Batch.builder().delete(old).put(old.concat(name), newValue).build());
+      } else {
+        kv.transact(
+            tx -> {
+              tx.delete(KEYSPACE, old);
+              tx.put(KEYSPACE, name, newValue);
+              return true;
+            });
+      }
+    } catch (KvException e) {
+      failure = e;
+    }
+    var unused = checkedUse();
+    return failure;
   }
 
   /** Writes a batch of new keys, and returns its failure or null. */

@@ -28,6 +28,7 @@ final class PeerExchanges {
       Set.of(
           Kind.SUBMIT,
           Kind.SUBMIT_TRACED,
+          Kind.SUBMIT_EXCHANGE,
           Kind.WRITE,
           Kind.STORE,
           Kind.PUSH_WRITES,

@@ -23,6 +23,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.AdmitNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.DrainNode;
+import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.spi.message.Request;
@@ -178,6 +179,76 @@ class FullClusterTest {
 
       resizeDisk(cluster, "n3", 1L << 30);
       keyspace.put(utf8("key-1"), VALUE);
+    }
+  }
+
+  private static boolean move(Kv kv, String from, boolean checksVersion, String to, int bytes) {
+    return kv.transact(
+        tx -> {
+          if (checksVersion && tx.get(Kv.DEFAULT_KEYSPACE, utf8(from)).isEmpty()) {
+            return false;
+          }
+          tx.delete(Kv.DEFAULT_KEYSPACE, utf8(from));
+          tx.put(Kv.DEFAULT_KEYSPACE, utf8(to), Bytes.copyOf(new byte[bytes]));
+          return true;
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void fullNodeAdmitsExchangesAcrossShardsButNoneForAnAbsentKey(Overfill.Resource resource) {
+    try (VirtualCluster cluster = start(3, 2)) {
+      Kv kv = cluster.client();
+      Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
+      fill(keyspace, 20);
+      load(kv.keyspace("events"), 0, 9_000);
+      if (resource == Overfill.Resource.DISK) {
+        resizeDisk(cluster, "n3", RESERVE_ONLY_BYTES);
+      } else {
+        fillMemory(cluster, "n3", 101);
+      }
+
+      for (int i = 0; i < 10; i++) {
+        assertThat(move(kv, "key-" + i, i % 2 == 0, "moved-" + i, 100)).isTrue();
+      }
+      assertThat(failure(() -> move(kv, "key-0", false, "more", 1)).code())
+          .isEqualTo(ErrorCode.NO_SPACE);
+      assertThat(failure(() -> move(kv, "key-10", true, "large", 65 << 10)).code())
+          .isEqualTo(ErrorCode.NO_SPACE);
+      assertThat(keyspace.count(KeyRange.all())).isEqualTo(20);
+    }
+  }
+
+  @Test
+  void quotaAdmitsOnlyExchangesThatAddNoBytesAndSpendAnEntryOnce() {
+    try (VirtualCluster cluster = start(3, 2)) {
+      Kv kv = cluster.client();
+      Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
+      keyspace.put(utf8("k0"), Bytes.copyOf(new byte[100]));
+      ClusterOperations.administer(cluster, Request.Action.SET_QUOTA, keyspace.name(), 1);
+      cluster.until(
+          "the quota to be exceeded",
+          () ->
+              cluster.nodes().stream()
+                      .flatMap(name -> node(cluster, name).catalog().quotas().values().stream())
+                      .filter(CatalogState.Quota::isExceeded)
+                      .count()
+                  == 3);
+
+      assertThat(failure(() -> move(kv, "k0", true, "k1", 101)).code())
+          .isEqualTo(ErrorCode.NO_SPACE);
+      assertThat(failure(() -> move(kv, "k0", true, "k10", 100)).code())
+          .isEqualTo(ErrorCode.NO_SPACE);
+      assertThat(failure(() -> move(kv, "k0", false, "k1", 100)).code())
+          .isEqualTo(ErrorCode.NO_SPACE);
+      for (int i = 1; i < 9; i++) {
+        Kv rival = cluster.client();
+        String to = "k" + i;
+        cluster.thread(to, () -> move(rival, "k0", true, to, 100));
+      }
+      cluster.join();
+      assertThat(keyspace.get(utf8("k0"))).isEmpty();
+      assertThat(keyspace.count(KeyRange.all())).isEqualTo(1);
     }
   }
 
