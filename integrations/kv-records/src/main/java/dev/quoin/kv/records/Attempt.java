@@ -21,6 +21,9 @@ final class Attempt {
   /** How many causes the text of an error includes. It also ends a cycle of causes. */
   private static final int MAX_CAUSES = 4;
 
+  /** How long a handler has to react to the interrupt at its time limit. */
+  private static final Duration GRACE = Duration.ofSeconds(1);
+
   enum Result {
     COMPLETED,
     FAILED,
@@ -54,6 +57,8 @@ final class Attempt {
   @GuardedBy("this")
   private boolean wasInterrupted;
 
+  private volatile boolean isStuck;
+
   Attempt(Claim claim, StoreContext storage, WorkerOptions options, Runnable onChange) {
     this.claim = claim;
     this.storage = storage;
@@ -74,17 +79,7 @@ final class Attempt {
     try {
       Duration limit = options.timeLimit;
       if (limit != null) {
-        timer =
-            storage
-                .platform()
-                .scheduler()
-                .schedule(
-                    () ->
-                        decide(
-                            Result.FAILED,
-                            new TimeoutException(
-                                "the handler exceeded its time limit of " + limit)),
-                    limit);
+        timer = storage.platform().scheduler().schedule(() -> timeOut(limit), limit);
       }
       work.run(claim);
       if (Thread.currentThread().isInterrupted()) {
@@ -97,6 +92,35 @@ final class Attempt {
     if (timer != null) {
       timer.cancel();
     }
+  }
+
+  private void timeOut(Duration limit) {
+    decide(Result.FAILED, new TimeoutException("the handler exceeded its time limit of " + limit));
+    var unused = storage.platform().scheduler().schedule(this::giveUpOnThread, GRACE);
+  }
+
+  private void giveUpOnThread() {
+    String name;
+    TimeoutException where = new TimeoutException("the handler is blocked here");
+    synchronized (this) {
+      if (thread == null) {
+        return;
+      }
+      name = thread.getName();
+      where.setStackTrace(thread.getStackTrace());
+    }
+    isStuck = true;
+    onChange.run();
+    LOG.log(
+        Level.WARNING,
+        "Thread %s is stuck in %s: the handler ignores its interrupt. Give its calls a timeout."
+            .formatted(name, claim),
+        where);
+  }
+
+  /** Returns whether the handler has kept running after the interrupt at its time limit. */
+  boolean isStuck() {
+    return isStuck;
   }
 
   private void finish(@Nullable Throwable thrown) {

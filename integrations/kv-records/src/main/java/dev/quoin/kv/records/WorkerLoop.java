@@ -35,6 +35,9 @@ final class WorkerLoop {
    */
   private static final Duration LINGER = Duration.ofMillis(1);
 
+  /** Further stuck handlers keep their workers, so that threads cannot pile up without limit. */
+  private static final int MAX_STUCK = 256;
+
   private final QueueLayout layout;
   private final StoreContext storage;
   private final int concurrency;
@@ -45,7 +48,9 @@ final class WorkerLoop {
       Thread.currentThread().getContextClassLoader();
   private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
 
-  /** The attempts that occupy a worker. A handler can outlive its claim, and the reverse. */
+  /**
+   * The attempts whose handlers have not ended. A handler can outlive its claim, and the reverse.
+   */
   private final Queue<Attempt> running = new ConcurrentLinkedQueue<>();
 
   /** The attempts whose claims this process may still hold, by token. Only the loop uses it. */
@@ -119,10 +124,16 @@ final class WorkerLoop {
     } else if (isClosing) {
       settleAndClaim(0);
     } else {
-      settleAndClaim(Math.min(concurrency - running.size(), RecordReads.BATCH));
+      settleAndClaim(Math.min(freeWorkers(), RecordReads.BATCH));
       logResumption();
     }
     return true;
+  }
+
+  private int freeWorkers() {
+    int stuck =
+        options.timeLimit == null ? 0 : (int) running.stream().filter(Attempt::isStuck).count();
+    return Math.max(0, concurrency - (running.size() - Math.min(stuck, MAX_STUCK)));
   }
 
   /** Stores results and extends claims, claims up to {@code free} jobs, or else waits. */

@@ -81,7 +81,8 @@ public final class WorkerOptions {
 
   /**
    * Sets after how long a handler is interrupted and its attempt fails. By default there is no
-   * limit.
+   * limit. A handler that is still running a second later keeps its thread, but no longer counts as
+   * a worker, for up to 256 such handlers.
    */
   public WorkerOptions timeLimit(Duration time) {
     check("timeLimit", time, Duration.ofMillis(1));

@@ -170,4 +170,18 @@ class QueueTimingTest {
     assertThat(startMillis).hasSize(2);
     assertThat(mails.counts()).isEqualTo(new QueueCounts(0, 0, 0));
   }
+
+  @Test
+  void hungHandlerFreesItsWorkerUpToALimitOfThreads() {
+    WorkerOptions limited = WorkerOptions.DEFAULT.timeLimit(Duration.ofMillis(100)).maxAttempts(1);
+    // The simulation's sleep ignores interrupts.
+    mails(first).start(64, limited, taking(60));
+    for (int i = 0; i < 400; i++) {
+      mails.add("hangs");
+    }
+    cluster.run(Duration.ofSeconds(20));
+    assertThat(startMillis).hasSize(64 + 256);
+    assertThat(startMillis.get(64) - startMillis.get(0)).isGreaterThan(1_000);
+    awaitStarts(400);
+  }
 }
