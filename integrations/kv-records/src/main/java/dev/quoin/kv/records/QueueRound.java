@@ -6,6 +6,7 @@ import dev.quoin.kv.records.QueueLayout.Slot;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,7 +18,7 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>A job that kills its process ends the claims of the jobs beside it too. If they were always
  * claimed together again, all would become dead letters. So a job whose retry has ended with its
- * claim is a <em>suspect</em>, and a process starts one suspect at a time.
+ * claim is a <em>suspect</em>, and a suspect's last attempt does not start beside another suspect.
  */
 final class QueueRound {
   private static final Logger LOG = System.getLogger(Workers.class.getName());
@@ -41,13 +42,23 @@ final class QueueRound {
 
   private boolean hasMetRival;
   private boolean runsSuspect;
+  private boolean runsLastAttemptOfSuspect;
 
-  QueueRound(QueueLayout layout, WorkerOptions options, DueJobs due, boolean runsSuspect) {
-    this.runsSuspect = runsSuspect;
+  QueueRound(QueueLayout layout, WorkerOptions options, DueJobs due, Collection<Attempt> held) {
     this.due = due;
     this.layout = layout;
     this.options = options;
     this.draft = Draft.guessing(layout.storage);
+    for (Attempt attempt : held) {
+      if (attempt.claim.isNewSuspect()) {
+        addSuspect(attempt.claim.attempt);
+      }
+    }
+  }
+
+  private void addSuspect(int attempt) {
+    runsSuspect = true;
+    runsLastAttemptOfSuspect |= attempt >= options.maxAttempts;
   }
 
   /** Returns false if a concurrent write conflicted, in which case nothing was written. */
@@ -122,7 +133,8 @@ final class QueueRound {
           "the worker stopped, or could not reach the store, during attempt " + state.attempts();
       boolean wasLast = state.attempts() >= options.maxAttempts;
       isSuspect = !wasLast && state.attempts() > 1;
-      if (isSuspect && runsSuspect) {
+      boolean isLast = state.attempts() + 1 >= options.maxAttempts;
+      if (isSuspect && (isLast ? runsSuspect : runsLastAttemptOfSuspect)) {
         long later =
             layout.storage.wallMillis()
                 + 1
@@ -130,7 +142,9 @@ final class QueueRound {
         draft.put(layout.slotKey(new Slot(later, slot.id(), slot.token())), Bytes.EMPTY);
         return;
       }
-      runsSuspect |= isSuspect;
+      if (isSuspect) {
+        addSuspect(state.attempts() + 1);
+      }
       afterCommit.add(
           () ->
               LOG.log(

@@ -231,12 +231,7 @@ final class WorkerLoop {
   }
 
   private void exchange(List<Attempt> attempts, List<Slot> candidates) throws InterruptedException {
-    QueueRound round =
-        new QueueRound(
-            layout,
-            options,
-            due,
-            held.values().stream().anyMatch(attempt -> attempt.claim.isNewSuspect()));
+    QueueRound round = new QueueRound(layout, options, due, held.values());
     try {
       wasLastRoundWritten = round.run(attempts, candidates);
     } catch (RuntimeException | Error e) {

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When jobs run, with default options and simulated time. */
 class QueueTimingTest {
@@ -133,15 +135,38 @@ class QueueTimingTest {
   }
 
   @Test
-  void onlyTheJobThatKillsItsProcessBecomesADeadLetter() {
-    WorkerOptions thrice = WorkerOptions.DEFAULT.maxAttempts(3).claimTime(Duration.ofSeconds(1));
+  void retriesOfADeadProcessResumeTogether() {
+    for (int i = 0; i < 32; i++) {
+      mails.add("export");
+    }
+    mails(first)
+        .start(
+            32,
+            job -> {
+              if (job.attempt() == 1) {
+                throw new IOException();
+              }
+              taking(300).handle(job);
+            });
+    awaitStarts(32);
+    first.close();
+    mails.start(32, taking(300));
+    awaitStarts(64);
+    assertThat(startMillis.get(63) - startMillis.get(0)).isLessThan(31_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 6})
+  void onlyTheJobThatKillsItsProcessBecomesADeadLetter(int attempts) {
+    WorkerOptions options =
+        WorkerOptions.DEFAULT.maxAttempts(attempts).claimTime(Duration.ofSeconds(1));
     List.of("a", "b", "poison", "c").forEach(mails::add);
-    for (int restarts = 0; restarts < 4; restarts++) {
+    for (int restarts = 0; restarts <= attempts; restarts++) {
       Application worker = start();
       mails(worker)
           .start(
               8,
-              thrice,
+              options,
               job -> {
                 if (job.payload().equals("poison")) {
                   cluster.after(10, worker::close);
