@@ -43,6 +43,7 @@ final class DueJobs implements AutoCloseable {
   /** How many further rounds one read serves. */
   private static final int ROUNDS_AHEAD = 3;
 
+  final Leftovers leftovers;
   private final QueueLayout layout;
   private final StoreContext storage;
   private final ScheduleWatch watch;
@@ -65,7 +66,8 @@ final class DueJobs implements AutoCloseable {
   private boolean hasCollided;
   private boolean wasIdleSincePoll;
 
-  DueJobs(QueueLayout layout, Runnable onNewJob) {
+  DueJobs(QueueLayout layout, Duration claimTime, Runnable onNewJob) {
+    this.leftovers = new Leftovers(layout.storage, claimTime);
     this.layout = layout;
     this.storage = layout.storage;
     this.watch = new ScheduleWatch(layout, POLL, onNewJob);
@@ -180,6 +182,7 @@ final class DueJobs implements AutoCloseable {
     spread >>= (int) Math.min(Integer.SIZE - 1, (now - polledNanos) / POLL.toNanos());
     polledNanos = now;
     giveBack(List.of());
+    fetched.addAll(leftovers.takeExpired());
     rescanTrailingWindow();
     if (now - fullScanNanos >= FULL_SCAN.toNanos()) {
       fullScanNanos = now;

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One read and one conditional write, which together store the results of attempts, extend claims,
@@ -106,6 +107,15 @@ final class QueueRound {
     }
   }
 
+  private void deleteIfLeftOver(Slot slot, @Nullable JobState state) {
+    // A payload is deleted with its state, so one without a state is being restored.
+    boolean isArriving = state == null && draft.get(layout.payloadKey(slot.id())) != null;
+    if (!isArriving && due.leftovers.mayDelete(slot)) {
+      irrelevant.remove(layout.stateKey(slot.id()));
+      draft.delete(layout.slotKey(slot));
+    }
+  }
+
   private void claim(Slot slot) {
     Bytes slotKey = layout.slotKey(slot);
     if (draft.get(slotKey) == null) {
@@ -119,11 +129,12 @@ final class QueueRound {
       LOG.log(Level.WARNING, "The workers skip a job.", undecodable);
       return;
     }
-    draft.delete(slotKey);
     if (state == null || state.token() != slot.token()) {
-      // The entry was left over from an earlier claim.
+      deleteIfLeftOver(slot, state);
       return;
     }
+    due.leftovers.forget(slot);
+    draft.delete(slotKey);
     irrelevant.remove(layout.stateKey(slot.id()));
     boolean isSuspect = false;
     if (state.status() == JobState.Status.RUNNING) {

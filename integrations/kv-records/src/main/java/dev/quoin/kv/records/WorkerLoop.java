@@ -71,7 +71,7 @@ final class WorkerLoop {
     this.concurrency = concurrency;
     this.options = options;
     this.work = work;
-    this.due = new DueJobs(layout, this::wake);
+    this.due = new DueJobs(layout, options.claimTime, this::wake);
   }
 
   private void wake() {

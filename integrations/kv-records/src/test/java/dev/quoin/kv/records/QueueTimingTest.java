@@ -3,6 +3,7 @@ package dev.quoin.kv.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.testkit.simulation.Testbed;
@@ -10,6 +11,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -208,5 +211,35 @@ class QueueTimingTest {
     assertThat(startMillis).hasSize(64 + 256);
     assertThat(startMillis.get(64) - startMillis.get(0)).isGreaterThan(1_000);
     awaitStarts(400);
+  }
+
+  /** Adds jobs, and deletes all their entries except those of the schedule. Returns the deleted. */
+  private Map<Bytes, Bytes> leaveOnlyTheSchedule(int jobs) {
+    for (int i = 0; i < jobs; i++) {
+      mails.add("a");
+    }
+    Map<Bytes, Bytes> deleted = new TreeMap<>(cluster.contents(Application.KEYSPACE));
+    deleted.keySet().removeIf(key -> key.startsWith(mails.layout.schedule));
+    deleted.keySet().forEach(first.kv.keyspace(Application.KEYSPACE)::delete);
+    return deleted;
+  }
+
+  @Test
+  void jobsRunIfARestoreWritesTheirStatesLongAfterTheSchedule() {
+    Map<Bytes, Bytes> rest = leaveOnlyTheSchedule(20);
+    mails(first).start(8, taking(0));
+    cluster.run(Duration.ofSeconds(70));
+    rest.forEach(first.kv.keyspace(Application.KEYSPACE)::put);
+    awaitStarts(20);
+  }
+
+  @Test
+  void entriesOfTheScheduleWithoutAJobAreDeletedInTheEnd() {
+    leaveOnlyTheSchedule(20);
+    mails(first).start(8, WorkerOptions.DEFAULT.claimTime(Duration.ofMillis(100)), taking(0));
+    cluster.run(Duration.ofSeconds(9));
+    assertThat(cluster.contents(Application.KEYSPACE)).hasSize(20);
+    cluster.run(Duration.ofSeconds(3));
+    assertThat(cluster.contents(Application.KEYSPACE)).isEmpty();
   }
 }
