@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds due jobs for the workers of one process. Only the {@link WorkerLoop}'s thread uses it.
@@ -33,12 +34,19 @@ import java.util.stream.Stream;
  * <p>Processes that all claim the first jobs would collide on every request. After a collision,
  * this one continues at a random place among the first {@link #spread} jobs. The spread doubles
  * with each collision and halves every second, so a quiet queue stays in order.
+ *
+ * <p>Idle processes would all race for each new job. So one that has lost a race <em>hesitates</em>
+ * before it scans for the next job, which the winner has usually claimed by then. Winning ends
+ * that.
  */
 final class DueJobs implements AutoCloseable {
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final Duration TRAILING_WINDOW = Duration.ofSeconds(5);
   private static final Duration FULL_SCAN = Duration.ofMinutes(1);
   private static final int MAX_SPREAD = 2_048;
+
+  /** Short enough that a job starts promptly if the last winner is busy or gone. */
+  private static final Duration MIN_HESITATION = Duration.ofMillis(32);
 
   /** How many further rounds one read serves. */
   private static final int ROUNDS_AHEAD = 3;
@@ -65,6 +73,13 @@ final class DueJobs implements AutoCloseable {
   private int spread;
   private boolean hasCollided;
   private boolean wasIdleSincePoll;
+  private boolean wasLastScanEmpty;
+
+  /** The longest hesitation, or 0. It doubles with each lost race, and halves every second. */
+  private long hesitationNanos;
+
+  /** When the current hesitation ends, or null if there is none. */
+  private @Nullable Long scanAtNanos;
 
   DueJobs(QueueLayout layout, Duration claimTime, Runnable onNewJob) {
     this.leftovers = new Leftovers(layout.storage, claimTime);
@@ -86,7 +101,7 @@ final class DueJobs implements AutoCloseable {
       if (reported != null) {
         moveBack(layout.slotKey(reported), reported.dueMillis());
       }
-      if (storage.wallMillis() >= nextDueMillis) {
+      if (storage.wallMillis() >= nextDueMillis && !hesitates()) {
         scan();
       }
     }
@@ -101,6 +116,16 @@ final class DueJobs implements AutoCloseable {
       return List.of();
     }
     return taken;
+  }
+
+  private boolean hesitates() {
+    if (hesitationNanos == 0 || !wasLastScanEmpty) {
+      return false;
+    } else if (scanAtNanos == null) {
+      scanAtNanos =
+          storage.nanos() + hesitationNanos - Math.floorMod(layout.random(), hesitationNanos / 2);
+    }
+    return scanAtNanos - storage.nanos() > 0;
   }
 
   /** Returns whether claiming these jobs needs no read. */
@@ -157,6 +182,13 @@ final class DueJobs implements AutoCloseable {
     giveBack(taken);
     spread = Math.min(MAX_SPREAD, 2 * Math.max(spread, taken.size()));
     hasCollided = true;
+    hesitationNanos =
+        Math.min(POLL.toNanos(), Math.max(MIN_HESITATION.toNanos(), 2 * hesitationNanos));
+  }
+
+  /** Records that this process has claimed jobs without a collision. */
+  void won() {
+    hesitationNanos = 0;
   }
 
   /**
@@ -164,7 +196,7 @@ final class DueJobs implements AutoCloseable {
    */
   long idleNanos() {
     long untilDue = nextDueMillis - storage.wallMillis();
-    if (!fetched.isEmpty() || untilDue <= 0 || watch.hasReport()) {
+    if (!fetched.isEmpty() || watch.hasReport() || (untilDue <= 0 && scanAtNanos == null)) {
       return 0;
     }
     wasIdleSincePoll = true;
@@ -173,14 +205,20 @@ final class DueJobs implements AutoCloseable {
       rescanTrailingWindow();
       return 0;
     }
-    return Math.min(
-        TimeUnit.MILLISECONDS.toNanos(untilDue), polledNanos + POLL.toNanos() - storage.nanos());
+    long untilScan =
+        untilDue <= 0 && scanAtNanos != null
+            ? scanAtNanos - storage.nanos()
+            : TimeUnit.MILLISECONDS.toNanos(untilDue);
+    return Math.min(untilScan, polledNanos + POLL.toNanos() - storage.nanos());
   }
 
   private void poll() {
     long now = storage.nanos();
     spread >>= (int) Math.min(Integer.SIZE - 1, (now - polledNanos) / POLL.toNanos());
     polledNanos = now;
+    if (hesitationNanos > 0) {
+      hesitationNanos = Math.max(MIN_HESITATION.toNanos(), hesitationNanos / 2);
+    }
     giveBack(List.of());
     fetched.addAll(leftovers.takeExpired());
     rescanTrailingWindow();
@@ -235,6 +273,8 @@ final class DueJobs implements AutoCloseable {
       Collections.rotate(due.subList(0, among), Math.floorMod(layout.random(), among));
     }
     hasCollided = false;
+    wasLastScanEmpty = due.isEmpty();
+    scanAtNanos = null;
     fetched.addAll(due);
   }
 

@@ -242,6 +242,8 @@ final class WorkerLoop {
     }
     if (!candidates.isEmpty() && (!wasLastRoundWritten || round.hasMetRival())) {
       due.collided(candidates);
+    } else if (!round.claims.isEmpty()) {
+      due.won();
     }
     if (wasLastRoundWritten) {
       round.settled.forEach(attempt -> held.remove(attempt.claim.token));

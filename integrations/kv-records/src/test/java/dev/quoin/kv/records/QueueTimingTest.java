@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.testkit.simulation.Testbed;
 import java.io.IOException;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -241,5 +244,34 @@ class QueueTimingTest {
     assertThat(cluster.contents(Application.KEYSPACE)).hasSize(20);
     cluster.run(Duration.ofSeconds(3));
     assertThat(cluster.contents(Application.KEYSPACE)).isEmpty();
+  }
+
+  @Test
+  void idleProcessesDoNotRaceForEachJobYetStartItPromptly() {
+    AtomicReference<Application> winner = new AtomicReference<>();
+    List<Application> workers = Stream.generate(this::start).limit(12).toList();
+    for (Application worker : workers) {
+      mails(worker)
+          .start(
+              8,
+              job -> {
+                winner.set(worker);
+                startMillis.add(now());
+              });
+    }
+    cluster.run(Duration.ofSeconds(2));
+    for (int job = 1; job <= 100; job++) {
+      if (job % 20 == 0) {
+        winner.get().close();
+      }
+      long added = now();
+      mails.add("a");
+      awaitStarts(job);
+      assertThat(now() - added).as("delay of job %s", job).isLessThanOrEqualTo(50);
+      cluster.run(Duration.ofMillis(50));
+    }
+    assertThat(workers.stream().flatMap(worker -> worker.requests.stream()))
+        .filteredOn(Request.Transact.class::isInstance)
+        .hasSizeBetween(200, 400);
   }
 }
