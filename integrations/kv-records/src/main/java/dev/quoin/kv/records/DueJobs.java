@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The beginning of the schedule is full of deleted entries, and a scan on RocksDB has to pass
  * each of them. So every scan continues where the last one ended. A job can land behind that
  * position, because its time is chosen before its commit, and by another clock. The watch reports
- * such jobs to idle workers. Besides, the position moves back a little every second, and to the
- * beginning every minute.
+ * such jobs to idle workers. Besides, the position moves back a little every second, further every
+ * few seconds, and to the beginning every minute.
  *
  * <p>Processes that all claim the first jobs would collide on every request. After a collision,
  * this one continues at a random place among the first {@link #spread} jobs. The spread doubles
@@ -42,6 +42,11 @@ import org.jspecify.annotations.Nullable;
 final class DueJobs implements AutoCloseable {
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final Duration TRAILING_WINDOW = Duration.ofSeconds(5);
+
+  /** Covers a transaction's default timeout, the allowed skew of clocks, and its own period. */
+  private static final Duration LONG_WINDOW = Duration.ofSeconds(25);
+
+  private static final int POLLS_PER_LONG_WINDOW = 4;
   private static final Duration FULL_SCAN = Duration.ofMinutes(1);
   private static final int MAX_SPREAD = 2_048;
 
@@ -70,6 +75,7 @@ final class DueJobs implements AutoCloseable {
 
   private long polledNanos;
   private long fullScanNanos;
+  private int polls;
   private int spread;
   private boolean hasCollided;
   private boolean wasIdleSincePoll;
@@ -202,7 +208,7 @@ final class DueJobs implements AutoCloseable {
     wasIdleSincePoll = true;
     if (watch.open()) {
       // A job may have arrived between the last scan and the start of the watch.
-      rescanTrailingWindow();
+      rescan(TRAILING_WINDOW);
       return 0;
     }
     long untilScan =
@@ -221,7 +227,7 @@ final class DueJobs implements AutoCloseable {
     }
     giveBack(List.of());
     fetched.addAll(leftovers.takeExpired());
-    rescanTrailingWindow();
+    rescan(++polls % POLLS_PER_LONG_WINDOW == 0 ? LONG_WINDOW : TRAILING_WINDOW);
     if (now - fullScanNanos >= FULL_SCAN.toNanos()) {
       fullScanNanos = now;
       position = layout.schedule;
@@ -233,8 +239,8 @@ final class DueJobs implements AutoCloseable {
     wasIdleSincePoll = false;
   }
 
-  private void rescanTrailingWindow() {
-    moveBack(layout.scheduleAt(storage.wallMillis() - TRAILING_WINDOW.toMillis()), 0);
+  private void rescan(Duration window) {
+    moveBack(layout.scheduleAt(storage.wallMillis() - window.toMillis()), 0);
   }
 
   private void moveBack(Bytes key, long dueMillis) {

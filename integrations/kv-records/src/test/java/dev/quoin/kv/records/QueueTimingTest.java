@@ -274,4 +274,32 @@ class QueueTimingTest {
         .filteredOn(Request.Transact.class::isInstance)
         .hasSizeBetween(200, 400);
   }
+
+  @Test
+  void jobOfASlowTransactionStartsSoonAlthoughTheWorkersAreBusy() {
+    for (int i = 0; i < 10; i++) {
+      mails.add("other");
+    }
+    mails(first)
+        .start(
+            1,
+            job -> {
+              if (job.payload().equals("slow")) {
+                startMillis.add(now());
+              } else {
+                cluster.run(Duration.ofMillis(100));
+                mails(first).add("other");
+              }
+            });
+    Application producer = start();
+    producer.kv.transact(
+        tx -> {
+          mails(producer).in(tx).add("slow");
+          cluster.run(Duration.ofSeconds(9));
+          return true;
+        });
+    long committed = now();
+    awaitStarts(1);
+    assertThat(now() - committed).isLessThan(5_000);
+  }
 }
