@@ -1,11 +1,12 @@
 package dev.quoin.kv.records;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Attempt {
   private static final Logger LOG = System.getLogger(Workers.class.getName());
-
-  /** How many causes the text of an error includes. It also ends a cycle of causes. */
-  private static final int MAX_CAUSES = 4;
 
   /** How long a handler has to react to the interrupt at its time limit. */
   private static final Duration GRACE = Duration.ofSeconds(1);
@@ -189,18 +187,8 @@ final class Attempt {
     return Thread.currentThread().equals(thread);
   }
 
-  /** Returns the text of the failure and its causes. */
-  synchronized String error() {
-    StringJoiner text = new StringJoiner("; caused by ");
-    Throwable next = failure;
-    for (int i = 0; next != null && i <= MAX_CAUSES; i++) {
-      try {
-        text.add(next.toString());
-      } catch (RuntimeException brokenMessage) {
-        text.add(next.getClass().getName());
-      }
-      next = next.getCause();
-    }
-    return text.toString();
+  /** Requires the result {@link Result#FAILED}. */
+  synchronized JobFailure failure() {
+    return JobFailure.of(requireNonNull(failure));
   }
 }

@@ -10,6 +10,7 @@ import dev.quoin.kv.records.JobState.Status;
 import dev.quoin.kv.records.QueueLayout.Slot;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ final class Claim {
   private final WorkerOptions options;
   private final boolean isSuspect;
 
+  /** Whether the store was full when the job was claimed; see {@link QueueRound}. */
+  private final boolean isFrugal;
+
   /** The stored state of the job for as long as this claim holds. It contains the token. */
   private final Bytes state;
 
@@ -44,16 +48,19 @@ final class Claim {
       QueueLayout layout,
       WorkerOptions options,
       Draft draft,
-      String id,
+      Slot due,
       int attempt,
-      boolean isSuspect) {
+      boolean isSuspect,
+      boolean isFrugal) {
+    this.isFrugal = isFrugal;
     this.isSuspect = isSuspect;
     this.layout = layout;
     this.options = options;
-    this.id = id;
+    this.id = due.id();
     this.attempt = attempt;
     this.payload = draft.get(layout.payloadKey(id));
-    Slot slot = layout.schedule(draft, id, Status.RUNNING, attempt, options.claimTime);
+    Slot slot = layout.next(id, due.token(), layout.millisAfter(options.claimTime));
+    layout.schedule(draft, slot, Status.RUNNING, attempt);
     this.token = slot.token();
     this.state = requireNonNull(draft.get(layout.stateKey(id)));
     this.slotKeys = List.of(layout.slotKey(slot));
@@ -94,16 +101,25 @@ final class Claim {
                         + ": the claim was lost, or the job is already complete; let this exception end the handler");
               }
               mayBeComplete = true;
-              end(draft, Attempt.Result.COMPLETED, "");
+              if (isFrugal) {
+                // At a quota, these then make room for the transaction's own writes.
+                draft.prefetch(layout.payloadKey(id));
+                readSlots(draft);
+              }
+              endAsComplete(draft);
               return true;
             });
   }
 
-  void prefetch(Draft draft) {
+  void prefetch(Draft draft, boolean withSlots) {
     draft.prefetch(layout.stateKey(id));
-    if (slotKeys.size() > 1) {
+    if (withSlots || slotKeys.size() > 1) {
       slotKeys.forEach(draft::prefetch);
     }
+  }
+
+  private void readSlots(Draft draft) {
+    slotKeys.forEach(draft::stored);
   }
 
   boolean isHeld(Draft draft) {
@@ -131,19 +147,35 @@ final class Claim {
     };
   }
 
-  /** Ends a claim that is still held. */
-  void end(Draft draft, Attempt.Result result, String error) {
+  // The following methods end a claim that is still held.
+
+  void endAsComplete(Draft draft) {
     slotKeys.forEach(draft::delete);
-    if (result == Attempt.Result.COMPLETED) {
-      layout.deleteJob(draft, id);
-    } else if (result == Attempt.Result.RELEASED) {
-      layout.schedule(draft, id, Status.WAITING, attempt - 1, Duration.ZERO);
-    } else if (attempt >= options.maxAttempts) {
-      layout.makeDeadLetter(draft, id, attempt, error);
+    layout.deleteJob(draft, id);
+  }
+
+  /** Returns the job to the queue without counting this attempt. */
+  void release(Draft draft, Duration delay) {
+    reschedule(draft, attempt - 1, delay);
+  }
+
+  void endAsFailed(Draft draft, JobFailure failure, boolean shortensError) {
+    Duration delay = options.delayAfter(attempt, layout.random());
+    if (attempt < options.maxAttempts) {
+      reschedule(draft, attempt, delay);
+    } else if (failure.isForLackOfSpace()) {
+      // The job is not at fault, and should run once the store has room.
+      release(draft, Collections.max(List.of(delay, options.claimTime)));
     } else {
-      layout.schedule(
-          draft, id, Status.WAITING, attempt, options.delayAfter(attempt, layout.random()));
+      slotKeys.forEach(draft::delete);
+      layout.makeDeadLetter(draft, id, attempt, failure.text(), shortensError);
     }
+  }
+
+  private void reschedule(Draft draft, int attempts, Duration delay) {
+    slotKeys.forEach(draft::delete);
+    layout.schedule(
+        draft, layout.next(id, token, layout.millisAfter(delay)), Status.WAITING, attempts);
   }
 
   /**

@@ -29,10 +29,14 @@ import org.jspecify.annotations.Nullable;
  * entry of the schedule counts only while the state has its token. Extending a claim moves that
  * entry and leaves the state alone, so it does not conflict with a transaction that completes the
  * job.
+ *
+ * <p>A full store admits only writes that add no key, and at a quota no bytes. So every change of a
+ * job deletes its entry in the schedule, and its token never gets longer.
  */
 final class QueueLayout {
   private static final int MAX_ID_BYTES = 160;
   private static final int MAX_ERROR_CHARS = 1_000;
+  private static final int MAX_FRUGAL_ERROR_BYTES = 40;
   private static final TupleCodec<Slot> SLOTS = TupleCodec.of(Slot.class);
 
   /** An entry of the schedule. */
@@ -136,23 +140,37 @@ final class QueueLayout {
     }
   }
 
-  /** Gives a job a new state and entry in the schedule. The caller deletes the previous entry. */
-  Slot schedule(Draft draft, String id, JobState.Status status, int attempts, Duration delay) {
-    // The clock is rounded down to a millisecond, so a delay is rounded up.
-    long delayMillis = delay.isZero() ? 0 : delay.toMillis() + 1;
-    Slot slot = new Slot(storage.wallMillis() + delayMillis, id, random());
-    draft.put(stateKey(id), JobState.encode(status, attempts, slot.dueMillis, slot.token));
-    draft.put(slotKey(slot), Bytes.EMPTY);
-    return slot;
+  /** Returns the wall time after a delay, which is rounded up because the clock is rounded down. */
+  long millisAfter(Duration delay) {
+    return storage.wallMillis() + (delay.isZero() ? 0 : delay.toMillis() + 1);
   }
 
-  void makeDeadLetter(Draft draft, String id, int attempts, String error) {
+  /** Returns a job's next entry in the schedule, with a new token of the same encoded length. */
+  Slot next(String id, long token, long dueMillis) {
+    long lowerBits = Math.max(1, Long.highestOneBit(token < 0 ? ~token : token) - 1);
+    return new Slot(dueMillis, id, token ^ ((random() | 1) & lowerBits));
+  }
+
+  /** Gives a job a new state and entry in the schedule. The caller deletes the previous entry. */
+  void schedule(Draft draft, Slot slot, JobState.Status status, int attempts) {
+    draft.put(stateKey(slot.id), JobState.encode(status, attempts, slot.dueMillis, slot.token));
+    draft.put(slotKey(slot), Bytes.EMPTY);
+  }
+
+  /** {@code isFrugal} cuts the error to the length that even a quota admits. */
+  void makeDeadLetter(Draft draft, String id, int attempts, String error, boolean isFrugal) {
     draft.put(
         stateKey(id),
         JobState.encode(JobState.Status.DEAD, attempts, storage.wallMillis(), random()));
     // Unlike Bytes.utf8, getBytes accepts a surrogate pair that was cut in half.
     String shortened = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
-    draft.put(deadKey(id), Bytes.copyOf(shortened.getBytes(StandardCharsets.UTF_8)));
+    byte[] text =
+        isFrugal
+            ? shortened
+                .substring(0, Math.min(shortened.length(), MAX_FRUGAL_ERROR_BYTES))
+                .getBytes(StandardCharsets.US_ASCII)
+            : shortened.getBytes(StandardCharsets.UTF_8);
+    draft.put(deadKey(id), Bytes.copyOf(text));
   }
 
   void deleteJob(Draft draft, String id) {

@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.records.QueueLayout.Slot;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A job that kills its process ends the claims of the jobs beside it too. If they were always
  * claimed together again, all would become dead letters. So a job whose retry has ended with its
  * claim is a <em>suspect</em>, and a suspect's last attempt does not start beside another suspect.
+ *
+ * <p>On a full store a round is <em>frugal</em>, so that the store admits it. It is small, it
+ * checks the version of every entry that it replaces, and its dead letters have short errors.
  */
 final class QueueRound {
   private static final Logger LOG = System.getLogger(Workers.class.getName());
@@ -41,11 +45,18 @@ final class QueueRound {
    */
   private final Set<Bytes> irrelevant = new HashSet<>();
 
+  private final boolean isFrugal;
   private boolean hasMetRival;
   private boolean runsSuspect;
   private boolean runsLastAttemptOfSuspect;
 
-  QueueRound(QueueLayout layout, WorkerOptions options, DueJobs due, Collection<Attempt> held) {
+  QueueRound(
+      QueueLayout layout,
+      WorkerOptions options,
+      DueJobs due,
+      Collection<Attempt> held,
+      boolean isFrugal) {
+    this.isFrugal = isFrugal;
     this.due = due;
     this.layout = layout;
     this.options = options;
@@ -65,7 +76,7 @@ final class QueueRound {
   /** Returns false if a concurrent write conflicted, in which case nothing was written. */
   boolean run(List<Attempt> attempts, List<Slot> candidates) {
     for (Attempt attempt : attempts) {
-      attempt.claim.prefetch(draft);
+      attempt.claim.prefetch(draft, isFrugal);
       irrelevant.add(layout.stateKey(attempt.claim.id));
     }
     irrelevant.addAll(due.read(draft, candidates));
@@ -101,10 +112,15 @@ final class QueueRound {
     Attempt.Result result = attempt.result();
     if (result == null) {
       afterCommit.add(claim.extend(draft));
+      return;
+    } else if (result == Attempt.Result.COMPLETED) {
+      claim.endAsComplete(draft);
+    } else if (result == Attempt.Result.RELEASED) {
+      claim.release(draft, Duration.ZERO);
     } else {
-      claim.end(draft, result, attempt.error());
-      settled.add(attempt);
+      claim.endAsFailed(draft, attempt.failure(), isFrugal);
     }
+    settled.add(attempt);
   }
 
   private void deleteIfLeftOver(Slot slot, @Nullable JobState state) {
@@ -136,6 +152,9 @@ final class QueueRound {
     due.leftovers.forget(slot);
     draft.delete(slotKey);
     irrelevant.remove(layout.stateKey(slot.id()));
+    if (isFrugal) {
+      irrelevant.remove(slotKey);
+    }
     boolean isSuspect = false;
     if (state.status() == JobState.Status.RUNNING) {
       // The claim has ended, unless its holder extends it first, which changes only the schedule.
@@ -162,10 +181,10 @@ final class QueueRound {
                   wasLast ? Level.ERROR : Level.WARNING,
                   "A job failed: " + layout.describe(slot.id()) + ": " + error));
       if (wasLast) {
-        layout.makeDeadLetter(draft, slot.id(), state.attempts(), error);
+        layout.makeDeadLetter(draft, slot.id(), state.attempts(), error, isFrugal);
         return;
       }
     }
-    claims.add(new Claim(layout, options, draft, slot.id(), state.attempts() + 1, isSuspect));
+    claims.add(new Claim(layout, options, draft, slot, state.attempts() + 1, isSuspect, isFrugal));
   }
 }

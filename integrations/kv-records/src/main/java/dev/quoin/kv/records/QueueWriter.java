@@ -101,19 +101,25 @@ public class QueueWriter<T> {
             return false;
           }
           draft.delete(layout.deadKey(id));
-          layout.schedule(draft, id, Status.WAITING, 0, Duration.ZERO);
+          schedule(draft, id, Duration.ZERO);
           return true;
         });
   }
 
   private void put(Draft draft, String id, T payload, Duration delay) {
     draft.put(layout.payloadKey(id), codec.encode(requireNonNull(payload, "payload")));
-    layout.schedule(
+    schedule(
         draft,
         id,
-        Status.WAITING,
-        0,
         delay.isNegative() ? Duration.ZERO : WorkerOptions.check("delay", delay, Duration.ZERO));
+  }
+
+  private void schedule(Draft draft, String id, Duration delay) {
+    layout.schedule(
+        draft,
+        new QueueLayout.Slot(layout.millisAfter(delay), id, layout.random()),
+        Status.WAITING,
+        0);
   }
 
   private <R> R write(String id, Function<Draft, R> change) {

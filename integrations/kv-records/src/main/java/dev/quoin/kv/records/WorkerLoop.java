@@ -38,6 +38,12 @@ final class WorkerLoop {
   /** Further stuck handlers keep their workers, so that threads cannot pile up without limit. */
   private static final int MAX_STUCK = 256;
 
+  /** How long rounds stay frugal after the store has rejected one for lack of space. */
+  private static final Duration FRUGAL_TIME = Duration.ofMinutes(1);
+
+  /** How many jobs a frugal round claims, and how many it settles. They fit in 64 KiB. */
+  private static final int FRUGAL_BATCH = 24;
+
   private final QueueLayout layout;
   private final StoreContext storage;
   private final int concurrency;
@@ -61,6 +67,7 @@ final class WorkerLoop {
 
   private final AtomicReference<@Nullable Long> closedAtNanos = new AtomicReference<>();
   private final AtomicReference<@Nullable Throwable> rejection = new AtomicReference<>();
+  private @Nullable Long fullAtNanos;
   private boolean isFailing;
   private boolean hasLoggedRejection;
   private boolean wasLastRoundWritten = true;
@@ -124,10 +131,15 @@ final class WorkerLoop {
     } else if (isClosing) {
       settleAndClaim(0);
     } else {
-      settleAndClaim(Math.min(freeWorkers(), RecordReads.BATCH));
+      settleAndClaim(Math.min(freeWorkers(), isFrugal() ? FRUGAL_BATCH : RecordReads.BATCH));
       logResumption();
     }
     return true;
+  }
+
+  /** See {@link QueueRound}. */
+  private boolean isFrugal() {
+    return fullAtNanos != null && storage.nanos() - fullAtNanos < FRUGAL_TIME.toNanos();
   }
 
   private int freeWorkers() {
@@ -140,6 +152,10 @@ final class WorkerLoop {
   private void settleAndClaim(int free) throws InterruptedException {
     if (!wasLastRoundWritten) {
       settleWithoutClaiming();
+    } else if (isFrugal() && !completed().isEmpty()) {
+      // Alone they only delete, so a cluster need not read their payloads to admit the round.
+      exchange(completed(), List.of());
+      return;
     }
     // After an outage, this process's own claims are due. They are extended, not claimed again.
     List<Slot> candidates =
@@ -163,7 +179,7 @@ final class WorkerLoop {
    * written first, and the other results and extensions next.
    */
   private void settleWithoutClaiming() throws InterruptedException {
-    exchange(toSettle(attempt -> attempt.result() == Result.COMPLETED), List.of());
+    exchange(completed(), List.of());
     exchange(toSettle(attempt -> true), List.of());
     wasLastRoundWritten = true;
     wake();
@@ -210,11 +226,15 @@ final class WorkerLoop {
         : options.closeTimeout.toNanos() - (storage.nanos() - since);
   }
 
+  private List<Attempt> completed() {
+    return toSettle(attempt -> attempt.result() == Result.COMPLETED);
+  }
+
   private List<Attempt> toSettle(Predicate<Attempt> filter) {
     return held.values().stream()
         .filter(attempt -> attempt.result() != null || attempt.claim.nanosUntilExtension() <= 0)
         .filter(filter)
-        .limit(2L * RecordReads.BATCH)
+        .limit(isFrugal() ? FRUGAL_BATCH : 2L * RecordReads.BATCH)
         .toList();
   }
 
@@ -231,7 +251,7 @@ final class WorkerLoop {
   }
 
   private void exchange(List<Attempt> attempts, List<Slot> candidates) throws InterruptedException {
-    QueueRound round = new QueueRound(layout, options, due, held.values());
+    QueueRound round = new QueueRound(layout, options, due, held.values(), isFrugal());
     try {
       wasLastRoundWritten = round.run(attempts, candidates);
     } catch (RuntimeException | Error e) {
@@ -302,6 +322,13 @@ final class WorkerLoop {
             failure);
       }
       return false;
+    }
+    if (failure instanceof KvException e && e.code() == ErrorCode.NO_SPACE) {
+      boolean wasFrugal = isFrugal();
+      fullAtNanos = storage.nanos();
+      if (!wasFrugal) {
+        return true;
+      }
     }
     if (!isFailing) {
       isFailing = true;

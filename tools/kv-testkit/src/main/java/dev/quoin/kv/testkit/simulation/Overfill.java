@@ -52,7 +52,7 @@ final class Overfill {
   private static final int DISK_VALUE_BYTES = 150;
 
   /** The free space that a node keeps on a small disk. */
-  private static final long DISK_RESERVE_BYTES = 64L << 20;
+  static final long DISK_RESERVE_BYTES = 64L << 20;
 
   /** Several times the batches that fit in the largest node. */
   private static final int MAX_BATCHES = 5_000;

@@ -1,8 +1,12 @@
 package dev.quoin.kv.testkit.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.ClientTransport;
@@ -84,6 +88,13 @@ public final class Testbed implements AutoCloseable {
     }
   }
 
+  /** What a full cluster lacks. */
+  public enum Limit {
+    MEMORY,
+    DISK,
+    QUOTA
+  }
+
   private final VirtualCluster cluster;
 
   private Testbed(VirtualCluster cluster) {
@@ -102,6 +113,32 @@ public final class Testbed implements AutoCloseable {
   /** Creates a keyspace in the default pool. */
   public void createKeyspace(String name, RouteRule rule) {
     cluster.createKeyspace(name, "default", rule);
+  }
+
+  /** Lowers a limit to just below the current use, or the keyspace's quota to a byte. */
+  public void reach(Limit limit, String keyspace) {
+    String name = cluster.nodes().get(0);
+    if (limit == Limit.QUOTA) {
+      Request quota = new Request.Administer(Request.Action.SET_QUOTA, keyspace, 1);
+      cluster.await(cluster.call(quota, UnaryOperator.identity()));
+    } else if (limit == Limit.DISK) {
+      cluster.node(name).resizeDisk(Overfill.DISK_RESERVE_BYTES - (1 << 20));
+    } else {
+      // A start may apply missed entries, which take more memory than a loaded index.
+      restart(name);
+      restart(name);
+      Fullness own =
+          requireNonNull(requireNonNull(cluster.node(name).cluster()).fullness().get(name));
+      cluster.node(name).setMemoryAtStart(own.memory().usedBytes() * 100 / 101);
+      restart(name);
+    }
+    run(Duration.ofSeconds(3));
+  }
+
+  private void restart(String node) {
+    cluster.kill(node);
+    cluster.restart(node);
+    run(Duration.ofSeconds(3));
   }
 
   public Map<Bytes, Bytes> contents(String keyspace) {
