@@ -159,16 +159,22 @@ final class Attempt {
   private void announce(@Nullable Throwable cause, boolean hasEnded) {
     try {
       if (cause != null) {
-        LOG.log(
-            claim.attempt < options.maxAttempts ? Level.WARNING : Level.ERROR,
-            "A job failed: " + claim,
-            cause);
+        log(cause);
       }
     } finally {
       if (hasEnded) {
         ended.complete(null);
       }
       onChange.run();
+    }
+  }
+
+  private void log(Throwable cause) {
+    JobFailure why = JobFailure.of(cause);
+    if (why.requestedDelay() != null) {
+      LOG.log(Level.DEBUG, () -> "A job runs again later: " + claim, cause);
+    } else {
+      LOG.log(claim.isFinal(why) ? Level.ERROR : Level.WARNING, "A job failed: " + claim, cause);
     }
   }
 

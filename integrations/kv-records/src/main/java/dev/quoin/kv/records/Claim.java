@@ -6,8 +6,8 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Transaction;
-import dev.quoin.kv.records.JobState.Status;
 import dev.quoin.kv.records.QueueLayout.Slot;
+import dev.quoin.kv.records.QueuedJob.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -160,16 +160,23 @@ final class Claim {
   }
 
   void endAsFailed(Draft draft, JobFailure failure, boolean shortensError) {
-    Duration delay = options.delayAfter(attempt, layout.random());
-    if (attempt < options.maxAttempts) {
-      reschedule(draft, attempt, delay);
-    } else if (failure.isForLackOfSpace()) {
-      // The job is not at fault, and should run once the store has room.
-      release(draft, Collections.max(List.of(delay, options.claimTime)));
-    } else {
+    Duration requested = failure.requestedDelay();
+    Duration backoff = options.delayAfter(attempt, layout.random());
+    if (requested != null) {
+      release(draft, requested);
+    } else if (isFinal(failure)) {
       slotKeys.forEach(draft::delete);
       layout.makeDeadLetter(draft, id, attempt, failure.text(), shortensError);
+    } else if (attempt < options.maxAttempts) {
+      reschedule(draft, attempt, backoff);
+    } else {
+      release(draft, Collections.max(List.of(backoff, options.claimTime)));
     }
+  }
+
+  /** Returns whether no attempt follows a failure. A job that lacks space is not at fault. */
+  boolean isFinal(JobFailure failure) {
+    return failure.isPermanent() || (attempt >= options.maxAttempts && !failure.isForLackOfSpace());
   }
 
   private void reschedule(Draft draft, int attempts, Duration delay) {

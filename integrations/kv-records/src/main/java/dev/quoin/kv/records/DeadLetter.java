@@ -4,7 +4,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A job that has used up its attempts. It stays until it is retried or deleted.
+ * A job that has used up its attempts, or failed permanently. It stays until it is retried or
+ * deleted.
  *
  * @param id the ID of the job
  * @param payload the payload, or empty if the codec cannot decode it

@@ -20,7 +20,10 @@ public final class Job<T> {
     this.payload = payload;
   }
 
-  /** Returns the ID. It is the same in every attempt, so it can serve as an idempotency key. */
+  /**
+   * Returns the ID, which is the same in every attempt. A generated ID is unique, so it can serve
+   * as an idempotency key.
+   */
   public String id() {
     return claim.id;
   }

@@ -2,9 +2,11 @@ package dev.quoin.kv.records;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /** Why an attempt has failed: an exception, followed by its causes. */
 record JobFailure(List<Throwable> chain) {
@@ -19,6 +21,25 @@ record JobFailure(List<Throwable> chain) {
       chain.add(next);
     }
     return new JobFailure(chain);
+  }
+
+  /** Returns the delay that the handler has asked for, or null. */
+  @Nullable Duration requestedDelay() {
+    return decisive() instanceof RetryLaterException later ? later.delay : null;
+  }
+
+  boolean isPermanent() {
+    return decisive() instanceof PermanentFailureException;
+  }
+
+  /** Returns the outermost exception by which the handler says what follows, or null. */
+  private @Nullable Throwable decisive() {
+    return chain.stream()
+        .filter(
+            each ->
+                each instanceof RetryLaterException || each instanceof PermanentFailureException)
+        .findFirst()
+        .orElse(null);
   }
 
   boolean isForLackOfSpace() {

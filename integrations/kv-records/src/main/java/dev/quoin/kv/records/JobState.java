@@ -2,6 +2,7 @@ package dev.quoin.kv.records;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.TupleCodec;
+import dev.quoin.kv.records.QueuedJob.Status;
 
 /**
  * The state of a job, which is stored as a tuple.
@@ -15,12 +16,6 @@ record JobState(int format, Status status, int attempts, long millis, long token
   static final TupleCodec<JobState> CODEC = TupleCodec.of(JobState.class);
 
   private static final int FORMAT = 1;
-
-  enum Status {
-    WAITING,
-    RUNNING,
-    DEAD
-  }
 
   JobState {
     if (format != FORMAT) {

@@ -10,6 +10,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.TupleCodec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -145,6 +146,10 @@ final class QueueLayout {
     return storage.wallMillis() + (delay.isZero() ? 0 : delay.toMillis() + 1);
   }
 
+  static long roundUp(Instant time) {
+    return time.plusNanos(999_999).toEpochMilli();
+  }
+
   /** Returns a job's next entry in the schedule, with a new token of the same encoded length. */
   Slot next(String id, long token, long dueMillis) {
     long lowerBits = Math.max(1, Long.highestOneBit(token < 0 ? ~token : token) - 1);
@@ -152,7 +157,7 @@ final class QueueLayout {
   }
 
   /** Gives a job a new state and entry in the schedule. The caller deletes the previous entry. */
-  void schedule(Draft draft, Slot slot, JobState.Status status, int attempts) {
+  void schedule(Draft draft, Slot slot, QueuedJob.Status status, int attempts) {
     draft.put(stateKey(slot.id), JobState.encode(status, attempts, slot.dueMillis, slot.token));
     draft.put(slotKey(slot), Bytes.EMPTY);
   }
@@ -161,7 +166,7 @@ final class QueueLayout {
   void makeDeadLetter(Draft draft, String id, int attempts, String error, boolean isFrugal) {
     draft.put(
         stateKey(id),
-        JobState.encode(JobState.Status.DEAD, attempts, storage.wallMillis(), random()));
+        JobState.encode(QueuedJob.Status.DEAD, attempts, storage.wallMillis(), random()));
     // Unlike Bytes.utf8, getBytes accepts a surrogate pair that was cut in half.
     String shortened = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
     byte[] text =

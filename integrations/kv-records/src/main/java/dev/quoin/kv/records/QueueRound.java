@@ -156,7 +156,7 @@ final class QueueRound {
       irrelevant.remove(slotKey);
     }
     boolean isSuspect = false;
-    if (state.status() == JobState.Status.RUNNING) {
+    if (state.status() == QueuedJob.Status.RUNNING) {
       // The claim has ended, unless its holder extends it first, which changes only the schedule.
       irrelevant.remove(slotKey);
       String error =

@@ -4,9 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.Transaction;
-import dev.quoin.kv.records.JobState.Status;
+import dev.quoin.kv.records.QueuedJob.Status;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,11 +39,25 @@ public class QueueWriter<T> {
    * @throws IllegalArgumentException if the delay exceeds 100 years
    */
   public String add(T payload, Duration delay) {
+    return addAt(payload, dueMillis(delay));
+  }
+
+  /**
+   * Adds a job that is due at an instant, and returns its generated ID. A past instant counts as
+   * now.
+   *
+   * @throws IllegalArgumentException if the instant is more than 100 years away
+   */
+  public String add(T payload, Instant due) {
+    return addAt(payload, dueMillis(due));
+  }
+
+  private String addAt(T payload, LongSupplier dueMillis) {
     String id = layout.newId();
     return write(
         id,
         draft -> {
-          put(draft, id, payload, delay);
+          put(draft, id, payload, dueMillis);
           return id;
         });
   }
@@ -59,6 +75,15 @@ public class QueueWriter<T> {
    * @return whether the job was added
    */
   public boolean addIfAbsent(String id, T payload, Duration delay) {
+    return addIfAbsentAt(id, payload, dueMillis(delay));
+  }
+
+  /** Like {@link #addIfAbsent(String, Object, Duration)}, for a job that is due at an instant. */
+  public boolean addIfAbsent(String id, T payload, Instant due) {
+    return addIfAbsentAt(id, payload, dueMillis(due));
+  }
+
+  private boolean addIfAbsentAt(String id, T payload, LongSupplier dueMillis) {
     return write(
         id,
         draft -> {
@@ -66,7 +91,7 @@ public class QueueWriter<T> {
           if (draft.get(layout.stateKey(id)) != null) {
             return false;
           }
-          put(draft, id, payload, delay);
+          put(draft, id, payload, dueMillis);
           return true;
         });
   }
@@ -101,25 +126,31 @@ public class QueueWriter<T> {
             return false;
           }
           draft.delete(layout.deadKey(id));
-          schedule(draft, id, Duration.ZERO);
+          schedule(draft, id, layout.storage.wallMillis());
           return true;
         });
   }
 
-  private void put(Draft draft, String id, T payload, Duration delay) {
-    draft.put(layout.payloadKey(id), codec.encode(requireNonNull(payload, "payload")));
-    schedule(
-        draft,
-        id,
-        delay.isNegative() ? Duration.ZERO : WorkerOptions.check("delay", delay, Duration.ZERO));
+  /** The time is chosen with each try of the write, so that it is close to the commit. */
+  private LongSupplier dueMillis(Duration delay) {
+    return () -> layout.millisAfter(WorkerOptions.checkDelay(delay));
   }
 
-  private void schedule(Draft draft, String id, Duration delay) {
-    layout.schedule(
-        draft,
-        new QueueLayout.Slot(layout.millisAfter(delay), id, layout.random()),
-        Status.WAITING,
-        0);
+  /** Workers look for new jobs near the present, so a past instant would delay the job. */
+  private LongSupplier dueMillis(Instant due) {
+    return () -> {
+      Instant now = Instant.ofEpochMilli(layout.storage.wallMillis());
+      return QueueLayout.roundUp(now.plus(WorkerOptions.checkDelay(Duration.between(now, due))));
+    };
+  }
+
+  private void put(Draft draft, String id, T payload, LongSupplier dueMillis) {
+    draft.put(layout.payloadKey(id), codec.encode(requireNonNull(payload, "payload")));
+    schedule(draft, id, dueMillis.getAsLong());
+  }
+
+  private void schedule(Draft draft, String id, long dueMillis) {
+    layout.schedule(draft, new QueueLayout.Slot(dueMillis, id, layout.random()), Status.WAITING, 0);
   }
 
   private <R> R write(String id, Function<Draft, R> change) {

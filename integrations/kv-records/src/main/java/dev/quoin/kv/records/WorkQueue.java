@@ -10,7 +10,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.ResultPage;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
-import dev.quoin.kv.records.JobState.Status;
+import dev.quoin.kv.records.QueuedJob.Status;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -60,7 +60,7 @@ public final class WorkQueue<T> extends QueueWriter<T> {
       throw new IllegalArgumentException("concurrency: " + concurrency + " (expected: > 0)");
     }
     requireNonNull(handler, "handler");
-    WorkerLoop dispatcher =
+    WorkerLoop loop =
         new WorkerLoop(
             layout,
             concurrency,
@@ -68,8 +68,28 @@ public final class WorkQueue<T> extends QueueWriter<T> {
             claim ->
                 handler.handle(
                     new Job<>(claim, layout.decodePayload(codec, claim.id, claim.payload))));
-    layout.storage.platform().scheduler().executeBlocking(dispatcher::run);
-    return new Workers(dispatcher);
+    layout.storage.platform().scheduler().executeBlocking(loop::run);
+    return new Workers(loop);
+  }
+
+  /** Returns a job, or nothing if it has completed, was deleted or never existed. */
+  public Optional<QueuedJob<T>> get(String id) {
+    layout.checkId(id);
+    Draft reads = Draft.reading(layout.storage, layout.storage.source());
+    reads.prefetch(layout.payloadKey(id));
+    JobState state = layout.state(reads, id);
+    if (state == null) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new QueuedJob<>(
+            id,
+            decodeIfPossible(id, reads.get(layout.payloadKey(id))),
+            state.status(),
+            state.attempts(),
+            state.status() == Status.WAITING
+                ? Optional.of(Instant.ofEpochMilli(state.millis()))
+                : Optional.empty()));
   }
 
   /** Counts the jobs, in time proportional to their number. The result is not a snapshot. */

@@ -117,6 +117,10 @@ public final class WorkerOptions {
     return Duration.ofMillis(millis + Math.floorMod(random, millis / 10 + 1));
   }
 
+  static Duration checkDelay(Duration delay) {
+    return delay.isNegative() ? Duration.ZERO : check("delay", delay, Duration.ZERO);
+  }
+
   static Duration check(String name, Duration time, Duration min) {
     if (time.compareTo(min) < 0 || time.compareTo(MAX_DURATION) > 0) {
       throw new IllegalArgumentException(

@@ -5,16 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
+import dev.quoin.kv.records.QueuedJob.Status;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.testkit.simulation.Testbed;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -301,5 +305,50 @@ class QueueTimingTest {
     long committed = now();
     awaitStarts(1);
     assertThat(now() - committed).isLessThan(5_000);
+  }
+
+  @Test
+  void jobForAnInstantStartsThenAndCanBeLookedUpUntilItIsComplete() {
+    Instant due = Instant.ofEpochMilli(now() + 3_000);
+    assertThat(mails.addIfAbsent("id", "a", due)).isTrue();
+    assertThat(mails.addIfAbsent("id", "b", Instant.MIN)).isFalse();
+    assertThatThrownBy(() -> mails.add("b", Instant.MAX)).hasMessageContaining("100 years");
+    assertThat(mails.get("id"))
+        .contains(new QueuedJob<>("id", Optional.of("a"), Status.WAITING, 0, Optional.of(due)));
+
+    mails(first).start(2, taking(1));
+    awaitStarts(1);
+    assertThat(now() - due.toEpochMilli()).isBetween(0L, 50L);
+    assertThat(mails.get("id"))
+        .contains(new QueuedJob<>("id", Optional.of("a"), Status.RUNNING, 1, Optional.empty()));
+    mails.add("overdue", Instant.MIN);
+    awaitStarts(2);
+    assertThat(now() - due.toEpochMilli()).isLessThan(100);
+    cluster.run(Duration.ofSeconds(2));
+    assertThat(mails.get("id")).isEmpty();
+  }
+
+  @Test
+  void handlerDelaysItsJobWithoutUsingAnAttemptAndThenFailsPermanently() {
+    String id = mails.add("a");
+    mails(first)
+        .start(
+            1,
+            WorkerOptions.DEFAULT.maxAttempts(2),
+            job -> {
+              startMillis.add(now());
+              if (startMillis.size() < 4) {
+                throw new RetryLaterException(Duration.ofSeconds(7));
+              }
+              throw new CompletionException(new PermanentFailureException("no such address"));
+            });
+    awaitStarts(4);
+    cluster.run(Duration.ofSeconds(5));
+
+    assertThat(startMillis).hasSize(4);
+    assertThat(startMillis.get(3) - startMillis.get(0)).isBetween(21_000L, 21_200L);
+    assertThat(mails.get(id))
+        .contains(new QueuedJob<>(id, Optional.of("a"), Status.DEAD, 1, Optional.empty()));
+    assertThat(mails.deadLetters(1, null).entries().get(0).error()).contains("no such address");
   }
 }
