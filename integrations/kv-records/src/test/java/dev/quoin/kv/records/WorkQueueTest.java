@@ -9,6 +9,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.testkit.TestClock;
 import dev.quoin.kv.testkit.TestKv;
 import java.io.IOException;
 import java.time.Duration;
@@ -173,5 +174,20 @@ class WorkQueueTest {
       Awaits.until(() -> ran.size() == 2);
     }
     assertThat(ran).containsExactly("b1", "interrupted");
+  }
+
+  @Test
+  void jobThatIsDueTomorrowRunsWhenTheTestAdvancesTheClock(@TestKv Kv kv) throws Exception {
+    TestClock clock = new TestClock();
+    WorkQueue<String> mails =
+        RecordStore.of(kv, "shop").withPlatform(clock.platform()).queue("mails", Codec.utf8());
+    mails.add("tomorrow", Duration.ofHours(24));
+    mails.add("today");
+    try (Workers workers = mails.start(1, this::record)) {
+      Awaits.until(() -> mails.counts().equals(new QueueCounts(1, 0, 0)));
+      clock.advance(Duration.ofHours(24));
+      Awaits.until(() -> ran.size() == 2);
+    }
+    assertThat(ran).containsExactly("today1", "tomorrow1");
   }
 }
