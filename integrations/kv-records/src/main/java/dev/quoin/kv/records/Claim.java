@@ -27,6 +27,7 @@ final class Claim {
   final long token;
   final @Nullable Bytes payload;
   private final QueueLayout layout;
+  private final @Nullable Series series;
   private final WorkerOptions options;
   private final boolean isSuspect;
 
@@ -46,6 +47,7 @@ final class Claim {
   /** Adds the writes that claim a job to a draft. */
   Claim(
       QueueLayout layout,
+      @Nullable Series series,
       WorkerOptions options,
       Draft draft,
       Slot due,
@@ -55,6 +57,7 @@ final class Claim {
     this.isFrugal = isFrugal;
     this.isSuspect = isSuspect;
     this.layout = layout;
+    this.series = series;
     this.options = options;
     this.id = due.id();
     this.attempt = attempt;
@@ -151,7 +154,11 @@ final class Claim {
 
   void endAsComplete(Draft draft) {
     slotKeys.forEach(draft::delete);
-    layout.deleteJob(draft, id);
+    if (series == null) {
+      layout.deleteJob(draft, id);
+    } else {
+      series.endOccurrence(draft, token);
+    }
   }
 
   /** Returns the job to the queue without counting this attempt. */
@@ -164,6 +171,8 @@ final class Claim {
     Duration backoff = options.delayAfter(attempt, layout.random());
     if (requested != null) {
       release(draft, requested);
+    } else if (isFinal(failure) && series != null) {
+      endAsComplete(draft);
     } else if (isFinal(failure)) {
       slotKeys.forEach(draft::delete);
       layout.makeDeadLetter(draft, id, attempt, failure.text(), shortensError);
@@ -181,8 +190,11 @@ final class Claim {
 
   private void reschedule(Draft draft, int attempts, Duration delay) {
     slotKeys.forEach(draft::delete);
-    layout.schedule(
-        draft, layout.next(id, token, layout.millisAfter(delay)), Status.WAITING, attempts);
+    long dueMillis = layout.millisAfter(delay);
+    if (series != null) {
+      dueMillis = Math.min(dueMillis, series.nextDueMillis(requireNonNull(payload)));
+    }
+    layout.schedule(draft, layout.next(id, token, dueMillis), Status.WAITING, attempts);
   }
 
   /**
@@ -197,6 +209,7 @@ final class Claim {
 
   @Override
   public String toString() {
-    return "%s, attempt %s of %s".formatted(layout.describe(id), attempt, options.maxAttempts);
+    String limit = options.maxAttempts == Integer.MAX_VALUE ? "" : " of " + options.maxAttempts;
+    return "%s, attempt %s%s".formatted(layout.describe(id), attempt, limit);
   }
 }

@@ -183,6 +183,11 @@ final class DueJobs implements AutoCloseable {
     readAhead.clear();
   }
 
+  /** Makes the next scan begin at the start of the schedule. */
+  void startOver() {
+    moveBack(layout.schedule, 0);
+  }
+
   /** Like {@link #giveBack}, after another process has claimed some of those jobs. */
   void collided(List<Slot> taken) {
     giveBack(taken);

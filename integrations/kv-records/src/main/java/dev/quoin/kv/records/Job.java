@@ -13,19 +13,22 @@ import dev.quoin.kv.Transaction;
  */
 public final class Job<T> {
   private final Claim claim;
+  private final String id;
   private final T payload;
 
-  Job(Claim claim, T payload) {
+  Job(Claim claim, String id, T payload) {
+    this.id = id;
     this.claim = claim;
     this.payload = payload;
   }
 
   /**
    * Returns the ID, which is the same in every attempt. A generated ID is unique, so it can serve
-   * as an idempotency key.
+   * as an idempotency key. So can that of an occurrence, which consists of the task's name and the
+   * scheduled time.
    */
   public String id() {
-    return claim.id;
+    return id;
   }
 
   /** Returns the payload. */

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * ("mails#dead", id)                  the last error of a dead letter
  * </pre>
  *
+ * <p>A recurring task has the same keys with {@code #task-} in place of {@code #}, so no queue of
+ * any release reads them; see {@link Series}.
+ *
  * <p>Claiming a job moves its entry in the schedule to the end of the claim, so the job of a dead
  * worker becomes due again by itself. Every change of a state draws a new random token, and an
  * entry of the schedule counts only while the state has its token. Extending a claim moves that
@@ -44,20 +47,31 @@ final class QueueLayout {
   record Slot(long dueMillis, String id, long token) {}
 
   final StoreContext storage;
+  final String name;
   final Bytes states;
   final Bytes schedule;
   final Bytes dead;
   private final Bytes payloads;
-  private final String name;
+  private final boolean isTask;
   private final AtomicInteger generatedIds = new AtomicInteger();
 
-  QueueLayout(StoreContext storage, String name) {
+  private QueueLayout(StoreContext storage, String name, boolean isTask) {
     this.storage = storage;
-    this.name = Keys.checkName("queue", name);
-    this.payloads = storage.key(name + "#payload");
-    this.states = storage.key(name + "#state");
-    this.schedule = storage.key(name + "#due");
-    this.dead = storage.key(name + "#dead");
+    this.isTask = isTask;
+    this.name = Keys.checkName(isTask ? "task" : "queue", name);
+    String prefix = name + (isTask ? "#task-" : "#");
+    this.payloads = storage.key(prefix + "payload");
+    this.states = storage.key(prefix + "state");
+    this.schedule = storage.key(prefix + "due");
+    this.dead = storage.key(prefix + "dead");
+  }
+
+  QueueLayout(StoreContext storage, String name) {
+    this(storage, name, false);
+  }
+
+  static QueueLayout ofTask(StoreContext storage, String name) {
+    return new QueueLayout(storage, name, true);
   }
 
   /** Returns a unique ID. Its counter keeps the jobs of one millisecond in order. */
@@ -184,11 +198,11 @@ final class QueueLayout {
   }
 
   String describe(String id) {
-    return this + ", job " + id;
+    return isTask ? toString() : this + ", job " + id;
   }
 
   @Override
   public String toString() {
-    return "queue " + name + " of " + storage.name();
+    return (isTask ? "task " : "queue ") + name + " of " + storage.name();
   }
 }

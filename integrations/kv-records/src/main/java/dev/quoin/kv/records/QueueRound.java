@@ -37,6 +37,7 @@ final class QueueRound {
   private final QueueLayout layout;
   private final WorkerOptions options;
   private final DueJobs due;
+  private final @Nullable Series series;
   private final Draft draft;
   private final List<Runnable> afterCommit = new ArrayList<>();
 
@@ -54,9 +55,11 @@ final class QueueRound {
       QueueLayout layout,
       WorkerOptions options,
       DueJobs due,
+      @Nullable Series series,
       Collection<Attempt> held,
       boolean isFrugal) {
     this.isFrugal = isFrugal;
+    this.series = series;
     this.due = due;
     this.layout = layout;
     this.options = options;
@@ -154,37 +157,55 @@ final class QueueRound {
     irrelevant.remove(layout.stateKey(slot.id()));
     if (isFrugal) {
       irrelevant.remove(slotKey);
+      if (series != null) {
+        irrelevant.remove(layout.payloadKey(slot.id()));
+      }
     }
-    boolean isSuspect = false;
     if (state.status() == QueuedJob.Status.RUNNING) {
       // The claim has ended, unless its holder extends it first, which changes only the schedule.
       irrelevant.remove(slotKey);
-      String error =
-          "the worker stopped, or could not reach the store, during attempt " + state.attempts();
-      boolean wasLast = state.attempts() >= options.maxAttempts;
-      isSuspect = !wasLast && state.attempts() > 1;
-      boolean isLast = state.attempts() + 1 >= options.maxAttempts;
-      if (isSuspect && (isLast ? runsSuspect : runsLastAttemptOfSuspect)) {
-        long later =
-            layout.storage.wallMillis()
-                + 1
-                + Math.floorMod(layout.random(), options.claimTime.toMillis() / 3);
-        draft.put(layout.slotKey(new Slot(later, slot.id(), slot.token())), Bytes.EMPTY);
-        return;
-      }
-      if (isSuspect) {
-        addSuspect(state.attempts() + 1);
-      }
-      afterCommit.add(
-          () ->
-              LOG.log(
-                  wasLast ? Level.ERROR : Level.WARNING,
-                  "A job failed: " + layout.describe(slot.id()) + ": " + error));
-      if (wasLast) {
-        layout.makeDeadLetter(draft, slot.id(), state.attempts(), error, isFrugal);
-        return;
-      }
     }
-    claims.add(new Claim(layout, options, draft, slot, state.attempts() + 1, isSuspect, isFrugal));
+    if (series != null && series.skipMissed(draft)) {
+      addClaim(slot, 1, false);
+    } else if (state.status() == QueuedJob.Status.RUNNING) {
+      takeOver(slot, state.attempts());
+    } else {
+      addClaim(slot, state.attempts() + 1, false);
+    }
+  }
+
+  /** Continues a job whose claim has ended during an attempt. */
+  private void takeOver(Slot slot, int attempts) {
+    boolean wasLast = attempts >= options.maxAttempts;
+    boolean isLast = attempts + 1 >= options.maxAttempts;
+    boolean isSuspect = !wasLast && attempts > 1;
+    if (isSuspect && (isLast ? runsSuspect : runsLastAttemptOfSuspect)) {
+      long later =
+          layout.storage.wallMillis()
+              + 1
+              + Math.floorMod(layout.random(), options.claimTime.toMillis() / 3);
+      draft.put(layout.slotKey(new Slot(later, slot.id(), slot.token())), Bytes.EMPTY);
+      return;
+    }
+    String error = "the worker stopped, or could not reach the store, during attempt " + attempts;
+    afterCommit.add(
+        () ->
+            LOG.log(
+                wasLast ? Level.ERROR : Level.WARNING,
+                "A job failed: " + layout.describe(slot.id()) + ": " + error));
+    if (!wasLast) {
+      addClaim(slot, attempts + 1, isSuspect);
+    } else if (series != null) {
+      series.endOccurrence(draft, slot.token());
+    } else {
+      layout.makeDeadLetter(draft, slot.id(), attempts, error, isFrugal);
+    }
+  }
+
+  private void addClaim(Slot slot, int attempt, boolean isSuspect) {
+    if (isSuspect) {
+      addSuspect(attempt);
+    }
+    claims.add(new Claim(layout, series, options, draft, slot, attempt, isSuspect, isFrugal));
   }
 }

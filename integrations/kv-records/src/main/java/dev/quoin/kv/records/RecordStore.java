@@ -99,6 +99,17 @@ public final class RecordStore {
     return new WorkQueue<>(new QueueLayout(storage, name), requireNonNull(codec, "codec"));
   }
 
+  /**
+   * Returns a recurring task.
+   *
+   * @param name 1 to 64 characters from {@code A-Z a-z 0-9 . _ -}
+   * @throws IllegalArgumentException if the name is invalid
+   */
+  public RecurringTask task(String name, Schedule schedule) {
+    return new RecurringTask(
+        QueueLayout.ofTask(storage, name), requireNonNull(schedule, "schedule"));
+  }
+
   @Override
   public String toString() {
     return "RecordStore[" + storage.name() + " in " + storage.keyspace().name() + "]";

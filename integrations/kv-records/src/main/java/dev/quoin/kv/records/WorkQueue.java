@@ -60,16 +60,16 @@ public final class WorkQueue<T> extends QueueWriter<T> {
       throw new IllegalArgumentException("concurrency: " + concurrency + " (expected: > 0)");
     }
     requireNonNull(handler, "handler");
-    WorkerLoop loop =
+    return Workers.start(
         new WorkerLoop(
             layout,
+            null,
             concurrency,
             requireNonNull(options, "options"),
             claim ->
                 handler.handle(
-                    new Job<>(claim, layout.decodePayload(codec, claim.id, claim.payload))));
-    layout.storage.platform().scheduler().executeBlocking(loop::run);
-    return new Workers(loop);
+                    new Job<>(
+                        claim, claim.id, layout.decodePayload(codec, claim.id, claim.payload)))));
   }
 
   /** Returns a job, or nothing if it has completed, was deleted or never existed. */

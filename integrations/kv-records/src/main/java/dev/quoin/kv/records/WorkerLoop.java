@@ -46,6 +46,10 @@ final class WorkerLoop {
 
   private final QueueLayout layout;
   private final StoreContext storage;
+
+  /** Null unless the queue is that of a recurring task. */
+  private final @Nullable Series series;
+
   private final int concurrency;
   private final WorkerOptions options;
   private final Attempt.Work work;
@@ -72,7 +76,13 @@ final class WorkerLoop {
   private boolean hasLoggedRejection;
   private boolean wasLastRoundWritten = true;
 
-  WorkerLoop(QueueLayout layout, int concurrency, WorkerOptions options, Attempt.Work work) {
+  WorkerLoop(
+      QueueLayout layout,
+      @Nullable Series series,
+      int concurrency,
+      WorkerOptions options,
+      Attempt.Work work) {
+    this.series = series;
     this.layout = layout;
     this.storage = layout.storage;
     this.concurrency = concurrency;
@@ -97,7 +107,11 @@ final class WorkerLoop {
     }
   }
 
-  void run() {
+  void startThread() {
+    storage.platform().scheduler().executeBlocking(this::run);
+  }
+
+  private void run() {
     try (due) {
       Throwable failure = null;
       for (boolean continues = true; continues; ) {
@@ -131,6 +145,9 @@ final class WorkerLoop {
     } else if (isClosing) {
       settleAndClaim(0);
     } else {
+      if (series != null && held.isEmpty() && series.declare()) {
+        due.startOver();
+      }
       settleAndClaim(Math.min(freeWorkers(), isFrugal() ? FRUGAL_BATCH : RecordReads.BATCH));
       logResumption();
     }
@@ -251,7 +268,7 @@ final class WorkerLoop {
   }
 
   private void exchange(List<Attempt> attempts, List<Slot> candidates) throws InterruptedException {
-    QueueRound round = new QueueRound(layout, options, due, held.values(), isFrugal());
+    QueueRound round = new QueueRound(layout, options, due, series, held.values(), isFrugal());
     try {
       wasLastRoundWritten = round.run(attempts, candidates);
     } catch (RuntimeException | Error e) {

@@ -14,7 +14,7 @@ public final class WorkerOptions {
   /** The defaults, which retry a failing job for about half a day. */
   public static final WorkerOptions DEFAULT =
       new WorkerOptions(
-          25,
+          null,
           Duration.ofSeconds(1),
           Duration.ofHours(1),
           Duration.ofSeconds(30),
@@ -22,9 +22,14 @@ public final class WorkerOptions {
           Duration.ofSeconds(20),
           null);
 
+  private static final int DEFAULT_ATTEMPTS = 25;
   private static final Duration MAX_DURATION = Duration.ofDays(36_525);
 
   final int maxAttempts;
+
+  /** Null unless the application has set it, because the default of a task differs. */
+  private final @Nullable Integer chosenAttempts;
+
   private final Duration firstDelay;
   private final Duration maxDelay;
   final Duration claimTime;
@@ -33,14 +38,15 @@ public final class WorkerOptions {
   final @Nullable Executor executor;
 
   private WorkerOptions(
-      int maxAttempts,
+      @Nullable Integer chosenAttempts,
       Duration firstDelay,
       Duration maxDelay,
       Duration claimTime,
       @Nullable Duration timeLimit,
       Duration closeTimeout,
       @Nullable Executor executor) {
-    this.maxAttempts = maxAttempts;
+    this.chosenAttempts = chosenAttempts;
+    this.maxAttempts = chosenAttempts == null ? DEFAULT_ATTEMPTS : chosenAttempts;
     this.firstDelay = firstDelay;
     this.maxDelay = maxDelay;
     this.claimTime = claimTime;
@@ -49,7 +55,10 @@ public final class WorkerOptions {
     this.executor = executor;
   }
 
-  /** Sets after how many attempts a job becomes a dead letter. The default is 25. */
+  /**
+   * Sets after how many attempts a job becomes a dead letter. The default is 25, and unlimited for
+   * a {@link RecurringTask}.
+   */
   public WorkerOptions maxAttempts(int attempts) {
     if (attempts < 1) {
       throw new IllegalArgumentException("maxAttempts: " + attempts + " (expected: > 0)");
@@ -65,7 +74,8 @@ public final class WorkerOptions {
   public WorkerOptions backoff(Duration first, Duration max) {
     check("first delay", first, Duration.ZERO);
     check("maximum delay", max, first);
-    return new WorkerOptions(maxAttempts, first, max, claimTime, timeLimit, closeTimeout, executor);
+    return new WorkerOptions(
+        chosenAttempts, first, max, claimTime, timeLimit, closeTimeout, executor);
   }
 
   /**
@@ -76,7 +86,7 @@ public final class WorkerOptions {
   public WorkerOptions claimTime(Duration time) {
     check("claimTime", time, Duration.ofMillis(100));
     return new WorkerOptions(
-        maxAttempts, firstDelay, maxDelay, time, timeLimit, closeTimeout, executor);
+        chosenAttempts, firstDelay, maxDelay, time, timeLimit, closeTimeout, executor);
   }
 
   /**
@@ -87,14 +97,14 @@ public final class WorkerOptions {
   public WorkerOptions timeLimit(Duration time) {
     check("timeLimit", time, Duration.ofMillis(1));
     return new WorkerOptions(
-        maxAttempts, firstDelay, maxDelay, claimTime, time, closeTimeout, executor);
+        chosenAttempts, firstDelay, maxDelay, claimTime, time, closeTimeout, executor);
   }
 
   /** Sets how long {@link Workers#close} waits for running handlers. The default is 20 seconds. */
   public WorkerOptions closeTimeout(Duration time) {
     check("closeTimeout", time, Duration.ZERO);
     return new WorkerOptions(
-        maxAttempts, firstDelay, maxDelay, claimTime, timeLimit, time, executor);
+        chosenAttempts, firstDelay, maxDelay, claimTime, timeLimit, time, executor);
   }
 
   /**
@@ -105,7 +115,11 @@ public final class WorkerOptions {
   public WorkerOptions executor(Executor handlers) {
     requireNonNull(handlers, "executor");
     return new WorkerOptions(
-        maxAttempts, firstDelay, maxDelay, claimTime, timeLimit, closeTimeout, handlers);
+        chosenAttempts, firstDelay, maxDelay, claimTime, timeLimit, closeTimeout, handlers);
+  }
+
+  WorkerOptions forTask() {
+    return chosenAttempts == null ? maxAttempts(Integer.MAX_VALUE) : this;
   }
 
   Duration delayAfter(int attempt, long random) {

@@ -1,14 +1,20 @@
 package dev.quoin.kv.records;
 
 /**
- * The workers that {@link WorkQueue#start} has started. They outlast failures of jobs and outages
- * of the store. Their own threads are daemon threads. Close them before the store. Thread-safe.
+ * The workers that {@link WorkQueue#start} or {@link RecurringTask#start} has started. They outlast
+ * failures of jobs and outages of the store. Their own threads are daemon threads. Close them
+ * before the store. Thread-safe.
  */
 public final class Workers implements AutoCloseable {
-  private final WorkerLoop dispatcher;
+  private final WorkerLoop loop;
 
-  Workers(WorkerLoop dispatcher) {
-    this.dispatcher = dispatcher;
+  private Workers(WorkerLoop loop) {
+    this.loop = loop;
+  }
+
+  static Workers start(WorkerLoop loop) {
+    loop.startThread();
+    return new Workers(loop);
   }
 
   /**
@@ -22,6 +28,6 @@ public final class Workers implements AutoCloseable {
    */
   @Override
   public void close() {
-    dispatcher.close();
+    loop.close();
   }
 }

@@ -1,10 +1,11 @@
 /**
- * Tables with indexes, and work queues, on any store. Start at {@link
+ * Tables with indexes, work queues and recurring tasks, on any store. Start at {@link
  * dev.quoin.kv.records.RecordStore}. The package uses only the public API, and {@code spi.runtime}
  * for time, threads and randomness.
  *
  * <p>To read the implementation of tables, begin with {@code TableLayout} for the keys and {@code
- * Indexer} for the invariants. For queues, begin with {@code QueueLayout} and {@code WorkerLoop}.
+ * Indexer} for the invariants. For queues, begin with {@code QueueLayout} and {@code WorkerLoop},
+ * and for tasks continue with {@code Series}.
  */
 @NullMarked
 package dev.quoin.kv.records;

@@ -15,13 +15,16 @@ import dev.quoin.kv.tck.internal.search.SeedSearch;
 import dev.quoin.kv.testkit.simulation.Testbed;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -32,11 +35,17 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The transaction that adds a job also creates a counter at 0, and the one that completes it
  * increments that counter. So in the end, every counter is 1, or 0 for a dead letter.
+ *
+ * <p>The processes also run a recurring task, whose schedule changes with some starts. Each
+ * occurrence increments a counter of its own, which must never reach 2. Once the faults and the
+ * failures of its handler have ended, it must run at every occurrence of the last schedule.
  */
 class QueueSearchTest {
   private static final int PROCESSES = 3;
   private static final int EVENTS = 14;
   private static final int CLAIM_MILLIS = 900;
+  private static final List<Integer> INTERVALS = List.of(700, 400, 1_900, 60_000);
+  private static final String TASKS = "tasks";
   private static final WorkerOptions OPTIONS =
       WorkerOptions.DEFAULT
           .maxAttempts(4)
@@ -55,6 +64,12 @@ class QueueSearchTest {
     /** The jobs whose handlers have returned without using a transaction. */
     private final Set<Long> returned = new HashSet<>();
 
+    private final Map<Application, Workers> tasks = new HashMap<>();
+
+    /** The occurrences whose transactions have committed, in milliseconds. */
+    private final NavigableSet<Long> occurrences = new TreeSet<>();
+
+    private int intervalMillis = INTERVALS.get(0);
     private long numbers;
     private boolean isOver;
 
@@ -85,7 +100,71 @@ class QueueSearchTest {
       workers.put(
           application,
           queue(application).start(random.nextInt(2, 9), OPTIONS, job -> handle(application, job)));
+      if (random.nextInt(3) == 0) {
+        intervalMillis = INTERVALS.get(random.nextInt(INTERVALS.size()));
+      }
+      startTask(application);
       return application;
+    }
+
+    private void startTask(Application application) {
+      tasks.put(
+          application,
+          RecordStore.of(application.kv, TASKS)
+              .withPlatform(application.process.platform())
+              .task("report", Schedule.every(Duration.ofMillis(intervalMillis)))
+              .start(OPTIONS, job -> handleOccurrence(application, job)));
+    }
+
+    private void handleOccurrence(Application application, Job<Instant> job) throws IOException {
+      long millis = job.payload().toEpochMilli();
+      if (!isOver) {
+        cluster.run(
+            Duration.ofMillis(random.nextInt(random.nextInt(6) == 0 ? 2 * CLAIM_MILLIS : 30)));
+        switch (random.nextInt(8)) {
+          case 0, 1 -> throw new IOException("before the effect");
+          case 2 -> throw new PermanentFailureException("for good");
+          case 3 -> throw new RetryLaterException(Duration.ofMillis(random.nextInt(5_000)));
+          default -> {}
+        }
+      }
+      application.kv.transact(
+          tx -> {
+            job.complete(tx);
+            tx.increment(TASKS, utf8("effect{tasks}" + millis), 1);
+            return true;
+          });
+      occurrences.add(millis);
+      if (random.nextInt(10) == 0) {
+        throw new IOException("after the effect");
+      }
+    }
+
+    /** Checks that the series has survived, and follows the schedule of a last deployment. */
+    private void checkTask(List<Application> live) {
+      long interval = intervalMillis;
+      long now = live.get(0).process.wallMillis();
+      if (interval < 2_000) {
+        assertThat(occurrences.last()).as("the last occurrence").isGreaterThan(now - 4_000);
+      }
+      live.forEach(
+          application ->
+              cluster.runOnThread("close", requireNonNull(tasks.get(application))::close));
+      intervalMillis = 500;
+      live.forEach(this::startTask);
+      cluster.run(Duration.ofSeconds(8));
+      assertThat(occurrences.subSet(occurrences.last() - 2_000, true, Long.MAX_VALUE, true))
+          .hasSize(5);
+      assertThat(occurrences.last()).isGreaterThan(live.get(0).process.wallMillis() - 1_500);
+
+      live.forEach(
+          application ->
+              cluster.runOnThread("close", requireNonNull(tasks.get(application))::close));
+      Map<Bytes, Bytes> contents = cluster.contents(TASKS);
+      assertThat(contents.keySet())
+          .containsAll(occurrences.stream().map(millis -> utf8("effect{tasks}" + millis)).toList());
+      contents.keySet().removeIf(key -> !key.startsWith(utf8("effect")));
+      assertThat(contents.values()).as("effects of each occurrence").containsOnly(utf8("1"));
     }
 
     private void add(Application application) {
@@ -162,6 +241,7 @@ class QueueSearchTest {
             application.process.executeBlocking(
                 () -> {
                   requireNonNull(workers.get(application)).close();
+                  requireNonNull(tasks.get(application)).close();
                   cluster.after(1, application::close);
                 });
           }
@@ -176,6 +256,7 @@ class QueueSearchTest {
       isOver = true;
       cluster.run(Duration.ofSeconds(10));
       check(new Application(cluster));
+      checkTask(live);
     }
 
     private void check(Application checker) {
@@ -216,6 +297,7 @@ class QueueSearchTest {
   private static void run(long seed) {
     try (Testbed cluster =
         Application.startCluster(seed, seed % 5 == 0 ? RouteRule.whole() : RouteRule.tag())) {
+      cluster.createKeyspace(TASKS, seed % 3 == 0 ? RouteRule.whole() : RouteRule.tag());
       Run run = new Run(cluster);
       try {
         run.search(seed % 2 != 0);

@@ -1,0 +1,176 @@
+package dev.quoin.kv.records;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.TupleCodec;
+import dev.quoin.kv.records.QueueLayout.Slot;
+import dev.quoin.kv.records.QueuedJob.Status;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * The occurrences of a {@link RecurringTask}, as one started worker sees them.
+ *
+ * <p>A task is a queue with a single job, which is never deleted. Whatever would end that job moves
+ * it to the next occurrence in the same write, so no failure can end the series. The occurrence
+ * that has ended is stored, and each new one is later, so none can complete twice.
+ *
+ * <p>A schedule is code, which cannot be stored or compared. A worker recognizes another schedule
+ * by an occurrence that its own would not have chosen, and replaces that if it has started later
+ * than the worker that chose it. It keeps checking, because during a rolling deployment an earlier
+ * release may still choose the next occurrence.
+ *
+ * <p>Any thread may call {@link #endOccurrence}. The rest belongs to the {@link WorkerLoop}.
+ */
+final class Series {
+  private static final String ID = "task";
+  private static final int FORMAT = 1;
+  private static final TupleCodec<Position> POSITIONS = TupleCodec.of(Position.class);
+
+  /**
+   * The payload of the job, in milliseconds since 1970.
+   *
+   * @param after the instant for which a schedule has returned {@code occurrence}. No occurrence
+   *     that has ended is later
+   * @param chosenBy the {@link #rank} of the worker whose schedule that was
+   */
+  record Position(int format, long after, long occurrence, long chosenBy) {
+    Position {
+      if (format != FORMAT) {
+        throw new IllegalArgumentException("format: %s (expected: %s)".formatted(format, FORMAT));
+      }
+    }
+  }
+
+  private final QueueLayout layout;
+  private final StoreContext storage;
+  private final Schedule schedule;
+  private final Duration checkInterval;
+
+  /** When this worker started, or just after the stored rank if that was later at the time. */
+  private volatile long rank;
+
+  private boolean hasRank;
+  private long checkAtNanos;
+
+  Series(QueueLayout layout, Schedule schedule, Duration checkInterval) {
+    this.layout = layout;
+    this.storage = layout.storage;
+    this.schedule = schedule;
+    this.checkInterval = checkInterval;
+    this.rank = storage.wallMillis();
+    this.checkAtNanos = storage.nanos();
+    var unused = next(rank);
+  }
+
+  static long occurrence(Bytes payload) {
+    return POSITIONS.decode(payload).occurrence;
+  }
+
+  private long next(long afterMillis) {
+    Instant after = Instant.ofEpochMilli(afterMillis);
+    Instant next = schedule.next(after);
+    if (next == null || !next.isAfter(after)) {
+      throw new IllegalArgumentException(
+          "%s: its schedule returns %s for %s (expected: a later instant)"
+              .formatted(layout, next, after));
+    }
+    return QueueLayout.roundUp(next);
+  }
+
+  /** Creates the job or corrects its occurrence, if a check is due. Returns whether one was. */
+  boolean declare() {
+    if (storage.nanos() - checkAtNanos < 0) {
+      return false;
+    }
+    var unused = storage.write(null, layout::toString, this::declare);
+    hasRank = true;
+    checkAtNanos = storage.nanos() + checkInterval.toNanos();
+    return true;
+  }
+
+  private boolean declare(Draft draft) {
+    draft.prefetch(layout.payloadKey(ID));
+    JobState state = layout.state(draft, ID);
+    long now = storage.wallMillis();
+    if (state == null) {
+      moveAfter(draft, now, layout.random());
+      return true;
+    }
+    Position stored = position(draft);
+    if (!hasRank) {
+      rank = Math.max(rank, stored.chosenBy + 1);
+    }
+    // An occurrence that is due runs first, whichever schedule has chosen it.
+    if (state.status() != Status.WAITING
+        || stored.occurrence <= now
+        || stored.chosenBy >= rank
+        || stored.occurrence == next(stored.after)) {
+      return false;
+    }
+    Bytes slotKey = layout.slotKey(new Slot(state.millis(), ID, state.token()));
+    // A quota admits the change only if it checks what it replaces.
+    var unused = draft.stored(slotKey);
+    draft.delete(slotKey);
+    moveAfter(draft, Math.max(now, stored.after), state.token());
+    return true;
+  }
+
+  private Position position(Draft draft) {
+    try {
+      return layout.decodePayload(POSITIONS, ID, draft.get(layout.payloadKey(ID)));
+    } catch (KvException e) {
+      throw KvException.notApplied(
+          ErrorCode.DAMAGED,
+          "%s: its next occurrence is invalid, or from a newer version of Quoin; upgrade kv-records, or delete key %s"
+              .formatted(layout, layout.stateKey(ID)),
+          e);
+    }
+  }
+
+  /**
+   * Moves a job that is about to be claimed to the latest occurrence that is due. Returns whether
+   * that is another one, whose attempts count from zero.
+   */
+  boolean skipMissed(Draft draft) {
+    long now = storage.wallMillis();
+    long low = position(draft).occurrence;
+    if (next(low) > now) {
+      return false;
+    }
+    // Bisects for the last instant whose next occurrence is due, since millions may be missed.
+    for (long high = now; high - low > 1; ) {
+      long middle = low + (high - low) / 2;
+      if (next(middle) <= now) {
+        low = middle;
+      } else {
+        high = middle;
+      }
+    }
+    store(draft, low, next(low));
+    return true;
+  }
+
+  /** Returns when the occurrence after a claimed one is due, which may be now. */
+  long nextDueMillis(Bytes payload) {
+    return Math.max(storage.wallMillis(), next(occurrence(payload)));
+  }
+
+  /** Moves the job to the next occurrence. The caller deletes its entry in the schedule. */
+  void endOccurrence(Draft draft, long token) {
+    moveAfter(draft, position(draft).occurrence, token);
+  }
+
+  private void moveAfter(Draft draft, long after, long token) {
+    long occurrence = next(after);
+    store(draft, after, occurrence);
+    Slot slot = layout.next(ID, token, Math.max(storage.wallMillis(), occurrence));
+    layout.schedule(draft, slot, Status.WAITING, 0);
+  }
+
+  private void store(Draft draft, long after, long occurrence) {
+    draft.put(
+        layout.payloadKey(ID), POSITIONS.encode(new Position(FORMAT, after, occurrence, rank)));
+  }
+}
