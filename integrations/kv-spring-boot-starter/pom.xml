@@ -148,6 +148,11 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>kv-records</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>kv-jcache</artifactId>
       <scope>test</scope>
     </dependency>
