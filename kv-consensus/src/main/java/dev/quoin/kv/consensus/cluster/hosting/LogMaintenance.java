@@ -22,6 +22,9 @@ import java.util.List;
  * disk. So one rule covers every replica, whether it is slow, joining, copying, full, stalled or
  * down: the node keeps the entries that it lacks until the log reaches its {@linkplain #limitBytes
  * limit}, and then releases the old entries without waiting for any replica.
+ *
+ * <p>Each group also limits its number of entries, whatever their size. Its periodic snapshot keeps
+ * only the last 5,000 by default, so a replica that has missed more may need a copy much earlier.
  */
 record LogMaintenance(
     SharedLog log,
