@@ -1,24 +1,26 @@
 package dev.quoin.kv.records;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The run of a handler for one claim. The handler, its time limit and the dispatcher can each
- * decide the result, and the first one counts. So a handler that swallows its interrupt and returns
- * does not complete a job that it has left undone. Thread-safe.
+ * The run of a handler for one claim. The handler, its time limit and the loop can each decide the
+ * result, and the first one counts. So a handler that swallows its interrupt and returns does not
+ * complete a job that it has left undone. Thread-safe.
  */
 final class Attempt {
   private static final Logger LOG = System.getLogger(Workers.class.getName());
 
-  /** How many causes the text of an error includes. It also ends a cycle of causes. */
-  private static final int MAX_CAUSES = 4;
+  /** How long a handler has to react to the interrupt at its time limit. */
+  private static final Duration GRACE = Duration.ofSeconds(1);
 
   enum Result {
     COMPLETED,
@@ -41,11 +43,19 @@ final class Attempt {
   private final Runnable onChange;
   private final long claimedNanos;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private @Nullable Thread thread;
+
+  @GuardedBy("this")
   private @Nullable Result result;
+
+  @GuardedBy("this")
   private @Nullable Throwable failure;
+
+  @GuardedBy("this")
   private boolean wasInterrupted;
+
+  private volatile boolean isStuck;
 
   Attempt(Claim claim, StoreContext storage, WorkerOptions options, Runnable onChange) {
     this.claim = claim;
@@ -67,17 +77,7 @@ final class Attempt {
     try {
       Duration limit = options.timeLimit;
       if (limit != null) {
-        timer =
-            storage
-                .platform()
-                .scheduler()
-                .schedule(
-                    () ->
-                        decide(
-                            Result.FAILED,
-                            new TimeoutException(
-                                "the handler exceeded its time limit of " + limit)),
-                    limit);
+        timer = storage.platform().scheduler().schedule(() -> timeOut(limit), limit);
       }
       work.run(claim);
       if (Thread.currentThread().isInterrupted()) {
@@ -90,6 +90,35 @@ final class Attempt {
     if (timer != null) {
       timer.cancel();
     }
+  }
+
+  private void timeOut(Duration limit) {
+    decide(Result.FAILED, new TimeoutException("the handler exceeded its time limit of " + limit));
+    var unused = storage.platform().scheduler().schedule(this::giveUpOnThread, GRACE);
+  }
+
+  private void giveUpOnThread() {
+    String name;
+    TimeoutException where = new TimeoutException("the handler is blocked here");
+    synchronized (this) {
+      if (thread == null) {
+        return;
+      }
+      name = thread.getName();
+      where.setStackTrace(thread.getStackTrace());
+    }
+    isStuck = true;
+    onChange.run();
+    LOG.log(
+        Level.WARNING,
+        "Thread %s is stuck in %s: the handler ignores its interrupt. Give its calls a timeout."
+            .formatted(name, claim),
+        where);
+  }
+
+  /** Returns whether the handler has kept running after the interrupt at its time limit. */
+  boolean isStuck() {
+    return isStuck;
   }
 
   private void finish(@Nullable Throwable thrown) {
@@ -130,16 +159,22 @@ final class Attempt {
   private void announce(@Nullable Throwable cause, boolean hasEnded) {
     try {
       if (cause != null) {
-        LOG.log(
-            claim.attempt < options.maxAttempts ? Level.WARNING : Level.ERROR,
-            "A job failed: " + claim,
-            cause);
+        log(cause);
       }
     } finally {
       if (hasEnded) {
         ended.complete(null);
       }
       onChange.run();
+    }
+  }
+
+  private void log(Throwable cause) {
+    JobFailure why = JobFailure.of(cause);
+    if (why.requestedDelay() != null) {
+      LOG.log(Level.DEBUG, () -> "A job runs again later: " + claim, cause);
+    } else {
+      LOG.log(claim.isFinal(why) ? Level.ERROR : Level.WARNING, "A job failed: " + claim, cause);
     }
   }
 
@@ -158,18 +193,8 @@ final class Attempt {
     return Thread.currentThread().equals(thread);
   }
 
-  /** Returns the text of the failure and its causes. */
-  synchronized String error() {
-    StringJoiner text = new StringJoiner("; caused by ");
-    Throwable next = failure;
-    for (int i = 0; next != null && i <= MAX_CAUSES; i++) {
-      try {
-        text.add(next.toString());
-      } catch (RuntimeException brokenMessage) {
-        text.add(next.getClass().getName());
-      }
-      next = next.getCause();
-    }
-    return text.toString();
+  /** Requires the result {@link Result#FAILED}. */
+  synchronized JobFailure failure() {
+    return JobFailure.of(requireNonNull(failure));
   }
 }

@@ -6,10 +6,11 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Transaction;
-import dev.quoin.kv.records.JobState.Status;
 import dev.quoin.kv.records.QueueLayout.Slot;
+import dev.quoin.kv.records.QueuedJob.Status;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +27,12 @@ final class Claim {
   final long token;
   final @Nullable Bytes payload;
   private final QueueLayout layout;
+  private final @Nullable Series series;
   private final WorkerOptions options;
   private final boolean isSuspect;
+
+  /** Whether the store was full when the job was claimed; see {@link QueueRound}. */
+  private final boolean isFrugal;
 
   /** The stored state of the job for as long as this claim holds. It contains the token. */
   private final Bytes state;
@@ -42,18 +47,23 @@ final class Claim {
   /** Adds the writes that claim a job to a draft. */
   Claim(
       QueueLayout layout,
+      @Nullable Series series,
       WorkerOptions options,
       Draft draft,
-      String id,
+      Slot due,
       int attempt,
-      boolean isSuspect) {
+      boolean isSuspect,
+      boolean isFrugal) {
+    this.isFrugal = isFrugal;
     this.isSuspect = isSuspect;
     this.layout = layout;
+    this.series = series;
     this.options = options;
-    this.id = id;
+    this.id = due.id();
     this.attempt = attempt;
     this.payload = draft.get(layout.payloadKey(id));
-    Slot slot = layout.schedule(draft, id, Status.RUNNING, attempt, options.claimTime);
+    Slot slot = layout.next(id, due.token(), layout.millisAfter(options.claimTime));
+    layout.schedule(draft, slot, Status.RUNNING, attempt);
     this.token = slot.token();
     this.state = requireNonNull(draft.get(layout.stateKey(id)));
     this.slotKeys = List.of(layout.slotKey(slot));
@@ -94,16 +104,25 @@ final class Claim {
                         + ": the claim was lost, or the job is already complete; let this exception end the handler");
               }
               mayBeComplete = true;
-              end(draft, Attempt.Result.COMPLETED, "");
+              if (isFrugal) {
+                // At a quota, these then make room for the transaction's own writes.
+                draft.prefetch(layout.payloadKey(id));
+                readSlots(draft);
+              }
+              endAsComplete(draft);
               return true;
             });
   }
 
-  void prefetch(Draft draft) {
+  void prefetch(Draft draft, boolean withSlots) {
     draft.prefetch(layout.stateKey(id));
-    if (slotKeys.size() > 1) {
+    if (withSlots || slotKeys.size() > 1) {
       slotKeys.forEach(draft::prefetch);
     }
+  }
+
+  private void readSlots(Draft draft) {
+    slotKeys.forEach(draft::stored);
   }
 
   boolean isHeld(Draft draft) {
@@ -131,19 +150,51 @@ final class Claim {
     };
   }
 
-  /** Ends a claim that is still held. */
-  void end(Draft draft, Attempt.Result result, String error) {
+  // The following methods end a claim that is still held.
+
+  void endAsComplete(Draft draft) {
     slotKeys.forEach(draft::delete);
-    if (result == Attempt.Result.COMPLETED) {
+    if (series == null) {
       layout.deleteJob(draft, id);
-    } else if (result == Attempt.Result.RELEASED) {
-      layout.schedule(draft, id, Status.WAITING, attempt - 1, Duration.ZERO);
-    } else if (attempt >= options.maxAttempts) {
-      layout.makeDeadLetter(draft, id, attempt, error);
     } else {
-      layout.schedule(
-          draft, id, Status.WAITING, attempt, options.delayAfter(attempt, layout.random()));
+      series.endOccurrence(draft, token);
     }
+  }
+
+  /** Returns the job to the queue without counting this attempt. */
+  void release(Draft draft, Duration delay) {
+    reschedule(draft, attempt - 1, delay);
+  }
+
+  void endAsFailed(Draft draft, JobFailure failure, boolean shortensError) {
+    Duration requested = failure.requestedDelay();
+    Duration backoff = options.delayAfter(attempt, layout.random());
+    if (requested != null) {
+      release(draft, requested);
+    } else if (isFinal(failure) && series != null) {
+      endAsComplete(draft);
+    } else if (isFinal(failure)) {
+      slotKeys.forEach(draft::delete);
+      layout.makeDeadLetter(draft, id, attempt, failure.text(), shortensError);
+    } else if (attempt < options.maxAttempts) {
+      reschedule(draft, attempt, backoff);
+    } else {
+      release(draft, Collections.max(List.of(backoff, options.claimTime)));
+    }
+  }
+
+  /** Returns whether no attempt follows a failure. A job that lacks space is not at fault. */
+  boolean isFinal(JobFailure failure) {
+    return failure.isPermanent() || (attempt >= options.maxAttempts && !failure.isForLackOfSpace());
+  }
+
+  private void reschedule(Draft draft, int attempts, Duration delay) {
+    slotKeys.forEach(draft::delete);
+    long dueMillis = layout.millisAfter(delay);
+    if (series != null) {
+      dueMillis = Math.min(dueMillis, series.nextDueMillis(requireNonNull(payload)));
+    }
+    layout.schedule(draft, layout.next(id, token, dueMillis), Status.WAITING, attempts);
   }
 
   /**
@@ -158,6 +209,7 @@ final class Claim {
 
   @Override
   public String toString() {
-    return "%s, attempt %s of %s".formatted(layout.describe(id), attempt, options.maxAttempts);
+    String limit = options.maxAttempts == Integer.MAX_VALUE ? "" : " of " + options.maxAttempts;
+    return "%s, attempt %s%s".formatted(layout.describe(id), attempt, limit);
   }
 }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds due jobs for the workers of one process. Only the {@link WorkerLoop}'s thread uses it.
@@ -27,22 +28,35 @@ import java.util.stream.Stream;
  * <p>The beginning of the schedule is full of deleted entries, and a scan on RocksDB has to pass
  * each of them. So every scan continues where the last one ended. A job can land behind that
  * position, because its time is chosen before its commit, and by another clock. The watch reports
- * such jobs to idle workers. Besides, the position moves back a little every second, and to the
- * beginning every minute.
+ * such jobs to idle workers. Besides, the position moves back a little every second, further every
+ * few seconds, and to the beginning every minute.
  *
  * <p>Processes that all claim the first jobs would collide on every request. After a collision,
  * this one continues at a random place among the first {@link #spread} jobs. The spread doubles
  * with each collision and halves every second, so a quiet queue stays in order.
+ *
+ * <p>Idle processes would all race for each new job. So one that has lost a race <em>hesitates</em>
+ * before it scans for the next job, which the winner has usually claimed by then. Winning ends
+ * that.
  */
 final class DueJobs implements AutoCloseable {
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final Duration TRAILING_WINDOW = Duration.ofSeconds(5);
+
+  /** Covers a transaction's default timeout, the allowed skew of clocks, and its own period. */
+  private static final Duration LONG_WINDOW = Duration.ofSeconds(25);
+
+  private static final int POLLS_PER_LONG_WINDOW = 4;
   private static final Duration FULL_SCAN = Duration.ofMinutes(1);
   private static final int MAX_SPREAD = 2_048;
+
+  /** Short enough that a job starts promptly if the last winner is busy or gone. */
+  private static final Duration MIN_HESITATION = Duration.ofMillis(32);
 
   /** How many further rounds one read serves. */
   private static final int ROUNDS_AHEAD = 3;
 
+  final Leftovers leftovers;
   private final QueueLayout layout;
   private final StoreContext storage;
   private final ScheduleWatch watch;
@@ -61,11 +75,20 @@ final class DueJobs implements AutoCloseable {
 
   private long polledNanos;
   private long fullScanNanos;
+  private int polls;
   private int spread;
   private boolean hasCollided;
   private boolean wasIdleSincePoll;
+  private boolean wasLastScanEmpty;
 
-  DueJobs(QueueLayout layout, Runnable onNewJob) {
+  /** The longest hesitation, or 0. It doubles with each lost race, and halves every second. */
+  private long hesitationNanos;
+
+  /** When the current hesitation ends, or null if there is none. */
+  private @Nullable Long scanAtNanos;
+
+  DueJobs(QueueLayout layout, Duration claimTime, Runnable onNewJob) {
+    this.leftovers = new Leftovers(layout.storage, claimTime);
     this.layout = layout;
     this.storage = layout.storage;
     this.watch = new ScheduleWatch(layout, POLL, onNewJob);
@@ -84,7 +107,7 @@ final class DueJobs implements AutoCloseable {
       if (reported != null) {
         moveBack(layout.slotKey(reported), reported.dueMillis());
       }
-      if (storage.wallMillis() >= nextDueMillis) {
+      if (storage.wallMillis() >= nextDueMillis && !hesitates()) {
         scan();
       }
     }
@@ -99,6 +122,16 @@ final class DueJobs implements AutoCloseable {
       return List.of();
     }
     return taken;
+  }
+
+  private boolean hesitates() {
+    if (hesitationNanos == 0 || !wasLastScanEmpty) {
+      return false;
+    } else if (scanAtNanos == null) {
+      scanAtNanos =
+          storage.nanos() + hesitationNanos - Math.floorMod(layout.random(), hesitationNanos / 2);
+    }
+    return scanAtNanos - storage.nanos() > 0;
   }
 
   /** Returns whether claiming these jobs needs no read. */
@@ -150,11 +183,23 @@ final class DueJobs implements AutoCloseable {
     readAhead.clear();
   }
 
+  /** Makes the next scan begin at the start of the schedule. */
+  void startOver() {
+    moveBack(layout.schedule, 0);
+  }
+
   /** Like {@link #giveBack}, after another process has claimed some of those jobs. */
   void collided(List<Slot> taken) {
     giveBack(taken);
     spread = Math.min(MAX_SPREAD, 2 * Math.max(spread, taken.size()));
     hasCollided = true;
+    hesitationNanos =
+        Math.min(POLL.toNanos(), Math.max(MIN_HESITATION.toNanos(), 2 * hesitationNanos));
+  }
+
+  /** Records that this process has claimed jobs without a collision. */
+  void won() {
+    hesitationNanos = 0;
   }
 
   /**
@@ -162,25 +207,32 @@ final class DueJobs implements AutoCloseable {
    */
   long idleNanos() {
     long untilDue = nextDueMillis - storage.wallMillis();
-    if (!fetched.isEmpty() || untilDue <= 0 || watch.hasReport()) {
+    if (!fetched.isEmpty() || watch.hasReport() || (untilDue <= 0 && scanAtNanos == null)) {
       return 0;
     }
     wasIdleSincePoll = true;
     if (watch.open()) {
       // A job may have arrived between the last scan and the start of the watch.
-      rescanTrailingWindow();
+      rescan(TRAILING_WINDOW);
       return 0;
     }
-    return Math.min(
-        TimeUnit.MILLISECONDS.toNanos(untilDue), polledNanos + POLL.toNanos() - storage.nanos());
+    long untilScan =
+        untilDue <= 0 && scanAtNanos != null
+            ? scanAtNanos - storage.nanos()
+            : TimeUnit.MILLISECONDS.toNanos(untilDue);
+    return Math.min(untilScan, polledNanos + POLL.toNanos() - storage.nanos());
   }
 
   private void poll() {
     long now = storage.nanos();
     spread >>= (int) Math.min(Integer.SIZE - 1, (now - polledNanos) / POLL.toNanos());
     polledNanos = now;
+    if (hesitationNanos > 0) {
+      hesitationNanos = Math.max(MIN_HESITATION.toNanos(), hesitationNanos / 2);
+    }
     giveBack(List.of());
-    rescanTrailingWindow();
+    fetched.addAll(leftovers.takeExpired());
+    rescan(++polls % POLLS_PER_LONG_WINDOW == 0 ? LONG_WINDOW : TRAILING_WINDOW);
     if (now - fullScanNanos >= FULL_SCAN.toNanos()) {
       fullScanNanos = now;
       position = layout.schedule;
@@ -192,8 +244,8 @@ final class DueJobs implements AutoCloseable {
     wasIdleSincePoll = false;
   }
 
-  private void rescanTrailingWindow() {
-    moveBack(layout.scheduleAt(storage.wallMillis() - TRAILING_WINDOW.toMillis()), 0);
+  private void rescan(Duration window) {
+    moveBack(layout.scheduleAt(storage.wallMillis() - window.toMillis()), 0);
   }
 
   private void moveBack(Bytes key, long dueMillis) {
@@ -232,6 +284,8 @@ final class DueJobs implements AutoCloseable {
       Collections.rotate(due.subList(0, among), Math.floorMod(layout.random(), among));
     }
     hasCollided = false;
+    wasLastScanEmpty = due.isEmpty();
+    scanAtNanos = null;
     fetched.addAll(due);
   }
 

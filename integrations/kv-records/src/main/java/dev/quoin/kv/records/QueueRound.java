@@ -5,11 +5,14 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.records.QueueLayout.Slot;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One read and one conditional write, which together store the results of attempts, extend claims,
@@ -17,7 +20,10 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>A job that kills its process ends the claims of the jobs beside it too. If they were always
  * claimed together again, all would become dead letters. So a job whose retry has ended with its
- * claim is a <em>suspect</em>, and a process starts one suspect at a time.
+ * claim is a <em>suspect</em>, and a suspect's last attempt does not start beside another suspect.
+ *
+ * <p>On a full store a round is <em>frugal</em>, so that the store admits it. It is small, it
+ * checks the version of every entry that it replaces, and its dead letters have short errors.
  */
 final class QueueRound {
   private static final Logger LOG = System.getLogger(Workers.class.getName());
@@ -31,6 +37,7 @@ final class QueueRound {
   private final QueueLayout layout;
   private final WorkerOptions options;
   private final DueJobs due;
+  private final @Nullable Series series;
   private final Draft draft;
   private final List<Runnable> afterCommit = new ArrayList<>();
 
@@ -39,21 +46,40 @@ final class QueueRound {
    */
   private final Set<Bytes> irrelevant = new HashSet<>();
 
+  private final boolean isFrugal;
   private boolean hasMetRival;
   private boolean runsSuspect;
+  private boolean runsLastAttemptOfSuspect;
 
-  QueueRound(QueueLayout layout, WorkerOptions options, DueJobs due, boolean runsSuspect) {
-    this.runsSuspect = runsSuspect;
+  QueueRound(
+      QueueLayout layout,
+      WorkerOptions options,
+      DueJobs due,
+      @Nullable Series series,
+      Collection<Attempt> held,
+      boolean isFrugal) {
+    this.isFrugal = isFrugal;
+    this.series = series;
     this.due = due;
     this.layout = layout;
     this.options = options;
     this.draft = Draft.guessing(layout.storage);
+    for (Attempt attempt : held) {
+      if (attempt.claim.isNewSuspect()) {
+        addSuspect(attempt.claim.attempt);
+      }
+    }
+  }
+
+  private void addSuspect(int attempt) {
+    runsSuspect = true;
+    runsLastAttemptOfSuspect |= attempt >= options.maxAttempts;
   }
 
   /** Returns false if a concurrent write conflicted, in which case nothing was written. */
   boolean run(List<Attempt> attempts, List<Slot> candidates) {
     for (Attempt attempt : attempts) {
-      attempt.claim.prefetch(draft);
+      attempt.claim.prefetch(draft, isFrugal);
       irrelevant.add(layout.stateKey(attempt.claim.id));
     }
     irrelevant.addAll(due.read(draft, candidates));
@@ -89,9 +115,23 @@ final class QueueRound {
     Attempt.Result result = attempt.result();
     if (result == null) {
       afterCommit.add(claim.extend(draft));
+      return;
+    } else if (result == Attempt.Result.COMPLETED) {
+      claim.endAsComplete(draft);
+    } else if (result == Attempt.Result.RELEASED) {
+      claim.release(draft, Duration.ZERO);
     } else {
-      claim.end(draft, result, attempt.error());
-      settled.add(attempt);
+      claim.endAsFailed(draft, attempt.failure(), isFrugal);
+    }
+    settled.add(attempt);
+  }
+
+  private void deleteIfLeftOver(Slot slot, @Nullable JobState state) {
+    // A payload is deleted with its state, so one without a state is being restored.
+    boolean isArriving = state == null && draft.get(layout.payloadKey(slot.id())) != null;
+    if (!isArriving && due.leftovers.mayDelete(slot)) {
+      irrelevant.remove(layout.stateKey(slot.id()));
+      draft.delete(layout.slotKey(slot));
     }
   }
 
@@ -108,39 +148,64 @@ final class QueueRound {
       LOG.log(Level.WARNING, "The workers skip a job.", undecodable);
       return;
     }
-    draft.delete(slotKey);
     if (state == null || state.token() != slot.token()) {
-      // The entry was left over from an earlier claim.
+      deleteIfLeftOver(slot, state);
       return;
     }
+    due.leftovers.forget(slot);
+    draft.delete(slotKey);
     irrelevant.remove(layout.stateKey(slot.id()));
-    boolean isSuspect = false;
-    if (state.status() == JobState.Status.RUNNING) {
-      // The claim has ended, unless its holder extends it first, which changes only the schedule.
+    if (isFrugal) {
       irrelevant.remove(slotKey);
-      String error =
-          "the worker stopped, or could not reach the store, during attempt " + state.attempts();
-      boolean wasLast = state.attempts() >= options.maxAttempts;
-      isSuspect = !wasLast && state.attempts() > 1;
-      if (isSuspect && runsSuspect) {
-        long later =
-            layout.storage.wallMillis()
-                + 1
-                + Math.floorMod(layout.random(), options.claimTime.toMillis() / 3);
-        draft.put(layout.slotKey(new Slot(later, slot.id(), slot.token())), Bytes.EMPTY);
-        return;
-      }
-      runsSuspect |= isSuspect;
-      afterCommit.add(
-          () ->
-              LOG.log(
-                  wasLast ? Level.ERROR : Level.WARNING,
-                  "A job failed: " + layout.describe(slot.id()) + ": " + error));
-      if (wasLast) {
-        layout.makeDeadLetter(draft, slot.id(), state.attempts(), error);
-        return;
+      if (series != null) {
+        irrelevant.remove(layout.payloadKey(slot.id()));
       }
     }
-    claims.add(new Claim(layout, options, draft, slot.id(), state.attempts() + 1, isSuspect));
+    if (state.status() == QueuedJob.Status.RUNNING) {
+      // The claim has ended, unless its holder extends it first, which changes only the schedule.
+      irrelevant.remove(slotKey);
+    }
+    if (series != null && series.skipMissed(draft)) {
+      addClaim(slot, 1, false);
+    } else if (state.status() == QueuedJob.Status.RUNNING) {
+      takeOver(slot, state.attempts());
+    } else {
+      addClaim(slot, state.attempts() + 1, false);
+    }
+  }
+
+  /** Continues a job whose claim has ended during an attempt. */
+  private void takeOver(Slot slot, int attempts) {
+    boolean wasLast = attempts >= options.maxAttempts;
+    boolean isLast = attempts + 1 >= options.maxAttempts;
+    boolean isSuspect = !wasLast && attempts > 1;
+    if (isSuspect && (isLast ? runsSuspect : runsLastAttemptOfSuspect)) {
+      long later =
+          layout.storage.wallMillis()
+              + 1
+              + Math.floorMod(layout.random(), options.claimTime.toMillis() / 3);
+      draft.put(layout.slotKey(new Slot(later, slot.id(), slot.token())), Bytes.EMPTY);
+      return;
+    }
+    String error = "the worker stopped, or could not reach the store, during attempt " + attempts;
+    afterCommit.add(
+        () ->
+            LOG.log(
+                wasLast ? Level.ERROR : Level.WARNING,
+                "A job failed: " + layout.describe(slot.id()) + ": " + error));
+    if (!wasLast) {
+      addClaim(slot, attempts + 1, isSuspect);
+    } else if (series != null) {
+      series.endOccurrence(draft, slot.token());
+    } else {
+      layout.makeDeadLetter(draft, slot.id(), attempts, error, isFrugal);
+    }
+  }
+
+  private void addClaim(Slot slot, int attempt, boolean isSuspect) {
+    if (isSuspect) {
+      addSuspect(attempt);
+    }
+    claims.add(new Claim(layout, series, options, draft, slot, attempt, isSuspect, isFrugal));
   }
 }

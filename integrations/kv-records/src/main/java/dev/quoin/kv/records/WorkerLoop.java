@@ -35,8 +35,21 @@ final class WorkerLoop {
    */
   private static final Duration LINGER = Duration.ofMillis(1);
 
+  /** Further stuck handlers keep their workers, so that threads cannot pile up without limit. */
+  private static final int MAX_STUCK = 256;
+
+  /** How long rounds stay frugal after the store has rejected one for lack of space. */
+  private static final Duration FRUGAL_TIME = Duration.ofMinutes(1);
+
+  /** How many jobs a frugal round claims, and how many it settles. They fit in 64 KiB. */
+  private static final int FRUGAL_BATCH = 24;
+
   private final QueueLayout layout;
   private final StoreContext storage;
+
+  /** Null unless the queue is that of a recurring task. */
+  private final @Nullable Series series;
+
   private final int concurrency;
   private final WorkerOptions options;
   private final Attempt.Work work;
@@ -45,7 +58,9 @@ final class WorkerLoop {
       Thread.currentThread().getContextClassLoader();
   private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
 
-  /** The attempts that occupy a worker. A handler can outlive its claim, and the reverse. */
+  /**
+   * The attempts whose handlers have not ended. A handler can outlive its claim, and the reverse.
+   */
   private final Queue<Attempt> running = new ConcurrentLinkedQueue<>();
 
   /** The attempts whose claims this process may still hold, by token. Only the loop uses it. */
@@ -56,17 +71,24 @@ final class WorkerLoop {
 
   private final AtomicReference<@Nullable Long> closedAtNanos = new AtomicReference<>();
   private final AtomicReference<@Nullable Throwable> rejection = new AtomicReference<>();
+  private @Nullable Long fullAtNanos;
   private boolean isFailing;
   private boolean hasLoggedRejection;
   private boolean wasLastRoundWritten = true;
 
-  WorkerLoop(QueueLayout layout, int concurrency, WorkerOptions options, Attempt.Work work) {
+  WorkerLoop(
+      QueueLayout layout,
+      @Nullable Series series,
+      int concurrency,
+      WorkerOptions options,
+      Attempt.Work work) {
+    this.series = series;
     this.layout = layout;
     this.storage = layout.storage;
     this.concurrency = concurrency;
     this.options = options;
     this.work = work;
-    this.due = new DueJobs(layout, this::wake);
+    this.due = new DueJobs(layout, options.claimTime, this::wake);
   }
 
   private void wake() {
@@ -85,7 +107,11 @@ final class WorkerLoop {
     }
   }
 
-  void run() {
+  void startThread() {
+    storage.platform().scheduler().executeBlocking(this::run);
+  }
+
+  private void run() {
     try (due) {
       Throwable failure = null;
       for (boolean continues = true; continues; ) {
@@ -114,25 +140,40 @@ final class WorkerLoop {
       return false;
     }
     Throwable rejected = rejection.getAndSet(null);
-    if (!wasLastRoundWritten || rejected != null) {
-      // New claims can keep colliding, and a full store accepts only deletes. So completions are
-      // written first, and the other results and extensions next.
-      exchange(toSettle(attempt -> attempt.result() == Result.COMPLETED), List.of());
-      exchange(toSettle(attempt -> true), List.of());
-      wasLastRoundWritten = true;
-      wake();
-    }
     if (rejected != null) {
-      LOG.log(
-          hasLoggedRejection ? Level.DEBUG : Level.WARNING,
-          "The executor rejected a job of " + layout + ", which returns to the queue.",
-          rejected);
-      hasLoggedRejection = true;
-      pause();
-      return true;
+      backOffFromExecutor(rejected);
+    } else if (isClosing) {
+      settleAndClaim(0);
+    } else {
+      if (series != null && held.isEmpty() && series.declare()) {
+        due.startOver();
+      }
+      settleAndClaim(Math.min(freeWorkers(), isFrugal() ? FRUGAL_BATCH : RecordReads.BATCH));
+      logResumption();
     }
+    return true;
+  }
 
-    int free = isClosing ? 0 : Math.min(concurrency - running.size(), RecordReads.BATCH);
+  /** See {@link QueueRound}. */
+  private boolean isFrugal() {
+    return fullAtNanos != null && storage.nanos() - fullAtNanos < FRUGAL_TIME.toNanos();
+  }
+
+  private int freeWorkers() {
+    int stuck =
+        options.timeLimit == null ? 0 : (int) running.stream().filter(Attempt::isStuck).count();
+    return Math.max(0, concurrency - (running.size() - Math.min(stuck, MAX_STUCK)));
+  }
+
+  /** Stores results and extends claims, claims up to {@code free} jobs, or else waits. */
+  private void settleAndClaim(int free) throws InterruptedException {
+    if (!wasLastRoundWritten) {
+      settleWithoutClaiming();
+    } else if (isFrugal() && !completed().isEmpty()) {
+      // Alone they only delete, so a cluster need not read their payloads to admit the round.
+      exchange(completed(), List.of());
+      return;
+    }
     // After an outage, this process's own claims are due. They are extended, not claimed again.
     List<Slot> candidates =
         free == 0
@@ -148,11 +189,35 @@ final class WorkerLoop {
     } else {
       exchange(attempts, candidates);
     }
-    if (isFailing && !isClosing) {
+  }
+
+  /**
+   * New claims can keep colliding, and a full store may accept only deletes. So completions are
+   * written first, and the other results and extensions next.
+   */
+  private void settleWithoutClaiming() throws InterruptedException {
+    exchange(completed(), List.of());
+    exchange(toSettle(attempt -> true), List.of());
+    wasLastRoundWritten = true;
+    wake();
+  }
+
+  /** Returns the jobs that the executor has rejected to the queue, and pauses. */
+  private void backOffFromExecutor(Throwable rejected) throws InterruptedException {
+    settleWithoutClaiming();
+    LOG.log(
+        hasLoggedRejection ? Level.DEBUG : Level.WARNING,
+        "The executor rejected a job of " + layout + ", which returns to the queue.",
+        rejected);
+    hasLoggedRejection = true;
+    pause();
+  }
+
+  private void logResumption() {
+    if (isFailing) {
       isFailing = false;
       LOG.log(Level.INFO, "The workers of " + layout + " have resumed.");
     }
-    return true;
   }
 
   /**
@@ -178,11 +243,15 @@ final class WorkerLoop {
         : options.closeTimeout.toNanos() - (storage.nanos() - since);
   }
 
+  private List<Attempt> completed() {
+    return toSettle(attempt -> attempt.result() == Result.COMPLETED);
+  }
+
   private List<Attempt> toSettle(Predicate<Attempt> filter) {
     return held.values().stream()
         .filter(attempt -> attempt.result() != null || attempt.claim.nanosUntilExtension() <= 0)
         .filter(filter)
-        .limit(2L * RecordReads.BATCH)
+        .limit(isFrugal() ? FRUGAL_BATCH : 2L * RecordReads.BATCH)
         .toList();
   }
 
@@ -199,12 +268,7 @@ final class WorkerLoop {
   }
 
   private void exchange(List<Attempt> attempts, List<Slot> candidates) throws InterruptedException {
-    QueueRound round =
-        new QueueRound(
-            layout,
-            options,
-            due,
-            held.values().stream().anyMatch(attempt -> attempt.claim.isNewSuspect()));
+    QueueRound round = new QueueRound(layout, options, due, series, held.values(), isFrugal());
     try {
       wasLastRoundWritten = round.run(attempts, candidates);
     } catch (RuntimeException | Error e) {
@@ -215,6 +279,8 @@ final class WorkerLoop {
     }
     if (!candidates.isEmpty() && (!wasLastRoundWritten || round.hasMetRival())) {
       due.collided(candidates);
+    } else if (!round.claims.isEmpty()) {
+      due.won();
     }
     if (wasLastRoundWritten) {
       round.settled.forEach(attempt -> held.remove(attempt.claim.token));
@@ -273,6 +339,13 @@ final class WorkerLoop {
             failure);
       }
       return false;
+    }
+    if (failure instanceof KvException e && e.code() == ErrorCode.NO_SPACE) {
+      boolean wasFrugal = isFrugal();
+      fullAtNanos = storage.nanos();
+      if (!wasFrugal) {
+        return true;
+      }
     }
     if (!isFailing) {
       isFailing = true;

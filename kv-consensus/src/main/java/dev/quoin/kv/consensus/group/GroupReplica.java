@@ -201,7 +201,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
       return dropped;
     }
     KvException rejection =
-        parts.admission().admit(spec.number(), monitor.followers(), keys, submission.command());
+        parts.admission().admit(spec.number(), monitor.followers(), keys, submission);
     return (rejection != null || replica.isStalledOnDisk()) && monitor.isHandingOverForSpace()
         ? handingOver()
         : rejection;
