@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 final class Application implements AutoCloseable {
   static final String KEYSPACE = "shop";
 
-  final Testbed.Process process;
+  final Testbed.ClientProcess process;
   final Kv kv;
   final RecordStore store;
 

@@ -25,13 +25,13 @@ import java.util.function.UnaryOperator;
 @Internal
 public final class Testbed implements AutoCloseable {
   /** An application's process, with its own clock, threads and client. */
-  public final class Process {
+  public final class ClientProcess {
     private final SplittableRandom random = newRandom();
     private final SimulatedProcess process =
         new SimulatedProcess(cluster.world().time(), random.split(), cluster.world()::defect);
     private final Kv kv;
 
-    private Process(UnaryOperator<ClientTransport> decorator) {
+    private ClientProcess(UnaryOperator<ClientTransport> decorator) {
       ClientTransport transport = decorator.apply(cluster.world().network().client());
       this.kv = new SimulatedKv(cluster.builder(transport).failFast(false).build(), cluster);
     }
@@ -146,8 +146,8 @@ public final class Testbed implements AutoCloseable {
   }
 
   /** Starts a process whose client uses the transport that {@code decorator} returns. */
-  public Process startProcess(UnaryOperator<ClientTransport> decorator) {
-    return new Process(decorator);
+  public ClientProcess startProcess(UnaryOperator<ClientTransport> decorator) {
+    return new ClientProcess(decorator);
   }
 
   /** Returns faults of nodes and links, which cause failovers and lost responses. */
