@@ -60,8 +60,14 @@ final class Overfill {
   /** How many entries each writer tries to exchange. */
   private static final int EXCHANGES = 150;
 
-  /** Enough for the exchanges to overrun the headroom of a disk, if nothing stopped them. */
-  private static final int LARGE_VALUE_BYTES = 60 << 10;
+  /** Enough exchanges for every shard to take part in a transaction. */
+  private static final int FIRST_EXCHANGES = 40;
+
+  /** Enough to overrun the headroom of a disk, if nothing stopped them. */
+  private static final int LARGE_EXCHANGES = 700;
+
+  /** On a full disk, the values of all writers must fit in half a simulated log file. */
+  private static final int LARGE_VALUE_BYTES = 12 << 10;
 
   private static final Duration PAUSE = Duration.ofMillis(50);
   private static final Duration LEASE = Duration.ofSeconds(10);
@@ -193,32 +199,46 @@ final class Overfill {
     return use;
   }
 
-  /**
-   * Replaces entries of the full cluster with new ones, on any shard. In the second round the
-   * writers all spend the same entries, and may put large values, so the cluster may reject them.
-   */
+  /** Replaces entries of the full cluster with new ones, on any shard. */
   private void exchangeEntries() {
     Kv kv = cluster.client();
     List<Entry> entries =
-        kv.keyspace(KEYSPACE).page(Scan.range(KeyRange.all()), 2 * EXCHANGES, null).entries();
-    // In so small a budget, the empty tables of a split can take the room for exchanges.
+        kv.keyspace(KEYSPACE)
+            .page(Scan.range(KeyRange.all()), EXCHANGES + LARGE_EXCHANGES, null)
+            .entries();
+    // A split and the first transactions of a shard create tables. Even empty ones can take the
+    // room for exchanges in so small a budget.
+    for (Entry entry : entries.subList(0, FIRST_EXCHANGES)) {
+      var unused = exchange(kv, entry.key(), value);
+    }
+    cluster.run(Duration.ofSeconds(2));
     Fullness.Use before = checkedUse();
-    boolean hasRoom = before.usedBytes() - before.limitBytes() < before.headroomBytes() / 4;
-    for (Entry entry : entries.subList(0, hasRoom ? EXCHANGES : 0)) {
-      // A deleted key takes memory until the node merges its index, which it does every second.
-      for (int attempt = 0; exchange(kv, entry.key(), value) != null; attempt++) {
-        check(attempt < 5, "exchanges have stopped, from %s to %s".formatted(before, checkedUse()));
-        cluster.run(Duration.ofSeconds(1));
+    if (before.usedBytes() - before.limitBytes() < before.headroomBytes() / 3) {
+      for (Entry entry : entries.subList(FIRST_EXCHANGES, EXCHANGES)) {
+        // A deleted key takes memory until the node merges its index, which it does every second.
+        for (int attempt = 0; exchange(kv, entry.key(), value) != null; attempt++) {
+          check(attempt < 5, "exchanges have stopped, from %s to %s".formatted(before, checkedUse()));
+          cluster.run(Duration.ofSeconds(1));
+        }
       }
     }
-    Bytes other = random.nextBoolean() ? value : Bytes.copyOf(new byte[LARGE_VALUE_BYTES]);
+    if (resource == Resource.DISK && random.nextBoolean()) {
+      exchangeTogether(
+          entries.subList(EXCHANGES, entries.size()), Bytes.copyOf(new byte[LARGE_VALUE_BYTES]));
+    } else {
+      exchangeTogether(entries.subList(EXCHANGES, 2 * EXCHANGES), value);
+    }
+  }
+
+  /** Lets all writers spend the same entries. That adds data, so the cluster may reject them. */
+  private void exchangeTogether(List<Entry> entries, Bytes newValue) {
     for (int i = 0; i < WRITERS; i++) {
       Kv client = cluster.client();
       cluster.thread(
           "exchanger " + i,
           () -> {
-            for (Entry entry : entries.subList(EXCHANGES, entries.size())) {
-              KvException failure = exchange(client, entry.key(), other);
+            for (Entry entry : entries) {
+              KvException failure = exchange(client, entry.key(), newValue);
               check(
                   failure == null || failure.code() == ErrorCode.NO_SPACE || failure.isRetryable(),
                   "an exchange has failed: " + failure);
