@@ -4,13 +4,11 @@ import static dev.quoin.kv.Bytes.utf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.TupleCodec;
 import dev.quoin.kv.cli.CommandLineFixture;
 import java.io.ByteArrayOutputStream;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
@@ -27,8 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -136,11 +134,8 @@ final class KeyNotationTest {
   }
 
   @Test
+  @Tag("campaign") // needs Node.js
   void consoleHasTheSameNotation() throws IOException, InterruptedException {
-    assumeTrue(
-        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-            .anyMatch(folder -> new File(folder, "node").canExecute()),
-        "node is not on the PATH");
     Map<Bytes, String> vectors = vectors();
     randomKeys(5_000).forEach(key -> vectors.putIfAbsent(key, KeyFormatter.format(key)));
     List<String> lines = new ArrayList<>();
