@@ -43,7 +43,10 @@ final class ReleasedRecordsTest {
   private static final Index<String, String> BY_MAIL =
       Index.unique("mail", String.class, user -> user.substring(user.indexOf(',') + 1));
   private static final Index<String, String> BY_LETTER =
-      Index.multi("letters", String.class, user -> city(user).chars().mapToObj(Character::toString).toList());
+      Index.multi(
+          "letters",
+          String.class,
+          user -> city(user).chars().mapToObj(Character::toString).toList());
 
   @TempDir Path directory;
   private Kv kv;
@@ -76,7 +79,9 @@ final class ReleasedRecordsTest {
 
     assertThat(users.stream().map(Row::value))
         .containsExactlyElementsOf(
-            LongStream.range(0, ROWS).mapToObj(id -> CITIES.get((int) (id % 3)) + "," + mail(id)).toList());
+            LongStream.range(0, ROWS)
+                .mapToObj(id -> CITIES.get((int) (id % 3)) + "," + mail(id))
+                .toList());
     assertThat(users.by(BY_CITY).equalTo("rome").stream()).hasSize(500);
     assertThat(users.by(BY_LETTER).equalTo("l").stream()).hasSize(1_000);
     assertThat(users.by(BY_MAIL).equalTo(mail(ROWS - 1)).stream().map(Row::key))
@@ -96,7 +101,10 @@ final class ReleasedRecordsTest {
     assertThat(mails.counts())
         .extracting(QueueCounts::waiting, QueueCounts::running, QueueCounts::dead)
         .containsExactly(51L, 1L, 1L);
-    assertThat(mails.deadLetters(10, null).entries()).singleElement().asString().contains("bounced");
+    assertThat(mails.deadLetters(10, null).entries())
+        .singleElement()
+        .asString()
+        .contains("bounced");
     assertThat(mails.addIfAbsent("delayed", "twice")).isFalse();
     assertThat(mails.retry("dead")).isTrue();
 
