@@ -3,6 +3,7 @@ package dev.quoin.kv;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +106,16 @@ public interface Kv extends AutoCloseable {
    */
   default <T extends @Nullable Object> T transact(Function<Transaction, T> work) {
     throw Unsupported.operation("transact");
+  }
+
+  /** Like {@link #transact(Function)}, for a function without a result. */
+  default void inTransaction(Consumer<Transaction> work) {
+    var unused =
+        transact(
+            tx -> {
+              work.accept(tx);
+              return true;
+            });
   }
 
   /**

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a row's key, or its value in a unique index, belongs to another row. The code is
- * {@link ErrorCode#CONDITION_FAILED}, and the call has written nothing.
+ * {@link ErrorCode#CONDITION_FAILED}, and the call has written nothing, except for the earlier
+ * batches of an {@code insertAll} or {@code putAll} whose outcome is {@link Outcome#PARTIAL}.
  */
 public final class DuplicateException extends KvException {
   private static final long serialVersionUID = 1L;
@@ -16,7 +17,11 @@ public final class DuplicateException extends KvException {
   private final @Nullable String index;
 
   DuplicateException(@Nullable String index, String message) {
-    super(ErrorCode.CONDITION_FAILED, Outcome.NOT_APPLIED, message);
+    this(index, Outcome.NOT_APPLIED, message);
+  }
+
+  DuplicateException(@Nullable String index, Outcome outcome, String message) {
+    super(ErrorCode.CONDITION_FAILED, outcome, message);
     this.index = index;
   }
 

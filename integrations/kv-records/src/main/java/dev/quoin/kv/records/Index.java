@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class Index<V, I> {
   final IndexId id;
   final boolean isUnique;
+  final boolean isMulti;
   final Class<I> type;
   final TupleCodec<I> codec;
   private final Function<? super V, ? extends @Nullable Collection<? extends @Nullable I>> values;
@@ -33,10 +34,12 @@ public final class Index<V, I> {
   private Index(
       IndexId id,
       boolean isUnique,
+      boolean isMulti,
       Class<I> type,
       Function<? super V, ? extends @Nullable Collection<? extends @Nullable I>> values) {
     this.id = id;
     this.isUnique = isUnique;
+    this.isMulti = isMulti;
     this.type = type;
     this.codec = Keys.codec(id.toString(), type).allowingNulls();
     this.values = requireNonNull(values, "values");
@@ -64,7 +67,7 @@ public final class Index<V, I> {
       String name,
       Class<I> type,
       Function<? super V, ? extends @Nullable Collection<? extends @Nullable I>> values) {
-    return new Index<V, I>(new IndexId(name, 1), false, type, values);
+    return new Index<V, I>(new IndexId(name, 1), false, true, type, values);
   }
 
   private static <V, I> Index<V, I> single(
@@ -74,7 +77,11 @@ public final class Index<V, I> {
       Function<? super V, ? extends @Nullable I> value) {
     requireNonNull(value, "value");
     return new Index<V, I>(
-        new IndexId(name, 1), isUnique, type, row -> Collections.singleton(value.apply(row)));
+        new IndexId(name, 1),
+        isUnique,
+        false,
+        type,
+        row -> Collections.singleton(value.apply(row)));
   }
 
   /**
@@ -84,7 +91,7 @@ public final class Index<V, I> {
    * @throws IllegalArgumentException if the version is not positive
    */
   public Index<V, I> version(int version) {
-    return new Index<V, I>(new IndexId(id.name(), version), isUnique, type, values);
+    return new Index<V, I>(new IndexId(id.name(), version), isUnique, isMulti, type, values);
   }
 
   /** Returns the version. */

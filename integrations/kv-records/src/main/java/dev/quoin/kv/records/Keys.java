@@ -21,8 +21,12 @@ final class Keys {
 
   private Keys() {}
 
+  static boolean isName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
   static String checkName(String kind, String name) {
-    if (!NAME.matcher(name).matches()) {
+    if (!isName(name)) {
       throw new IllegalArgumentException(
           "%s name: \"%s\" (expected: 1 to 64 characters from A-Z a-z 0-9 . _ -)"
               .formatted(kind, name));

@@ -6,7 +6,12 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.ResultPage;
 import dev.quoin.kv.TupleCodec;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,23 +23,46 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the type of rows
  */
 public final class Lookup<I, K, V> {
-  private final TableLayout<K, V> schema;
+  private final TableReader<K, V> table;
   private final Bytes base;
-  private final Class<I> type;
-  private final TupleCodec<I> codec;
+  private final Class<?> type;
+  private final TupleCodec<?> codec;
   private final Selection.Finder<V> finder;
 
-  Lookup(
-      TableLayout<K, V> schema,
+  /** The components that {@link #within} has fixed. */
+  private final List<@Nullable Object> fixed;
+
+  /** Whether a value of this lookup is a whole value of the index, not one component. */
+  private final boolean isWhole;
+
+  /** Encodes a value, after any fixed components. */
+  private final Function<I, Bytes> encoder;
+
+  private Lookup(
+      TableReader<K, V> table,
       Bytes base,
-      Class<I> type,
-      TupleCodec<I> codec,
-      Selection.Finder<V> finder) {
-    this.schema = schema;
+      Class<?> type,
+      TupleCodec<?> codec,
+      Selection.Finder<V> finder,
+      @Nullable List<@Nullable Object> fixed,
+      Function<I, Bytes> encoder) {
+    this.table = table;
     this.base = base;
     this.type = type;
     this.codec = codec;
     this.finder = finder;
+    this.fixed = fixed == null ? List.of() : fixed;
+    this.isWhole = fixed == null;
+    this.encoder = encoder;
+  }
+
+  static <I, K, V> Lookup<I, K, V> of(
+      TableReader<K, V> table,
+      Bytes base,
+      Class<I> type,
+      TupleCodec<I> codec,
+      Selection.Finder<V> finder) {
+    return new Lookup<>(table, base, type, codec, finder, null, codec::encode);
   }
 
   /** Returns the row with a value. If there are several, returns the one with the lowest key. */
@@ -49,7 +77,8 @@ public final class Lookup<I, K, V> {
 
   /** Selects the rows with a value. */
   public Selection<K, V> equalTo(I value) {
-    return select(Keys.under(key(value)));
+    ScanWindow window = new ScanWindow(Keys.under(key(value)), false, null);
+    return new Selection<>(table, isWhole ? finder.forOneValue() : finder, window);
   }
 
   /**
@@ -59,11 +88,10 @@ public final class Lookup<I, K, V> {
    * @throws IllegalArgumentException if there are too many arguments, or one has the wrong type
    */
   public Selection<K, V> prefix(@Nullable Object... leading) {
-    Bytes encoded = codec.prefix(leading).from();
-    if (encoded == null) {
+    Bytes key = base.concat(encodeLeading(with(fixed, leading)));
+    if (key.equals(base)) {
       return all();
     }
-    Bytes key = base.concat(encoded);
     // The last byte of an encoded string marks its end.
     return select(
         type == String.class ? KeyRange.prefix(key.slice(0, key.length() - 1)) : Keys.under(key));
@@ -74,7 +102,32 @@ public final class Lookup<I, K, V> {
    */
   public Selection<K, V> range(@Nullable I from, @Nullable I to) {
     return select(
-        KeyRange.of(from == null ? base : key(from), to == null ? Keys.end(base) : key(to)));
+        KeyRange.of(from == null ? start() : key(from), to == null ? Keys.end(start()) : key(to)));
+  }
+
+  /** Selects the values from {@code from} to {@code to}, both inclusive. Null is no bound. */
+  public Selection<K, V> rangeClosed(@Nullable I from, @Nullable I to) {
+    return select(
+        KeyRange.of(from == null ? start() : key(from), Keys.end(to == null ? start() : key(to))));
+  }
+
+  /**
+   * Returns a lookup by the next component of a record, among the values with these leading
+   * components: {@code by(ownerAndTime).within("ann").range(monday, friday)}.
+   *
+   * @throws IllegalArgumentException if the values are not records, there are too many arguments,
+   *     or one has the wrong type. The same applies to the values that the result is given
+   */
+  public Lookup<Object, K, V> within(@Nullable Object... leading) {
+    if (!type.isRecord()) {
+      throw new IllegalArgumentException(
+          "%s: within needs values that are records, but these are of type %s"
+              .formatted(table, type.getSimpleName()));
+    }
+    List<@Nullable Object> all = with(fixed, leading);
+    var unused = encodeLeading(all);
+    return new Lookup<>(
+        table, base, type, codec, finder, all, next -> encodeLeading(with(all, next)));
   }
 
   /** Selects all rows that have a value. */
@@ -83,10 +136,25 @@ public final class Lookup<I, K, V> {
   }
 
   private Bytes key(I value) {
-    return base.concat(codec.encode(requireNonNull(value, "value")));
+    return base.concat(encoder.apply(requireNonNull(value, "value")));
+  }
+
+  private Bytes start() {
+    return fixed.isEmpty() ? base : base.concat(encodeLeading(fixed));
+  }
+
+  private Bytes encodeLeading(List<@Nullable Object> components) {
+    return Objects.requireNonNullElse(codec.prefix(components.toArray()).from(), Bytes.EMPTY);
+  }
+
+  private static List<@Nullable Object> with(
+      List<@Nullable Object> first, @Nullable Object... more) {
+    List<@Nullable Object> all = new ArrayList<>(first);
+    all.addAll(Arrays.asList(more));
+    return all;
   }
 
   private Selection<K, V> select(KeyRange range) {
-    return new Selection<>(schema, finder, new ScanWindow(range, false, null));
+    return new Selection<>(table, finder, new ScanWindow(range, false, null));
   }
 }

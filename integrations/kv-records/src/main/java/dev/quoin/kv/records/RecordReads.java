@@ -13,15 +13,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The reads of a keyspace, made directly, in a transaction or in a snapshot. */
+/**
+ * The reads of a keyspace, made directly, in a transaction or in a snapshot.
+ *
+ * @param counter null in a transaction, which can only scan
+ */
 record RecordReads(
     Function<List<Bytes>, Map<Bytes, Entry>> getter,
     Function<Scan, Page> scanner,
+    @Nullable ToLongFunction<KeyRange> counter,
     boolean isEmbedded) {
   /** The most rows or jobs that one request handles. */
   static final int BATCH = 256;
@@ -114,6 +121,29 @@ record RecordReads(
     return listed.size() > max
         ? Optional.empty()
         : Optional.of(listed.stream().map(each -> Keys.withoutPrefix(prefix, each.key())).toList());
+  }
+
+  /** Counts the keys of a range, however long that takes. */
+  long count(KeyRange range) {
+    try {
+      if (counter != null) {
+        return range.isEmpty() ? 0 : counter.applyAsLong(range);
+      }
+    } catch (KvException e) {
+      // One timeout covers a whole count, but only one page of a scan.
+      if (e.code() != ErrorCode.DEADLINE_EXCEEDED) {
+        throw e;
+      }
+    }
+    AtomicLong count = new AtomicLong();
+    forEachBatch(Scan.range(range).keysOnly(), batch -> count.addAndGet(batch.size()));
+    return count.get();
+  }
+
+  /** Returns the first key of a range, or null if it is empty. */
+  @Nullable Bytes firstKey(KeyRange range) {
+    List<Entry> first = list(Scan.range(range).keysOnly().limit(1));
+    return first.isEmpty() ? null : first.get(0).key();
   }
 
   /** Reads all entries of a scan, which must have a limit. */

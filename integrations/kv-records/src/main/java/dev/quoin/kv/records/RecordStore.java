@@ -3,7 +3,9 @@ package dev.quoin.kv.records;
 import static dev.quoin.kv.Bytes.utf8;
 import static java.util.Objects.requireNonNull;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.TupleCodec;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -24,9 +26,9 @@ import java.util.List;
  * });
  * }</pre>
  *
- * <p>Instances are thread-safe and hold no resources. No method of this class does I/O. The
- * keyspace must support transactions and have no {@linkplain Kv#setCapacity capacity}; otherwise
- * writes fail.
+ * <p>Instances are thread-safe and hold no resources. Only {@link #drop} and the methods that list
+ * names do I/O. The keyspace must support transactions and have no {@linkplain Kv#setCapacity
+ * capacity}; otherwise writes fail.
  */
 public final class RecordStore {
   private static final int MAX_NAME_BYTES = 200;
@@ -59,6 +61,13 @@ public final class RecordStore {
               .formatted(name, MAX_NAME_BYTES));
     }
     return new RecordStore(new StoreContext(kv, kv.keyspace(keyspace), name, Platform.system()));
+  }
+
+  /**
+   * Returns the names of the record stores that have data in a keyspace, with one read for each.
+   */
+  public static List<String> names(Kv kv, String keyspace) {
+    return StoredNames.ofStores(kv.keyspace(keyspace)).stream().sorted().toList();
   }
 
   /**
@@ -108,6 +117,42 @@ public final class RecordStore {
   public RecurringTask task(String name, Schedule schedule) {
     return new RecurringTask(
         QueueLayout.ofTask(storage, name), requireNonNull(schedule, "schedule"));
+  }
+
+  /**
+   * Returns a sequence, which its first number creates.
+   *
+   * @param name 1 to 64 characters from {@code A-Z a-z 0-9 . _ -}
+   * @throws IllegalArgumentException if the name is invalid
+   */
+  public Sequence sequence(String name) {
+    return new Sequence(storage, name, null);
+  }
+
+  /** Returns the names of the tables that were written and not dropped, even if they are empty. */
+  public List<String> tables() {
+    return StoredNames.withSuffix(StoredNames.ofComponents(storage), TableLayout.LIST_SUFFIX);
+  }
+
+  /** Returns the names of the queues that have jobs or dead letters. */
+  public List<String> queues() {
+    return StoredNames.withSuffix(StoredNames.ofComponents(storage), "#state");
+  }
+
+  /**
+   * Deletes all tables, queues, tasks and sequences, and any other key with this store's prefix,
+   * whatever their size. Stop the store's writers and workers first. If this call fails, repeat it;
+   * see {@link Table#drop}.
+   */
+  public void drop() {
+    List<String> components = StoredNames.ofComponents(storage);
+    // Without its entry in a schedule, no job starts while its payload is being deleted.
+    components.stream()
+        .filter(component -> component.endsWith("#due") || component.endsWith("#task-due"))
+        .forEach(schedule -> storage.deleteRange(Keys.under(storage.key(schedule))));
+    StoredNames.withSuffix(components, TableLayout.LIST_SUFFIX)
+        .forEach(name -> table(name, Bytes.class, Codec.bytes()).drop());
+    storage.deleteRange(KeyRange.prefix(storage.prefix()));
   }
 
   @Override

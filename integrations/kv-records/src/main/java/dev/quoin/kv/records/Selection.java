@@ -3,6 +3,7 @@ package dev.quoin.kv.records;
 import static java.util.Objects.requireNonNull;
 
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ResultPage;
 import dev.quoin.kv.Scan;
@@ -10,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Spliterators;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -44,17 +46,31 @@ public final class Selection<K, V> {
   /** The first rows of a window. There is at least one if more may follow. */
   record Found<V>(List<Hit<V>> hits, boolean mayHaveMore) {}
 
+  /** Reads the rows of a table in the order of an index or of their keys. */
   interface Finder<V> {
     /** Returns up to {@code count} rows, and ends early once they have about {@code maxBytes}. */
     Found<V> find(ScanWindow window, long count, long maxBytes);
+
+    /** Counts the rows of a range, or returns nothing if that takes reading them. */
+    OptionalLong count(KeyRange range);
+
+    /** Returns whether a row that was found in a range belongs there with its current value. */
+    boolean matches(StoredRow<V> row, KeyRange range);
+
+    /** Returns a finder for ranges that have a single value. */
+    default Finder<V> forOneValue() {
+      return this;
+    }
   }
 
+  private final TableReader<K, V> table;
   private final TableLayout<K, V> schema;
   private final Finder<V> finder;
   private final ScanWindow window;
 
-  Selection(TableLayout<K, V> schema, Finder<V> finder, ScanWindow window) {
-    this.schema = schema;
+  Selection(TableReader<K, V> table, Finder<V> finder, ScanWindow window) {
+    this.table = table;
+    this.schema = table.schema;
     this.finder = finder;
     this.window = window;
   }
@@ -62,7 +78,7 @@ public final class Selection<K, V> {
   /** Returns the same rows in the opposite order. */
   public Selection<K, V> reversed() {
     return new Selection<>(
-        schema, finder, new ScanWindow(window.range(), !window.isReverse(), null));
+        table, finder, new ScanWindow(window.range(), !window.isReverse(), null));
   }
 
   /** Reads the first rows, up to a positive number. */
@@ -95,6 +111,29 @@ public final class Selection<K, V> {
 
   /** Returns a stream that fetches rows as it needs them. It need not be closed. */
   public Stream<Row<K, V>> stream() {
+    return hits().map(hit -> schema.decode(hit.row));
+  }
+
+  /**
+   * Returns the number of rows that {@link #stream} would return. It counts keys or index entries
+   * without reading rows, unless the index is incomplete or a row could have several entries here.
+   */
+  public long count() {
+    return finder.count(window.range()).orElseGet(() -> hits().count());
+  }
+
+  /**
+   * Deletes the rows that still match when their turn comes, and returns their number. Outside a
+   * transaction, it deletes them in atomic batches, and a failure says how many were deleted.
+   *
+   * @throws KvException with {@link ErrorCode#UNSUPPORTED} in a snapshot
+   */
+  public long deleteAll() {
+    return table.deleteAll(
+        hits().map(Hit::row).iterator(), row -> finder.matches(row, window.range()));
+  }
+
+  private Stream<Hit<V>> hits() {
     return StreamSupport.stream(new Batches(), false);
   }
 
@@ -114,7 +153,7 @@ public final class Selection<K, V> {
   }
 
   /** Fetches growing batches, of about one page of a scan at most. */
-  private final class Batches extends Spliterators.AbstractSpliterator<Row<K, V>> {
+  private final class Batches extends Spliterators.AbstractSpliterator<Hit<V>> {
     private final Deque<Hit<V>> fetched = new ArrayDeque<>();
     private @Nullable ScanWindow rest = window;
     private long count = FIRST_BATCH;
@@ -124,7 +163,7 @@ public final class Selection<K, V> {
     }
 
     @Override
-    public boolean tryAdvance(Consumer<? super Row<K, V>> action) {
+    public boolean tryAdvance(Consumer<? super Hit<V>> action) {
       if (fetched.isEmpty() && rest != null) {
         Found<V> found = finder.find(rest, count, RecordReads.BATCH_BYTES);
         fetched.addAll(found.hits);
@@ -138,7 +177,7 @@ public final class Selection<K, V> {
       }
       Hit<V> next = fetched.poll();
       if (next != null) {
-        action.accept(schema.decode(next.row));
+        action.accept(next);
       }
       return next != null;
     }

@@ -5,6 +5,7 @@ import static dev.quoin.kv.Bytes.utf8;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
@@ -34,15 +35,27 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform) {
   private static final Map<Kv, Set<String>> CHECKED =
       Collections.synchronizedMap(new WeakHashMap<>());
 
+  /** The time limit for work that grows with a table. It is the longest life of a snapshot. */
+  static final Duration BULK_TIMEOUT = Duration.ofHours(1);
+
   private static final int MAX_ATTEMPTS_IN_TRANSACTION = 1_000;
 
   /** Returns the key that consists of this store's prefix and a first component. */
   Bytes key(String first) {
-    return utf8("{" + name + "}").concat(Keys.TEXT.encode(first));
+    return prefix().concat(Keys.TEXT.encode(first));
+  }
+
+  Bytes prefix() {
+    return utf8("{" + name + "}");
+  }
+
+  /** Deletes a range of any size. */
+  void deleteRange(KeyRange range) {
+    keyspace.withTimeout(BULK_TIMEOUT).deleteRange(range);
   }
 
   RecordReads source() {
-    return new RecordReads(keyspace::getAll, keyspace::scan, isEmbedded());
+    return new RecordReads(keyspace::getAll, keyspace::scan, keyspace::count, isEmbedded());
   }
 
   RecordReads source(Transaction tx) {
@@ -50,6 +63,7 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform) {
     return new RecordReads(
         keys -> tx.getAll(keyspace.name(), keys),
         scan -> tx.scan(keyspace.name(), scan),
+        null,
         isEmbedded());
   }
 
@@ -58,6 +72,7 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform) {
     return new RecordReads(
         keys -> view.getAll(keyspace.name(), keys),
         scan -> view.scan(keyspace.name(), scan),
+        range -> view.count(keyspace.name(), range),
         isEmbedded());
   }
 
@@ -113,7 +128,7 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform) {
             .formatted(name));
   }
 
-  private void checkNoCapacity() {
+  void checkNoCapacity() {
     Set<String> checked = CHECKED.computeIfAbsent(kv, first -> ConcurrentHashMap.newKeySet());
     if (!checked.contains(keyspace.name())) {
       if (hasCapacity()) {

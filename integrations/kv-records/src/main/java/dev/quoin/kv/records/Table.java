@@ -3,7 +3,6 @@ package dev.quoin.kv.records;
 import static java.util.Objects.requireNonNull;
 
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadView;
@@ -27,9 +26,6 @@ import java.util.function.Supplier;
  * @param <V> the type of rows
  */
 public final class Table<K, V> extends TableWriter<K, V> {
-  /** The time limit for work that grows with the table. It is the longest life of a snapshot. */
-  private static final Duration BULK_TIMEOUT = Duration.ofHours(1);
-
   Table(TableLayout<K, V> schema) {
     super(schema, null);
   }
@@ -88,7 +84,7 @@ public final class Table<K, V> extends TableWriter<K, V> {
         .kv()
         .read(
             Set.of(storage.keyspace().name()),
-            BULK_TIMEOUT,
+            StoreContext.BULK_TIMEOUT,
             view ->
                 schema.indexers.values().stream()
                     .flatMap(
@@ -121,10 +117,31 @@ public final class Table<K, V> extends TableWriter<K, V> {
               return true;
             });
     if (isListed) {
-      Keyspace keyspace = schema.storage.keyspace().withTimeout(BULK_TIMEOUT);
-      keyspace.deleteRange(Keys.under(schema.entries(index)));
-      keyspace.deleteRange(Keys.under(schema.notes(index)));
+      schema.storage.deleteRange(Keys.under(schema.entries(index)));
+      schema.storage.deleteRange(Keys.under(schema.notes(index)));
     }
     return isListed;
+  }
+
+  /**
+   * Returns the stored indexes, whether this process declares them or not. It writes nothing. For
+   * an index that is being built, it counts the rows of the table.
+   */
+  public List<IndexStatus> indexes() {
+    RecordReads source = schema.storage.source();
+    return schema.parseUndeclared(source.get(schema.listKey)).items().entrySet().stream()
+        .map(item -> IndexStatus.of(schema, source, item.getKey(), item.getValue()))
+        .toList();
+  }
+
+  /**
+   * Deletes the table with all its rows and indexes, whatever its size. Its next write creates it
+   * again, without any memory of dropped indexes. If this call fails, repeat it. Until then, some
+   * rows may remain, and lookups in the indexes fail with {@link ErrorCode#NOT_FOUND}.
+   *
+   * @throws KvException with {@link ErrorCode#CONFLICT} if other calls keep writing rows
+   */
+  public void drop() {
+    new TableDrop(schema).run();
   }
 }

@@ -6,6 +6,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.TupleCodec;
@@ -40,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * <p>In this package, a row's {@code id} is its encoded key without the prefix of the table.
  */
 final class TableLayout<K, V> {
+  static final String LIST_SUFFIX = "#indexes";
+
   private static final Logger LOG = System.getLogger(Table.class.getName());
 
   /** The dropped indexes that were reported. One warning stands for all tenants of a keyspace. */
@@ -78,7 +81,7 @@ final class TableLayout<K, V> {
     this.keys = Keys.codec("the key of table " + name, keyType);
     this.codec = requireNonNull(codec, "codec");
     this.rows = storage.key(name);
-    this.listKey = storage.key(name + "#indexes");
+    this.listKey = storage.key(name + LIST_SUFFIX);
     for (Index<V, ?> index : indexes) {
       if (indexers.put(index.id, new Indexer<>(this, index)) != null) {
         throw new IllegalArgumentException(
@@ -93,6 +96,13 @@ final class TableLayout<K, V> {
 
   Bytes notes(IndexId index) {
     return indexKey(index, "#notes");
+  }
+
+  /** Returns the range of the entries, notes and progress of all indexes. */
+  KeyRange indexKeys() {
+    Bytes slash = storage.key(name + "/");
+    // The last byte of an encoded string marks its end.
+    return KeyRange.prefix(slash.slice(0, slash.length() - 1));
   }
 
   Bytes progressKey(IndexId index) {
@@ -151,13 +161,18 @@ final class TableLayout<K, V> {
     return lastSeen;
   }
 
+  /** Parses the list of indexes without regard to the declared ones. */
+  IndexList parseUndeclared(@Nullable Entry entry) {
+    return entry == null ? IndexList.ABSENT : IndexList.parse(toString(), entry);
+  }
+
   /** Parses the list of indexes, checks it against the declared ones, and remembers it. */
   IndexList parse(@Nullable Entry entry) {
     IndexList list = lastSeen;
     if (Objects.equals(entry, list.entry())) {
       return list;
     }
-    list = entry == null ? IndexList.ABSENT : IndexList.parse(toString(), entry);
+    list = parseUndeclared(entry);
     list.items()
         .forEach(
             (id, item) -> {

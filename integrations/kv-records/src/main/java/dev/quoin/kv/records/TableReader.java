@@ -3,14 +3,14 @@ package dev.quoin.kv.records;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.Page;
-import dev.quoin.kv.Scan;
-import java.util.ArrayList;
+import dev.quoin.kv.KvException;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -57,18 +57,14 @@ public class TableReader<K, V> {
       throw new IllegalArgumentException(
           "%s does not declare %s; pass it to RecordStore.table".formatted(schema, index));
     }
-    return new Lookup<>(
-        schema,
-        indexer.entries,
-        index.type,
-        index.codec,
-        (window, count, maxBytes) ->
-            new IndexSearch<>(indexer, source, window, count, maxBytes).run());
+    return Lookup.of(
+        this, indexer.entries, index.type, index.codec, new IndexFinder<>(indexer, source));
   }
 
   /** Returns a lookup of rows by their keys, for pages, prefixes and ranges. */
   public Lookup<K, K, V> byKey() {
-    return new Lookup<>(schema, schema.rows, schema.keyType, schema.keys, this::findByKey);
+    return Lookup.of(
+        this, schema.rows, schema.keyType, schema.keys, new KeyFinder<>(schema, source));
   }
 
   /** Returns all rows in key order; see {@link Selection#stream}. */
@@ -76,22 +72,16 @@ public class TableReader<K, V> {
     return byKey().all().stream();
   }
 
-  private Selection.Found<V> findByKey(ScanWindow window, long count, long maxBytes) {
-    List<Selection.Hit<V>> hits = new ArrayList<>();
-    long bytes = 0;
-    Scan rest = window.scan(count);
-    while (rest != null && !rest.range().isEmpty() && bytes < maxBytes) {
-      Page page = source.scanner().apply(rest);
-      for (Entry entry : page.entries()) {
-        ScanWindow.Position position = new ScanWindow.Position(entry.key(), Bytes.EMPTY);
-        if (window.isAhead(position) && hits.size() < count) {
-          hits.add(new Selection.Hit<>(position, schema.stored(entry)));
-          bytes += entry.value().length();
-        }
-      }
-      rest = page.next();
-    }
-    return new Selection.Found<>(hits, hits.size() == count || bytes >= maxBytes);
+  /** Returns the number of rows, without reading them. */
+  public long count() {
+    return byKey().all().count();
+  }
+
+  /** Implements {@link Selection#deleteAll}. */
+  long deleteAll(Iterator<StoredRow<V>> found, Predicate<StoredRow<V>> stillMatches) {
+    throw KvException.notApplied(
+        ErrorCode.UNSUPPORTED,
+        schema + ": a snapshot cannot delete rows; select them on the table or in a transaction");
   }
 
   @Override

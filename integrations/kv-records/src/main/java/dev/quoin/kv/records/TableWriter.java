@@ -3,17 +3,20 @@ package dev.quoin.kv.records;
 import static java.util.Objects.requireNonNull;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Transaction;
-import dev.quoin.kv.records.IndexList.State;
 import dev.quoin.kv.spi.internal.EscapedWrites;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,40 +46,44 @@ public class TableWriter<K, V> extends TableReader<K, V> {
    */
   public void insert(K key, V row) {
     StoredRow<V> after = schema.encode(schema.id(key), row);
-    var unused =
-        write(
-            after.id,
-            draft -> {
-              Entry list = schema.lastSeen().entry();
-              if (list != null) {
-                draft.expect(schema.listKey, list);
-              }
-              draft.expect(schema.rowKey(after.id), null);
-              forEachUniqueEntry(after, entry -> draft.expect(entry, null));
-              StoredRow<V> before = read(draft, after.id);
-              if (before.bytes != null) {
-                throw new DuplicateException(
-                    null,
-                    schema.describe(null, after.id)
-                        + ": the row exists; use put or update to replace it");
-              }
-              replace(draft, before, after);
-              return true;
-            });
+    var unused = write(after.id, change -> change.insert(List.of(after)));
+  }
+
+  /** Calls {@link #insertAll(Iterable)} with the entries of a map, in its iteration order. */
+  public long insertAll(Map<? extends K, ? extends V> rows) {
+    return writeAll(encode(rows), RowChanges::insert);
+  }
+
+  /**
+   * Adds rows as {@link #insert} would one after the other, and returns their number.
+   *
+   * <p>In a transaction, it adds all or none. Otherwise it takes any number of rows, and writes
+   * them in atomic batches. If a batch fails, the earlier ones stay: the outcome is then {@link
+   * dev.quoin.kv.Outcome#PARTIAL} or {@code IN_DOUBT}, and the message names the row and says how
+   * many were stored. An exception of the {@code Iterable} gets that number as a suppressed one.
+   *
+   * @throws DuplicateException if a key or a unique value is taken, also by an earlier row of this
+   *     call
+   */
+  public long insertAll(Iterable<Row<K, V>> rows) {
+    return writeAll(encode(rows), RowChanges::insert);
   }
 
   /** Adds a row, or replaces the whole row with this key, even if that cannot be decoded. */
   public void put(K key, V row) {
     StoredRow<V> after = schema.encode(schema.id(key), row);
     checkOverwrite(after.id);
-    var unused =
-        write(
-            after.id,
-            draft -> {
-              forEachUniqueEntry(after, draft::prefetch);
-              replace(draft, read(draft, after.id), after);
-              return true;
-            });
+    var unused = write(after.id, change -> change.put(List.of(after)));
+  }
+
+  /** Calls {@link #putAll(Iterable)} with the entries of a map, in its iteration order. */
+  public long putAll(Map<? extends K, ? extends V> rows) {
+    return writeAll(encode(rows).peek(row -> checkOverwrite(row.id)), RowChanges::put);
+  }
+
+  /** Like {@link #insertAll(Iterable)}, but as {@link #put} would, so it can be repeated. */
+  public long putAll(Iterable<Row<K, V>> rows) {
+    return writeAll(encode(rows).peek(row -> checkOverwrite(row.id)), RowChanges::put);
   }
 
   /**
@@ -92,14 +99,13 @@ public class TableWriter<K, V> extends TableReader<K, V> {
     Bytes id = schema.id(key);
     return write(
         id,
-        draft -> {
-          StoredRow<V> before = read(draft, id);
+        change -> {
+          StoredRow<V> before = change.read(id);
           if (before.bytes == null) {
             return Optional.empty();
           }
           AtomicReference<V> row = new AtomicReference<>();
-          replace(
-              draft,
+          change.replace(
               before,
               before.rewrite(
                   old -> {
@@ -117,10 +123,10 @@ public class TableWriter<K, V> extends TableReader<K, V> {
     checkOverwrite(id);
     return write(
         id,
-        draft -> {
-          StoredRow<V> before = read(draft, id);
+        change -> {
+          StoredRow<V> before = change.read(id);
           if (before.bytes != null) {
-            replace(draft, before, schema.stored(id, null));
+            change.replace(before, schema.stored(id, null));
           }
           return before.bytes != null;
         });
@@ -133,60 +139,42 @@ public class TableWriter<K, V> extends TableReader<K, V> {
     }
   }
 
-  private <T> T write(Bytes id, Function<Draft, T> change) {
-    return schema.storage.write(tx, () -> schema.describe(null, id), change);
+  private <T> T write(Bytes id, Function<RowChanges<V>, T> change) {
+    return schema.storage.write(
+        tx,
+        () -> schema.describe(null, id),
+        draft -> change.apply(new RowChanges<>(schema, draft, tx)));
   }
 
-  private void forEachUniqueEntry(StoredRow<V> row, Consumer<Bytes> action) {
-    schema.indexers.values().forEach(indexer -> indexer.forEachUniqueEntry(row, action));
+  private Stream<StoredRow<V>> encode(Map<? extends K, ? extends V> rows) {
+    return rows.entrySet().stream().map(row -> encode(row.getKey(), row.getValue()));
   }
 
-  /** Reads a row, and in the same request what {@link #replace} will probably need. */
-  private StoredRow<V> read(Draft draft, Bytes id) {
-    draft.prefetch(schema.listKey);
-    IndexList list = schema.lastSeen();
-    for (IndexId index : list.items().keySet()) {
-      if (list.needsWork(index)) {
-        draft.prefetch(schema.notes(index).concat(id));
-      }
-    }
-    return schema.stored(id, draft.get(schema.rowKey(id)));
+  private Stream<StoredRow<V>> encode(Iterable<Row<K, V>> rows) {
+    return StreamSupport.stream(rows.spliterator(), false)
+        .map(row -> encode(row.key(), row.value()));
   }
 
-  private void replace(Draft draft, StoredRow<V> before, StoredRow<V> after) {
-    IndexList stored = schema.observe(draft.stored(schema.listKey));
-    IndexList list = stored;
-    for (Indexer<V> indexer : schema.indexers.values()) {
-      list = list.including(indexer.index);
-      State state = list.state(indexer.index.id);
-      if (state == State.READY) {
-        indexer.update(draft, before, after);
-      } else if (state != State.DROPPED) {
-        var unused =
-            indexer.rewrite(
-                draft,
-                before,
-                after,
-                key -> state == State.NOTED ? notedRowsWith(indexer, key) : List.of());
-      }
-    }
-    for (IndexId index : stored.items().keySet()) {
-      if (!schema.indexers.containsKey(index) && stored.state(index) != State.DROPPED) {
-        Indexer.note(draft, schema.notes(index).concat(after.id), before, after);
-        list = stored.state(index) == State.READY ? list.with(index, State.NOTED) : list;
-      }
-    }
-    if (stored.entry() == null || !list.equals(stored)) {
-      draft.put(schema.listKey, list.encode());
-    }
-    if (after.bytes == null) {
-      draft.delete(schema.rowKey(after.id));
-    } else {
-      draft.put(schema.rowKey(after.id), after.bytes);
+  /** Names the row in a codec's failure, because the caller cannot tell which one it was. */
+  private StoredRow<V> encode(K key, V row) {
+    Bytes id = schema.id(key);
+    try {
+      return schema.encode(id, row);
+    } catch (RuntimeException e) {
+      throw KvException.notApplied(
+          e instanceof KvException known ? known.code() : ErrorCode.INVALID_ARGUMENT,
+          "%s: the codec cannot encode the row (%s)".formatted(schema.describe(null, id), e),
+          e);
     }
   }
 
-  private List<Bytes> notedRowsWith(Indexer<V> indexer, Bytes entry) {
-    return MaintenanceLoop.add(indexer).sweeps.read(tx).candidates(entry);
+  private long writeAll(Stream<StoredRow<V>> rows, BulkWrite.Step<V> step) {
+    return new BulkWrite<>(schema, tx, "stored", step).run(rows.iterator());
+  }
+
+  @Override
+  long deleteAll(Iterator<StoredRow<V>> found, Predicate<StoredRow<V>> stillMatches) {
+    BulkWrite.Step<V> step = (change, rows) -> change.delete(rows, stillMatches);
+    return new BulkWrite<>(schema, tx, "deleted", step).run(found);
   }
 }

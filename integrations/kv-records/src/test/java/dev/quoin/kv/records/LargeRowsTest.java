@@ -68,6 +68,7 @@ class LargeRowsTest {
               count(page.entries());
               return page;
             },
+            source.counter(),
             source.isEmbedded()));
   }
 

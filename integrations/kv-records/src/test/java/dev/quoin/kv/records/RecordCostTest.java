@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Compares the requests, log entries and written keys of each call with {@code budgets.txt}. */
@@ -39,6 +40,16 @@ class RecordCostTest {
       measure(app, "get", () -> orders.get(1L));
       measure(app, "page by key", () -> orders.byKey().all().page(1, null));
       measure(app, "page by index", () -> orders.by(CUSTOMER).page("ann", 1, null));
+      List<Row<Long, Order>> rows =
+          LongStream.range(100, 300)
+              .mapToObj(key -> new Row<>(key, Order.of("dee", "r" + key)))
+              .toList();
+      measure(app, "insertAll of 200", () -> orders.insertAll(rows));
+      measure(app, "putAll of the same 200", () -> orders.putAll(rows));
+      measure(app, "count", orders::count);
+      measure(app, "count by index", () -> orders.by(CUSTOMER).equalTo("dee").count());
+      measure(app, "deleteAll of 10 by key", () -> orders.byKey().range(100L, 110L).deleteAll());
+      measure(app, "next of a sequence", () -> app.store.sequence("orders").next());
       measure(app, "add", () -> mails.add("x"));
       measure(app, "addIfAbsent", () -> mails.addIfAbsent("id", "x"));
       measure(

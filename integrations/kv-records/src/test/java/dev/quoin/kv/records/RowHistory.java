@@ -96,6 +96,14 @@ final class RowHistory {
         .anyMatch(condition);
   }
 
+  /** Returns how many rows may have satisfied a condition at some time since {@code began}. */
+  long countEver(long began, Predicate<Order> condition) {
+    return writes.keySet().stream()
+        .filter(
+            key -> valuesSince(key, began).stream().flatMap(Optional::stream).anyMatch(condition))
+        .count();
+  }
+
   /** Returns how many rows the checked lookups had to find. */
   long requiredRows() {
     return requiredRows;

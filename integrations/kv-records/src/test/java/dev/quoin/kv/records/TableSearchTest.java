@@ -23,6 +23,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -150,8 +151,14 @@ class TableSearchTest {
     }
 
     private void change(TableWriter<Long, Order> orders, long key, List<RowHistory.Write> writes) {
-      switch (random.nextInt(5)) {
+      switch (random.nextInt(8)) {
         case 0 -> insert(orders, key, writes);
+        case 5 -> orders.insertAll(pairOf(key, writes));
+        case 6 -> orders.putAll(pairOf(key, writes));
+        case 7 -> {
+          writes.add(history.begin(key, null));
+          orders.byKey().rangeClosed(key, key).deleteAll();
+        }
         case 1 -> {
           writes.add(history.begin(key, null));
           orders.delete(key);
@@ -174,6 +181,23 @@ class TableSearchTest {
           orders.put(key, order);
         }
       }
+    }
+
+    private List<Row<Long, Order>> pairOf(long key, List<RowHistory.Write> writes) {
+      List<Row<Long, Order>> rows = List.of(new Row<>(key, order()), new Row<>(key ^ 2, order()));
+      rows.forEach(row -> writes.add(history.begin(row.key(), row.value())));
+      return rows;
+    }
+
+    /** A count lies between the rows that matched throughout and those that may have matched. */
+    private void checkCount(Table<Long, Order> orders, int version, String customer) {
+      long began = history.tick();
+      long count = orders.by(CUSTOMER.version(version)).equalTo(customer).count();
+      Predicate<Order> matches = order -> order.customer().equals(customer);
+      assertThat(count)
+          .as("the count of %s", customer)
+          .isBetween(
+              (long) history.always(began, matches).size(), history.countEver(began, matches));
     }
 
     private void lookUp(Kv kv, Table<Long, Order> orders, int version) {
@@ -205,12 +229,18 @@ class TableSearchTest {
                     assertThat(read.apply(orders.in(view)))
                         .as("a lookup in a snapshot")
                         .containsExactlyInAnyOrderElementsOf(all);
+                    assertThat(orders.in(view).by(index).prefix(letter).count())
+                        .as("a count in a snapshot")
+                        .isEqualTo(all.size());
                     return all;
                   });
         } else {
           found = read.apply(orders);
         }
         history.check(began, found, field, value -> value.contains(letter));
+        if (random.nextInt(3) == 0) {
+          checkCount(orders, version, letter);
+        }
       } catch (KvException e) {
         if (e.code() != ErrorCode.NOT_FOUND || version > droppedVersion) {
           excuse(e);

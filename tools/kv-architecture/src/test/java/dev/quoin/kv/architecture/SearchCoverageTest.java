@@ -37,13 +37,15 @@ final class SearchCoverageTest {
           entry("a codec does not reach a store; TypedSuite tests them", "Codec\\..*"),
           entry(
               "a codec does not reach a store; TupleCodecTest tests it", "Tuple(Codec|Field)\\..*"),
-          entry("a transaction of a get and a write; MapViewTest tests it", "Keyspace\\.getAnd(Put|Delete)\\(.*"),
+          entry(
+              "a transaction of a get and a write; MapViewTest tests it",
+              "Keyspace\\.getAnd(Put|Delete)\\(.*"),
           entry("only applies a codec", "TypedKeyspace\\.(decode|encodeKey)\\(.*"),
           entry("called by TypedReadView", "ReadView\\..*|Transaction\\.page\\(.*"),
           entry("called by the streams that the search reads", "ScanIterator\\.forEachRemaining.*"),
           entry(
               "a shorthand for a call that the search makes",
-              "Kv\\.read\\(Set, Function\\)|(Transaction|TypedReadView)\\.stream\\(.*"),
+              "Kv\\.(read\\(Set, Function|inTransaction\\(Consumer)\\)|(Transaction|TypedReadView)\\.stream\\(.*"),
           entry(
               "returns what the handle was created with",
               "\\w+\\.(name|timeout|keyspace|permits)\\(\\)|Lease\\.time\\(\\)"),

@@ -1,0 +1,53 @@
+package dev.quoin.kv.records;
+
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.records.IndexList.State;
+import java.util.Objects;
+import java.util.OptionalLong;
+
+/**
+ * Finds rows by an index.
+ *
+ * @param isOneValue whether the ranges have a single value, which no row has twice
+ */
+record IndexFinder<V>(Indexer<V> indexer, RecordReads source, boolean isOneValue)
+    implements Selection.Finder<V> {
+  IndexFinder(Indexer<V> indexer, RecordReads source) {
+    this(indexer, source, false);
+  }
+
+  @Override
+  public IndexFinder<V> forOneValue() {
+    return new IndexFinder<>(indexer, source, true);
+  }
+
+  @Override
+  public Selection.Found<V> find(ScanWindow window, long count, long maxBytes) {
+    return new IndexSearch<>(indexer, source, window, count, maxBytes).run();
+  }
+
+  /** As for an {@link IndexSearch}, a list that stays ready proves that no row had a note. */
+  @Override
+  public OptionalLong count(KeyRange range) {
+    if (indexer.index.isMulti && !isOneValue) {
+      return OptionalLong.empty();
+    }
+    TableLayout<?, V> schema = indexer.schema;
+    IndexList list = schema.lastSeen();
+    if (list.entry() == null || list.state(indexer.index.id) != State.READY) {
+      list = schema.observe(source.get(schema.listKey));
+    }
+    if (list.state(indexer.index.id) != State.READY) {
+      return OptionalLong.empty();
+    }
+    long count = source.count(range);
+    return Objects.equals(source.get(schema.listKey), list.entry())
+        ? OptionalLong.of(count)
+        : OptionalLong.empty();
+  }
+
+  @Override
+  public boolean matches(StoredRow<V> row, KeyRange range) {
+    return indexer.entriesOrNone(row).stream().anyMatch(range::contains);
+  }
+}

@@ -1,0 +1,58 @@
+package dev.quoin.kv.records;
+
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.KeyRange;
+
+/**
+ * A stored index, as {@link Table#indexes} reports it.
+ *
+ * @param name the name
+ * @param version the version
+ * @param isUnique whether it is unique
+ * @param state how complete it is
+ * @param progress the part of the rows that its build has passed, from 0 to 1
+ * @param notes the number of rows that wait to be indexed, or cannot be
+ */
+public record IndexStatus(
+    String name, int version, boolean isUnique, State state, double progress, long notes) {
+  /** How complete an index is. */
+  public enum State {
+    /** The rows that existed when it was added are being indexed. */
+    BUILDING,
+    /** It is built, but processes that do not declare it have written rows since. */
+    CATCHING_UP,
+    /** Every row has its entries. */
+    READY,
+    /** It was dropped, and no process builds this version again. */
+    DROPPED
+  }
+
+  static IndexStatus of(
+      TableLayout<?, ?> schema, RecordReads source, IndexId id, IndexList.Item item) {
+    State state =
+        switch (item.state()) {
+          case BUILDING -> State.BUILDING;
+          case NOTED -> State.CATCHING_UP;
+          case READY -> State.READY;
+          case DROPPED -> State.DROPPED;
+        };
+    boolean hasNotes = state == State.BUILDING || state == State.CATCHING_UP;
+    return new IndexStatus(
+        id.name(),
+        id.version(),
+        item.isUnique(),
+        state,
+        state == State.BUILDING ? progress(schema, source, id) : 1,
+        hasNotes ? source.count(Keys.under(schema.notes(id))) : 0);
+  }
+
+  private static double progress(TableLayout<?, ?> schema, RecordReads source, IndexId id) {
+    Entry next = source.get(schema.progressKey(id));
+    if (next == null) {
+      return 0;
+    }
+    long passed = source.count(KeyRange.of(schema.rows, next.value()));
+    long ahead = source.count(KeyRange.of(next.value(), Keys.end(schema.rows)));
+    return ahead == 0 ? 1 : (double) passed / (passed + ahead);
+  }
+}

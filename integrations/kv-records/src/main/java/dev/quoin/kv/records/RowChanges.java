@@ -1,0 +1,151 @@
+package dev.quoin.kv.records;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.Transaction;
+import dev.quoin.kv.records.IndexList.State;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds changes of rows to a draft, together with their index entries and notes. A method that takes
+ * several rows reads what all of them need in one request, and returns how many it has changed. Not
+ * thread-safe.
+ */
+final class RowChanges<V> {
+  private final TableLayout<?, V> schema;
+  private final Draft draft;
+  private final @Nullable Transaction tx;
+
+  /** The noted rows of each unique index, which are read once for a draft. */
+  private final Map<IndexId, NotedValues> noted = new HashMap<>();
+
+  RowChanges(TableLayout<?, V> schema, Draft draft, @Nullable Transaction tx) {
+    this.schema = schema;
+    this.draft = draft;
+    this.tx = tx;
+  }
+
+  int insert(List<StoredRow<V>> rows) {
+    Entry list = schema.lastSeen().entry();
+    if (list != null) {
+      draft.expect(schema.listKey, list);
+    }
+    for (StoredRow<V> row : rows) {
+      draft.expect(schema.rowKey(row.id), null);
+      forEachUniqueEntry(row, entry -> draft.expect(entry, null));
+    }
+    prefetch(rows);
+    for (StoredRow<V> row : rows) {
+      StoredRow<V> before = read(row.id);
+      if (before.bytes != null) {
+        boolean isRepeated = draft.stored(schema.rowKey(row.id)) == null;
+        throw new DuplicateException(
+            null,
+            schema.describe(null, row.id)
+                + (isRepeated
+                    ? ": the key occurs twice in this call"
+                    : ": the row exists; use put or update to replace it"));
+      }
+      replace(before, row);
+    }
+    return rows.size();
+  }
+
+  int put(List<StoredRow<V>> rows) {
+    rows.forEach(row -> forEachUniqueEntry(row, draft::prefetch));
+    prefetch(rows);
+    rows.forEach(row -> replace(read(row.id), row));
+    return rows.size();
+  }
+
+  /** Reads the rows again, and deletes those that still match. */
+  int delete(List<StoredRow<V>> rows, Predicate<StoredRow<V>> stillMatches) {
+    prefetch(rows);
+    int deleted = 0;
+    for (StoredRow<V> row : rows) {
+      StoredRow<V> before = read(row.id);
+      if (before.bytes != null && stillMatches.test(before)) {
+        replace(before, schema.stored(row.id, null));
+        deleted++;
+      }
+    }
+    return deleted;
+  }
+
+  private void forEachUniqueEntry(StoredRow<V> row, Consumer<Bytes> action) {
+    schema.indexers.values().forEach(indexer -> indexer.forEachUniqueEntry(row, action));
+  }
+
+  private void prefetch(List<StoredRow<V>> rows) {
+    if (rows.size() > 1) {
+      rows.forEach(row -> prefetch(row.id));
+      // The stored list may ask for notes that the remembered one did not.
+      var unused = schema.parse(draft.stored(schema.listKey));
+      rows.forEach(row -> prefetch(row.id));
+    }
+  }
+
+  /** Includes a row in the next read, with what {@link #replace} will probably need. */
+  private void prefetch(Bytes id) {
+    draft.prefetch(schema.listKey);
+    IndexList list = schema.lastSeen();
+    for (IndexId index : list.items().keySet()) {
+      boolean isUndeclared =
+          !schema.indexers.containsKey(index) && list.state(index) == State.READY;
+      if (list.needsWork(index) || isUndeclared) {
+        draft.prefetch(schema.notes(index).concat(id));
+      }
+    }
+    draft.prefetch(schema.rowKey(id));
+  }
+
+  StoredRow<V> read(Bytes id) {
+    prefetch(id);
+    return schema.stored(id, draft.get(schema.rowKey(id)));
+  }
+
+  /** Changes a row that {@link #read} has returned. */
+  void replace(StoredRow<V> before, StoredRow<V> after) {
+    IndexList stored = schema.observe(draft.stored(schema.listKey));
+    IndexList list = stored;
+    for (Indexer<V> indexer : schema.indexers.values()) {
+      list = list.including(indexer.index);
+      State state = list.state(indexer.index.id);
+      if (state == State.READY) {
+        indexer.update(draft, before, after);
+      } else if (state != State.DROPPED) {
+        var unused =
+            indexer.rewrite(
+                draft,
+                before,
+                after,
+                key -> state == State.NOTED ? notedRowsWith(indexer, key) : List.of());
+      }
+    }
+    for (IndexId index : stored.items().keySet()) {
+      if (!schema.indexers.containsKey(index) && stored.state(index) != State.DROPPED) {
+        Indexer.note(draft, schema.notes(index).concat(after.id), before, after);
+        list = stored.state(index) == State.READY ? list.with(index, State.NOTED) : list;
+      }
+    }
+    if (stored.entry() == null || !list.equals(stored)) {
+      draft.put(schema.listKey, list.encode());
+    }
+    if (after.bytes == null) {
+      draft.delete(schema.rowKey(after.id));
+    } else {
+      draft.put(schema.rowKey(after.id), after.bytes);
+    }
+  }
+
+  private List<Bytes> notedRowsWith(Indexer<V> indexer, Bytes entry) {
+    return noted
+        .computeIfAbsent(indexer.index.id, id -> MaintenanceLoop.add(indexer).sweeps.read(tx))
+        .candidates(entry);
+  }
+}

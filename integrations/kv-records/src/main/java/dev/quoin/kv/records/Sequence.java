@@ -1,0 +1,69 @@
+package dev.quoin.kv.records;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Codec;
+import dev.quoin.kv.Transaction;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A source of the numbers 1, 2, 3 and so on, such as for keys. Obtain one from {@link
+ * RecordStore#sequence}. Thread-safe.
+ */
+public final class Sequence {
+  private final StoreContext storage;
+  private final String name;
+  private final Bytes key;
+  private final @Nullable Transaction tx;
+
+  Sequence(StoreContext storage, String name, @Nullable Transaction tx) {
+    this.storage = storage;
+    this.name = Keys.checkName("sequence", name);
+    this.key = storage.key(name + "#sequence");
+    this.tx = tx;
+  }
+
+  /**
+   * Returns a view whose numbers are used up only if the transaction commits, so that they have no
+   * gaps. Transactions that take a number conflict with each other, and commit one at a time.
+   */
+  public Sequence in(Transaction transaction) {
+    return new Sequence(storage, name, requireNonNull(transaction, "transaction"));
+  }
+
+  /**
+   * Returns the next number. Outside a transaction this is one increment, and a number that the
+   * caller does not use leaves a gap.
+   */
+  public long next() {
+    if (tx == null) {
+      storage.checkNoCapacity();
+      return storage.keyspace().increment(key, 1);
+    }
+    return advance(last -> Math.addExact(last, 1));
+  }
+
+  /** Makes all later numbers greater than {@code used}, as after an import of numbered rows. */
+  public void skipPast(long used) {
+    var unused = advance(last -> Math.max(last, used));
+  }
+
+  private long advance(LongUnaryOperator function) {
+    return storage.write(
+        tx,
+        this::toString,
+        draft -> {
+          Bytes stored = draft.get(key);
+          long number = function.applyAsLong(stored == null ? 0 : Codec.int64().decode(stored));
+          draft.put(key, Codec.int64().encode(number));
+          return number;
+        });
+  }
+
+  @Override
+  public String toString() {
+    return "sequence " + name + " of " + storage.name();
+  }
+}
