@@ -109,9 +109,10 @@ public final class JsonCodec<T> implements Codec<T> {
 
   /**
    * Replaces a value, and keeps the properties of {@code stored} that Jackson does not know, also
-   * in nested objects and in the values of maps. An ignored property and an alias are known. An
-   * unchanged list or number keeps its stored form. A changed list, or an object of another class,
-   * is replaced as a whole. With a mapper for another format than JSON, nothing is kept.
+   * in nested objects and in the values of maps. An ignored property and an alias are known. A list
+   * or number that neither decoding nor the function changes keeps its stored form. A changed list,
+   * or an object of another class, is replaced as a whole. With a mapper for another format than
+   * JSON, nothing is kept.
    *
    * @throws KvException for the reasons of {@link #encode}
    */

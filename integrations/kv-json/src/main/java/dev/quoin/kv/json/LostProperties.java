@@ -53,7 +53,8 @@ final class LostProperties {
   private record Shape(
       List<AnnotatedMember> settable,
       Map<String, AnnotatedMember> unsettable,
-      List<AnnotatedField> unknownFields) {}
+      List<AnnotatedField> unknownFields,
+      boolean hasSetter) {}
 
   private final ObjectMapper mapper;
   private final Map<Class<?>, Shape> shapes = new ConcurrentHashMap<>();
@@ -84,11 +85,11 @@ final class LostProperties {
             .toList();
     shape.unsettable.forEach(
         (name, getter) -> {
-          // Without a settable property, a getter has only unknown fields to compute from.
+          // A class without setters is unlikely to maintain a flag or a cache in an unknown field.
           if (changed.stream()
               .noneMatch(
                   field ->
-                      shape.settable.isEmpty()
+                      !shape.hasSetter
                           || isNamedAfter(field, name)
                           || returnsUnsetField(getter, field, originals, copies))) {
             return;
@@ -207,27 +208,40 @@ final class LostProperties {
   }
 
   private Shape introspect(Class<?> type) {
-    Shape shape = new Shape(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>());
     try {
-      addMembers(mapper.constructType(type), shape);
+      return introspect(mapper.constructType(type));
     } catch (IllegalArgumentException noBean) {
       // Jackson has written and read the class, so it has a serializer or deserializer of its own.
-      return new Shape(List.of(), Map.of(), List.of());
+      return new Shape(List.of(), Map.of(), List.of(), false);
     }
-    return shape;
   }
 
-  private void addMembers(JavaType type, Shape shape) {
+  private Shape introspect(JavaType type) {
     var reading = mapper.getDeserializationConfig();
     BeanDescription read = reading.introspect(type);
-    // The ignored names are known only once the properties have been collected.
-    var unused = read.findProperties();
-    Set<String> ignored = new HashSet<>(read.getIgnoredPropertyNames());
-    var ofClass = reading.getDefaultPropertyIgnorals(type.getRawClass(), read.getClassInfo());
-    ignored.addAll(ofClass == null ? Set.of() : ofClass.getIgnored());
+    Set<String> ignored = ignoredNames(read);
+    Set<String> built = null;
+    Class<?> builderClass = read.findPOJOBuilder();
+    if (builderClass != null) {
+      BeanDescription builder =
+          reading.introspectForBuilder(mapper.constructType(builderClass), read);
+      ignored.addAll(ignoredNames(builder));
+      built =
+          builder.findProperties().stream()
+              .filter(property -> property.getMutator() != null)
+              .map(BeanPropertyDefinition::getName)
+              .collect(Collectors.toSet());
+    }
 
     BeanDescription written = mapper.getSerializationConfig().introspect(type);
-    Set<String> built = propertiesOfBuilder(read);
+    boolean hasSetter =
+        written.findProperties().stream()
+            .anyMatch(
+                each ->
+                    each.couldSerialize()
+                        && each.couldDeserialize()
+                        && !ignored.contains(each.getName()));
+    Shape shape = new Shape(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>(), hasSetter);
     Set<String> known = new HashSet<>(ignored);
     for (BeanPropertyDefinition property : written.findProperties()) {
       // Jackson also sets a private field that has a getter, but none if the class has a builder.
@@ -248,26 +262,25 @@ final class LostProperties {
       }
     }
     for (AnnotatedField field : written.getClassInfo().fields()) {
-      if (!known.contains(field.getName()) && !isExcluded(field)) {
+      if (isExcluded(field)) {
+        shape.unsettable.keySet().removeIf(name -> isNamedAfter(field, name));
+      } else if (!known.contains(field.getName())) {
         shape.unknownFields.add(field);
       }
     }
+    return shape;
   }
 
-  /** Returns the names that a class's builder accepts, or null if Jackson uses no builder. */
-  private @Nullable Set<String> propertiesOfBuilder(BeanDescription read) {
-    Class<?> builder = read.findPOJOBuilder();
-    if (builder == null) {
-      return null;
-    }
-    return mapper
-        .getDeserializationConfig()
-        .introspectForBuilder(mapper.constructType(builder), read)
-        .findProperties()
-        .stream()
-        .filter(property -> property.getMutator() != null)
-        .map(BeanPropertyDefinition::getName)
-        .collect(Collectors.toSet());
+  private Set<String> ignoredNames(BeanDescription bean) {
+    // The ignored names are known only once the properties have been collected.
+    var unused = bean.findProperties();
+    Set<String> ignored = new HashSet<>(bean.getIgnoredPropertyNames());
+    var ofClass =
+        mapper
+            .getDeserializationConfig()
+            .getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo());
+    ignored.addAll(ofClass == null ? Set.of() : ofClass.getIgnored());
+    return ignored;
   }
 
   private static boolean isExcluded(AnnotatedField field) {

@@ -78,11 +78,9 @@ final class UnknownProperties {
     JsonNode fresh = after.tree.at(path);
     JsonNode old = before == null ? null : before.tree.at(path);
     if (!(fresh instanceof ObjectNode object) || !stored.isObject()) {
-      // The elements of a changed list cannot be paired with the stored ones.
-      boolean hasStoredForm =
-          (fresh.isArray() && stored.isArray())
-              || (JsonTrees.isNumber(fresh) && JsonTrees.isNumber(stored));
-      return hasStoredForm && fresh.equals(old) ? stored : fresh;
+      // The elements of a changed list cannot be paired with the stored ones. Decoding may have
+      // changed it too, as when a constructor migrates an old value.
+      return fresh.equals(old) && JsonTrees.includes(stored, fresh) ? stored : fresh;
     }
     Class<?> type = after.classes.get(path);
     KnownProperties properties = type == null ? null : propertiesOf(type);
@@ -92,6 +90,8 @@ final class UnknownProperties {
         && !Objects.equals(type, before.classes.get(path))) {
       return fresh;
     }
+    ObjectNode unknown = object.objectNode();
+    ObjectNode common = object.objectNode();
     for (Iterator<String> names = stored.fieldNames(); names.hasNext(); ) {
       String storedName = names.next();
       String name =
@@ -99,12 +99,33 @@ final class UnknownProperties {
               ? storedName
               : properties.currentName(storedName);
       if (name == null) {
-        object.set(storedName, stored.get(storedName));
+        unknown.set(storedName, stored.get(storedName));
       } else if (object.has(name) && (name.equals(storedName) || !stored.has(name))) {
-        object.set(name, merge(path.appendProperty(name), stored.get(storedName), before, after));
+        common.set(name, merge(path.appendProperty(name), stored.get(storedName), before, after));
       }
     }
-    return object;
+    return unknown.isEmpty() ? object.setAll(common) : join(unknown, common, object, old);
+  }
+
+  /**
+   * Combines the unknown properties, those that the stored object lacked, and the common ones.
+   *
+   * <p>An unknown property may be the new name of one that was lacking, which a later release reads
+   * as its alias. So a lacking one is left out while it is empty. Otherwise it follows the unknown
+   * ones, because Jackson takes the later value. It must not be last, because Jackson rejects a
+   * repeated property once it has all the arguments of a constructor.
+   */
+  private static ObjectNode join(
+      ObjectNode unknown, ObjectNode common, ObjectNode fresh, @Nullable JsonNode old) {
+    for (Iterator<String> names = fresh.fieldNames(); names.hasNext(); ) {
+      String name = names.next();
+      JsonNode value = fresh.get(name);
+      boolean staysEmpty = old != null && JsonTrees.isEmpty(value) && value.equals(old.get(name));
+      if (!common.has(name) && !staysEmpty) {
+        unknown.set(name, value);
+      }
+    }
+    return unknown.setAll(common);
   }
 
   private KnownProperties propertiesOf(Class<?> type) {

@@ -70,6 +70,35 @@ class LostPropertiesTest {
     }
   }
 
+  /** Jackson sets the private field, but the class still has no setter. */
+  static class NamedPrice extends Price {
+    private String name = "tea";
+
+    public String getName() {
+      return name;
+    }
+  }
+
+  @JsonDeserialize(builder = Stamped.Builder.class)
+  static final class Stamped {
+    private final long stamp;
+
+    Stamped(long stamp) {
+      this.stamp = stamp;
+    }
+
+    public long getStamp() {
+      return stamp;
+    }
+
+    @JsonIgnoreProperties("stamp")
+    static final class Builder {
+      Stamped build() {
+        return new Stamped(0);
+      }
+    }
+  }
+
   static class Computed {
     public Set<String> tags = new LinkedHashSet<>(List.of("z", "a", "m"));
     final Object lock = new Object();
@@ -219,6 +248,8 @@ class LostPropertiesTest {
   static List<Object> losing() {
     Price price = new Price();
     price.cents = 250;
+    Price named = new NamedPrice();
+    named.cents = 250;
     Door door = locked(new Door());
     Latch latch = new Latch();
     latch.state.set(true);
@@ -231,6 +262,7 @@ class LostPropertiesTest {
         latch,
         locked(new Inherited()),
         price,
+        named,
         new House(Set.of(new Door(), door), Map.of(), null),
         new House(Set.of(), Map.of("first", List.of(door, door)), null));
   }
@@ -249,6 +281,7 @@ class LostPropertiesTest {
     return List.of(
         entity,
         new Gate("front", false),
+        new Stamped(5),
         new Door(),
         locked(new WithSetter()),
         new WithCreator(true),

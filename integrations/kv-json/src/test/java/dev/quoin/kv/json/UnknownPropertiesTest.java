@@ -14,12 +14,15 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.io.IOContext;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -45,9 +48,9 @@ class UnknownPropertiesTest {
 
     assertThat(rewrite(User.class, stored, user -> new User(2, new City("Bern"))))
         .isEqualTo(
-            "{'logins':2,'city':{'name':'Bern','zip':[1e400,{'b':null}]},'a':1.10,'c':12345678901234567890.0}");
+            "{'a':1.10,'c':12345678901234567890.0,'logins':2,'city':{'zip':[1e400,{'b':null}],'name':'Bern'}}");
     assertThat(rewrite(User.class, stored, user -> new User(2, null)))
-        .isEqualTo("{'logins':2,'city':null,'a':1.10,'c':12345678901234567890.0}");
+        .isEqualTo("{'a':1.10,'c':12345678901234567890.0,'logins':2,'city':null}");
   }
 
   @Test
@@ -69,7 +72,7 @@ class UnknownPropertiesTest {
     String stored = "{'nick':'ann','town':{'name':'Oslo','zip':1},'secret':'s','legacy':1,'new':2}";
 
     assertThat(rewrite(Renamed.class, stored, old -> new Renamed(null, old.city, null)))
-        .isEqualTo("{'city':{'name':'Oslo','zip':1},'new':2}");
+        .isEqualTo("{'new':2,'city':{'zip':1,'name':'Oslo'}}");
     assertThat(
             rewrite(
                 Renamed.class,
@@ -101,7 +104,7 @@ class UnknownPropertiesTest {
                   trip.owner = new Renamed(null, null, null);
                   return trip;
                 }))
-        .isEqualTo("{'stops':[{'name':'Oslo','zip':1}],'days':2,'by_age':3}");
+        .isEqualTo("{'by_age':3,'stops':[{'name':'Oslo','zip':1}],'days':2}");
     assertThat(
             rewrite(
                 Trip.class,
@@ -110,7 +113,7 @@ class UnknownPropertiesTest {
                   trip.stops.add(0, new City("Bern"));
                   return trip;
                 }))
-        .startsWith("{'stops':[{'name':'Bern'},{'name':'Oslo'}],");
+        .contains("'stops':[{'name':'Bern'},{'name':'Oslo'}],");
   }
 
   record Atlas(Map<String, City> cities, Optional<City> capital) {}
@@ -122,7 +125,7 @@ class UnknownPropertiesTest {
                 Atlas.class,
                 "{'cities':{'a':{'name':'A'},'0/~':{'name':'B','zip':1}},'capital':{'name':'C','zip':2}}",
                 atlas -> new Atlas(Map.of("0/~", new City("b")), Optional.of(new City("c")))))
-        .isEqualTo("{'cities':{'0/~':{'name':'b','zip':1}},'capital':{'name':'c','zip':2}}");
+        .isEqualTo("{'cities':{'0/~':{'zip':1,'name':'b'}},'capital':{'zip':2,'name':'c'}}");
   }
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
@@ -141,10 +144,73 @@ class UnknownPropertiesTest {
     String stored = "{'type':'card','digits':1,'expires':2}";
 
     assertThat(rewrite(Payment.class, stored, card -> new Card(5)))
-        .isEqualTo("{'type':'card','digits':5,'expires':2}");
+        .isEqualTo("{'expires':2,'type':'card','digits':5}");
     assertThat(rewrite(Payment.class, stored, card -> new Cash())).isEqualTo("{'type':'cash'}");
     assertThat(rewrite(Payment.class, "{'type':'cash','tip':1}", cash -> cash))
-        .isEqualTo("{'type':'cash','tip':1}");
+        .isEqualTo("{'tip':1,'type':'cash'}");
+  }
+
+  record Price(int schema, long amount) {
+    Price {
+      amount *= schema < 2 ? 100 : 1;
+      schema = 2;
+    }
+  }
+
+  static class Contact {
+    public List<String> emails = new ArrayList<>();
+
+    public void setEmail(String former) {
+      emails.add(former);
+    }
+  }
+
+  record Line(int item, @Nullable String id) {
+    Line {
+      id = id == null ? "generated" : id;
+    }
+  }
+
+  record Cart(List<Line> lines) {}
+
+  @Test
+  void whatDecodingHasMigratedIsStored() {
+    assertThat(rewrite(Price.class, "{'amount':12}", same -> same))
+        .isEqualTo("{'schema':2,'amount':1200}");
+    assertThat(
+            rewrite(Price.class, "{'schema':1,'amount':12}", old -> new Price(2, old.amount + 1)))
+        .isEqualTo("{'schema':2,'amount':1201}");
+    assertThat(rewrite(Contact.class, "{'emails':[],'email':'a@x'}", same -> same))
+        .isEqualTo("{'emails':['a@x']}");
+    assertThat(rewrite(Cart.class, "{'lines':[{'item':1}]}", same -> same))
+        .isEqualTo("{'lines':[{'item':1,'id':'generated'}]}");
+  }
+
+  record Route(LinkedHashSet<City> stops, TreeSet<Integer> days) {}
+
+  @Test
+  void unchangedSetKeepsItsStoredFormInAnyOrder() {
+    String stored = "{'stops':[{'name':'B','zip':1},{'name':'A','zip':2}],'days':[2,1]}";
+
+    assertThat(rewrite(Route.class, stored, same -> same)).isEqualTo(stored);
+  }
+
+  record Earlier(int visits, @Nullable String name) {}
+
+  record Later(int visits, @JsonAlias("name") @Nullable String fullName) {}
+
+  @Test
+  void laterReleaseReadsAPropertyThatItHasRenamed() {
+    JsonCodec<Earlier> earlier = JsonCodec.of(Earlier.class);
+    JsonCodec<Later> later = JsonCodec.of(Later.class);
+    UnaryOperator<Earlier> visit = old -> new Earlier(old.visits + 1, old.name);
+
+    Bytes visited = earlier.rewrite(later.encode(new Later(1, "Ann")), visit);
+    Bytes renamed = earlier.rewrite(visited, old -> new Earlier(old.visits, "Bob"));
+
+    assertThat(later.decode(visited)).isEqualTo(new Later(2, "Ann"));
+    assertThat(later.decode(renamed)).isEqualTo(new Later(2, "Bob"));
+    assertThat(later.decode(earlier.rewrite(renamed, visit))).isEqualTo(new Later(3, "Bob"));
   }
 
   record Greeting(String name) {
@@ -156,7 +222,7 @@ class UnknownPropertiesTest {
   @Test
   void valueThatOnlyTheChangeMakesWritableKeepsItsUnknownProperties() {
     assertThat(rewrite(Greeting.class, "{'new':1}", old -> new Greeting("ann")))
-        .isEqualTo("{'name':'ann','length':3,'new':1}");
+        .isEqualTo("{'new':1,'name':'ann','length':3}");
   }
 
   @Test
@@ -164,7 +230,7 @@ class UnknownPropertiesTest {
     Codec<String> names = JsonCodec.of(City.class).map(City::name, City::new);
 
     assertThat(rewrite(names, "{'name':'a','zip':1}", name -> name + "b"))
-        .isEqualTo("{'name':'ab','zip':1}");
+        .isEqualTo("{'zip':1,'name':'ab'}");
   }
 
   @SuppressWarnings("serial")
