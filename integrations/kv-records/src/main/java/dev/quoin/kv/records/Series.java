@@ -95,7 +95,8 @@ final class Series {
     JobState state = layout.state(draft, ID);
     long now = storage.wallMillis();
     if (state == null) {
-      moveAfter(draft, now, layout.random());
+      // An occurrence may have become due since the worker started.
+      moveAfter(draft, hasRank ? now : Math.min(rank, now), layout.random());
       return true;
     }
     Position stored = position(draft);

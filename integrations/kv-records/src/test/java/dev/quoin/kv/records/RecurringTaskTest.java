@@ -65,6 +65,18 @@ class RecurringTaskTest {
   }
 
   @Test
+  void firstOccurrenceCountsFromTheCallOfStart(@TestKv Kv kv) throws Exception {
+    TestClock clock = new TestClock(Instant.parse("2027-01-10T12:00:00Z"));
+    try (Workers worker = nightly(kv, clock).start(runs::add)) {
+      clock.advance(Duration.ofDays(1));
+      awaitIdle(kv, clock);
+    }
+    assertThat(runs)
+        .extracting(Job::payload)
+        .containsExactly(Instant.parse("2027-01-11T01:30:00Z"));
+  }
+
+  @Test
   void threeDaysWithoutWorkersBecomeOneRunAndAQueueOfThatNameSeesNothing(@TestKv Kv kv)
       throws Exception {
     TestClock clock = new TestClock(Instant.parse("2027-01-10T12:00:00Z"));
