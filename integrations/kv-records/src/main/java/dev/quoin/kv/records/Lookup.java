@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the type of rows
  */
 public final class Lookup<I, K, V> {
+  /** Sorts after a null component, whose type code is 0, and before any other. */
+  private static final Bytes AFTER_NULL = Bytes.copyOf(new byte[] {1});
+
   private final TableReader<K, V> table;
   private final Bytes base;
   private final Class<?> type;
@@ -92,28 +95,28 @@ public final class Lookup<I, K, V> {
     if (key.equals(base)) {
       return all();
     }
+    boolean isText =
+        isWhole ? type == String.class : leading.length == 1 && leading[0] instanceof String;
     // The last byte of an encoded string marks its end.
-    return select(
-        type == String.class ? KeyRange.prefix(key.slice(0, key.length() - 1)) : Keys.under(key));
+    return select(isText ? KeyRange.prefix(key.slice(0, key.length() - 1)) : Keys.under(key));
   }
 
   /**
    * Selects the values from {@code from} (inclusive) to {@code to} (exclusive). Null is no bound.
    */
   public Selection<K, V> range(@Nullable I from, @Nullable I to) {
-    return select(
-        KeyRange.of(from == null ? start() : key(from), to == null ? Keys.end(start()) : key(to)));
+    return select(KeyRange.of(lowerBound(from, to), to == null ? Keys.end(start()) : key(to)));
   }
 
   /** Selects the values from {@code from} to {@code to}, both inclusive. Null is no bound. */
   public Selection<K, V> rangeClosed(@Nullable I from, @Nullable I to) {
-    return select(
-        KeyRange.of(from == null ? start() : key(from), Keys.end(to == null ? start() : key(to))));
+    return select(KeyRange.of(lowerBound(from, to), Keys.end(to == null ? start() : key(to))));
   }
 
   /**
    * Returns a lookup by the next component of a record, among the values with these leading
-   * components: {@code by(ownerAndTime).within("ann").range(monday, friday)}.
+   * components: {@code by(ownerAndTime).within("ann").range(monday, friday)}. As in SQL, a range
+   * with a bound leaves out the values in which that component is null.
    *
    * @throws IllegalArgumentException if the values are not records, there are too many arguments,
    *     or one has the wrong type. The same applies to the values that the result is given
@@ -137,6 +140,13 @@ public final class Lookup<I, K, V> {
 
   private Bytes key(I value) {
     return base.concat(encoder.apply(requireNonNull(value, "value")));
+  }
+
+  private Bytes lowerBound(@Nullable I from, @Nullable I to) {
+    if (from != null) {
+      return key(from);
+    }
+    return isWhole || to == null ? start() : start().concat(AFTER_NULL);
   }
 
   private Bytes start() {

@@ -60,7 +60,8 @@ public class TableWriter<K, V> extends TableReader<K, V> {
    * <p>In a transaction, it adds all or none. Otherwise it takes any number of rows, and writes
    * them in atomic batches. If a batch fails, the earlier ones stay: the outcome is then {@link
    * dev.quoin.kv.Outcome#PARTIAL} or {@code IN_DOUBT}, and the message names the row and says how
-   * many were stored. An exception of the {@code Iterable} gets that number as a suppressed one.
+   * many were stored. An exception other than a {@link KvException}, such as one of the {@code
+   * Iterable}, gets that number as a suppressed one.
    *
    * @throws DuplicateException if a key or a unique value is taken, also by an earlier row of this
    *     call

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The calls that write, count and delete any number of rows. */
@@ -200,6 +201,22 @@ class ManyRowsTest {
     assertThat(c1.find(7L)).contains(row(7));
     assertThatThrownBy(() -> c1.equalTo("seven")).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> orders.by(CUSTOMER).within("c")).hasMessageContaining("records");
+  }
+
+  record CityAndName(String city, @Nullable String name) {}
+
+  @Test
+  void withinMatchesTheStartOfATextAndNoBoundMatchesNull(@TestKv Kv kv) {
+    Index<String, CityAndName> both =
+        Index.of(
+            "both", CityAndName.class, row -> new CityAndName("oslo", row.isEmpty() ? null : row));
+    var people = RecordStore.of(kv, "town").table("people", Long.class, Codec.utf8(), both);
+    people.insertAll(Map.of(1L, "anna", 2L, "anders", 3L, "bo", 4L, ""));
+    var oslo = people.by(both).within("oslo");
+
+    assertThat(oslo.prefix("an").first(9)).extracting(Row::key).containsExactly(2L, 1L);
+    assertThat(oslo.range(null, "b").deleteAll()).isEqualTo(2);
+    assertThat(oslo.all().first(9)).extracting(Row::key).containsExactly(4L, 3L);
   }
 
   @Test
