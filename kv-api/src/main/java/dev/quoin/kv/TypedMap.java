@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -289,7 +290,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
       @Override
       public Spliterator<V> spliterator() {
-        return keyspace.stream().map(TypedEntry::value).spliterator();
+        return splittable(keyspace.stream().map(TypedEntry::value), 0);
       }
 
       @Override
@@ -303,6 +304,23 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
   @Override
   public String toString() {
     return keyspace + ".asMap()";
+  }
+
+  /** Returns the elements of a scan with the characteristics of a concurrent collection. */
+  private static <T> Spliterator<T> splittable(Stream<T> scan, int characteristics) {
+    Spliterator<T> elements = scan.spliterator();
+    return new Spliterators.AbstractSpliterator<>(
+        Long.MAX_VALUE, characteristics | Spliterator.NONNULL | Spliterator.CONCURRENT) {
+      @Override
+      public boolean tryAdvance(Consumer<? super T> action) {
+        return elements.tryAdvance(action);
+      }
+
+      @Override
+      public void forEachRemaining(Consumer<? super T> action) {
+        elements.forEachRemaining(action);
+      }
+    };
   }
 
   /** A set view of the map that reads elements of type {@code S} and exposes them as {@code T}. */
@@ -350,7 +368,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     /** Begins with a small page only if the stream may end early. Its size is unknown. */
     @Override
     public Spliterator<T> spliterator() {
-      return source.apply(Scan.all()).map(mapper).spliterator();
+      return splittable(source.apply(Scan.all()).map(mapper), Spliterator.DISTINCT);
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Spliterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -122,6 +123,17 @@ class StreamPagesTest {
           });
       assertThat(seen).hasValue(ENTRIES);
     }
+  }
+
+  @Test
+  void mapViewSplitsForParallelStreamsLikeAConcurrentMap() {
+    Spliterator<String> keys = jobs.asMap().keySet().spliterator();
+
+    assertThat(keys.characteristics())
+        .isEqualTo(Spliterator.DISTINCT | Spliterator.NONNULL | Spliterator.CONCURRENT);
+    assertThat(keys.trySplit()).isNotNull();
+    assertThat(jobs.asMap().values().spliterator().trySplit()).isNotNull();
+    assertThat(jobs.asMap().entrySet().parallelStream().distinct().count()).isEqualTo(ENTRIES);
   }
 
   @Test
