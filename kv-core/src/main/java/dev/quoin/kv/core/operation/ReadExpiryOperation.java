@@ -5,7 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
-import dev.quoin.kv.spi.internal.ExpiryRead;
+import dev.quoin.kv.spi.message.ExpiryRead;
 
 /** Reads an entry's expiry as a step of a transaction; see {@link ExpiryRead}. */
 public record ReadExpiryOperation(int keyspace, Bytes key) implements Operation.OnKey {

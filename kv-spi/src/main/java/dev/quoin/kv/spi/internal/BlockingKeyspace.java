@@ -10,7 +10,6 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -23,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** A blocking keyspace that makes each call on an asynchronous one and waits for the result. */
-public abstract class BlockingKeyspace implements Edits.Blocking, RemoteKeyspace {
+public abstract class BlockingKeyspace implements Edits.Blocking {
   private final Edits.Async calls;
 
   protected BlockingKeyspace(Edits.Async calls) {
@@ -47,6 +46,9 @@ public abstract class BlockingKeyspace implements Edits.Blocking, RemoteKeyspace
   public Response.Updated update(Bytes key, Edit edit) {
     return await(calls.update(key, edit, Function.identity()));
   }
+
+  /** Sends a request that the asynchronous keyspace has no call for, and waits for its response. */
+  protected abstract Response execute(Request request);
 
   @Override
   public Response.Transacted transact(Request.Transact request) {

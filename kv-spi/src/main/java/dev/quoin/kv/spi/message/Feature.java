@@ -1,7 +1,6 @@
 package dev.quoin.kv.spi.message;
 
 import dev.quoin.kv.Expiry;
-import dev.quoin.kv.spi.internal.ExpiryRead;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.util.stream.Stream;
 

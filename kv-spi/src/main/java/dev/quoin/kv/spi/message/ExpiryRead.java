@@ -1,9 +1,7 @@
-package dev.quoin.kv.spi.internal;
+package dev.quoin.kv.spi.message;
 
 import dev.quoin.kv.Expiry;
-import dev.quoin.kv.spi.message.Edit;
-import dev.quoin.kv.spi.message.Feature;
-import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 
 /**
  * Reads an entry's expiry as a part of a transaction, from {@link Feature#EXPIRY_READS}.
@@ -11,6 +9,7 @@ import dev.quoin.kv.spi.message.Response;
  * <p>A transaction can contain only gets and writes, and every transport must be able to carry its
  * parts. The read is therefore an edit whose condition never holds, and whose number is the expiry.
  */
+@Internal
 public final class ExpiryRead {
   /** Fails with {@code UNSUPPORTED} for an entry whose expiry is that of a lease. */
   public static final Edit EDIT = new Edit.Expire(Expiry.KEPT, Edit.When.IF_LATER);
