@@ -51,8 +51,6 @@ final class TestTiersTest {
           "ClusterKvTckTest",
           // The cluster directory of the latest release.
           "ReleasedStoresTest.clusterAndBackupWrittenByTheLatestReleaseLoadWithDataAndExpiryIntact",
-          // The console's key notation, in one short run of Node.js.
-          "KeyNotationTest.consoleHasTheSameNotation",
           // These are refused before anything starts.
           "AgingCommandTest.soakTestCommandRejectsInvalidOptions",
           "KvMemberBuilderTest.incompleteOrInvalidOptionsFailBeforeTheDirectoryIsCreated",

@@ -95,7 +95,7 @@ final class ReleasedRecordsTest {
   }
 
   @Test
-  void queueKeepsItsWaitingDelayedRunningAndDeadJobs() {
+  void queueKeepsItsWaitingDelayedRunningAndDeadJobs() throws Exception {
     WorkQueue<String> mails = shop.queue("mails", Codec.utf8());
 
     assertThat(mails.counts())

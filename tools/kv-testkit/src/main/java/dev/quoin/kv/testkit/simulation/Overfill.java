@@ -217,7 +217,8 @@ final class Overfill {
       for (Entry entry : entries.subList(FIRST_EXCHANGES, EXCHANGES)) {
         // A deleted key takes memory until the node merges its index, which it does every second.
         for (int attempt = 0; exchange(kv, entry.key(), value) != null; attempt++) {
-          check(attempt < 5, "exchanges have stopped, from %s to %s".formatted(before, checkedUse()));
+          check(
+              attempt < 5, "exchanges have stopped, from %s to %s".formatted(before, checkedUse()));
           cluster.run(Duration.ofSeconds(1));
         }
       }
