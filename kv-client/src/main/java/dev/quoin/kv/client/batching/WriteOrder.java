@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * batch, so being sent first is not enough to be applied first. A write therefore waits for the
  * response to a batch that has an earlier write of its own thread, as in an import that awaits its
  * calls only at the end. For the write of another thread, it waits only until that is sent.
- * Otherwise threads that share a busy key would make only one write for each round trip.
+ * Otherwise threads that share a busy key would make only one write for each round trip. Writes
+ * that are sent singly are not ordered.
  */
 final class WriteOrder {
   /** A key, or with null all keys of a keyspace, as written by one thread or, with null, by any. */

@@ -70,7 +70,8 @@ public final class DroppedKeyspaces {
     // The machine forgets a purge once the catalog has the drop, so it is asked first.
     return (machine != null && machine.hasPurged(keyspace)) || isDropped(keyspace)
         ? KvException.notApplied(
-            ErrorCode.NOT_FOUND, "the keyspace was dropped; repeat the call to use its successor")
+            ErrorCode.NOT_FOUND,
+            "the keyspace was dropped; repeat the call to use a new keyspace with that name")
         : null;
   }
 
