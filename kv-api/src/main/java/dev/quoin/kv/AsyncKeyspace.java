@@ -108,6 +108,16 @@ public interface AsyncKeyspace {
     return CompletableFuture.failedFuture(Unsupported.operation("append"));
   }
 
+  /** Writes a value, and returns the entry that it replaces; see {@link Keyspace#getAndPut}. */
+  default CompletableFuture<Optional<Entry>> getAndPut(Bytes key, Bytes value, Expiry expiry) {
+    return CompletableFuture.failedFuture(Unsupported.operation("getAndPut"));
+  }
+
+  /** Atomically deletes an entry and returns it; see {@link Keyspace#getAndDelete}. */
+  default CompletableFuture<Optional<Entry>> getAndDelete(Bytes key) {
+    return CompletableFuture.failedFuture(Unsupported.operation("getAndDelete"));
+  }
+
   /** Deletes all entries in a range; see {@link Keyspace#deleteRange}. */
   CompletableFuture<Long> deleteRange(KeyRange range);
 

@@ -108,6 +108,12 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
   }
 
   @Override
+  public <T> CompletableFuture<T> transact(
+      Request.Transact request, Function<Response.Transacted, T> result) {
+    return write(request, keyspace -> result.apply(keyspace.transact(request)));
+  }
+
+  @Override
   public CompletableFuture<Boolean> delete(Bytes key, DeleteOptions options) {
     return write(bytes(key), List.of(), keyspace -> keyspace.delete(key, options));
   }

@@ -153,6 +153,7 @@ final class EmbeddedKeyspace implements Edits.Blocking, StoreMember, BackgroundC
 
   @Override
   public Response.Transacted transact(Request.Transact request) {
+    EscapedWrites.checkWrite(name);
     return new EmbeddedTransactions(store).commit(request, timeoutNanos);
   }
 

@@ -180,6 +180,13 @@ public final class ClientAsyncKeyspace implements Edits.Async {
   }
 
   @Override
+  public <T> CallFuture<T> transact(
+      Request.Transact request, Function<Response.Transacted, T> result) {
+    EscapedWrites.checkWrite(name);
+    return calls.call(timeoutNanos, request, Response.Transacted.class, result);
+  }
+
+  @Override
   public CallFuture<Boolean> delete(Bytes key, DeleteOptions options) {
     EscapedWrites.checkWrite(name);
     Objects.requireNonNull(options, "options");

@@ -47,12 +47,9 @@ public abstract class BlockingKeyspace implements Edits.Blocking {
     return await(calls.update(key, edit, Function.identity()));
   }
 
-  /** Sends a request that the asynchronous keyspace has no call for, and waits for its response. */
-  protected abstract Response execute(Request request);
-
   @Override
   public Response.Transacted transact(Request.Transact request) {
-    return (Response.Transacted) execute(request);
+    return await(calls.transact(request, Function.identity()));
   }
 
   @Override

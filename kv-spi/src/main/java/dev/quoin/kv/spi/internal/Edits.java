@@ -31,19 +31,12 @@ public final class Edits {
 
     @Override
     default Optional<Entry> getAndPut(Bytes key, Bytes value, Expiry expiry) {
-      return getAnd(key, new Request.Put(name(), key, value, PutOptions.ALWAYS.expires(expiry)));
+      return previous(transact(getAndPutRequest(name(), key, value, expiry)));
     }
 
     @Override
     default Optional<Entry> getAndDelete(Bytes key) {
-      return getAnd(key, new Request.Delete(name(), key, DeleteOptions.ALWAYS));
-    }
-
-    private Optional<Entry> getAnd(Bytes key, Request write) {
-      Request get = new Request.Get(name(), key, ReadOptions.DEFAULT);
-      Response.Transacted done =
-          transact(new Request.Transact(List.of(), List.of(get, write), List.of()));
-      return Optional.ofNullable(((Response.Found) done.responses().get(0)).entry());
+      return previous(transact(getAndDeleteRequest(name(), key)));
     }
 
     @Override
@@ -67,8 +60,22 @@ public final class Edits {
     /** Applies an edit to an entry atomically, and converts the response with {@code result}. */
     <T> CompletableFuture<T> update(Bytes key, Edit edit, Function<Response.Updated, T> result);
 
+    /** Executes a transaction, and converts the response with {@code result}. */
+    <T> CompletableFuture<T> transact(
+        Request.Transact request, Function<Response.Transacted, T> result);
+
     @Override
     Async withTimeout(Duration timeout);
+
+    @Override
+    default CompletableFuture<Optional<Entry>> getAndPut(Bytes key, Bytes value, Expiry expiry) {
+      return transact(getAndPutRequest(name(), key, value, expiry), Edits::previous);
+    }
+
+    @Override
+    default CompletableFuture<Optional<Entry>> getAndDelete(Bytes key) {
+      return transact(getAndDeleteRequest(name(), key), Edits::previous);
+    }
 
     @Override
     default CompletableFuture<Boolean> expire(Bytes key, Expiry expiry) {
@@ -84,5 +91,24 @@ public final class Edits {
     default CompletableFuture<Long> append(Bytes key, Bytes suffix) {
       return update(key, new Edit.Append(suffix), Response.Updated::number);
     }
+  }
+
+  private static Request.Transact getAndPutRequest(
+      String keyspace, Bytes key, Bytes value, Expiry expiry) {
+    return getAnd(
+        keyspace, key, new Request.Put(keyspace, key, value, PutOptions.ALWAYS.expires(expiry)));
+  }
+
+  private static Request.Transact getAndDeleteRequest(String keyspace, Bytes key) {
+    return getAnd(keyspace, key, new Request.Delete(keyspace, key, DeleteOptions.ALWAYS));
+  }
+
+  private static Request.Transact getAnd(String keyspace, Bytes key, Request write) {
+    Request get = new Request.Get(keyspace, key, ReadOptions.DEFAULT);
+    return new Request.Transact(List.of(), List.of(get, write), List.of());
+  }
+
+  private static Optional<Entry> previous(Response.Transacted done) {
+    return Optional.ofNullable(((Response.Found) done.responses().get(0)).entry());
   }
 }
