@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Checks {@code docs/reference/configuration.md} against {@code reference.conf}. */
 class ConfigurationPageTest {
@@ -103,13 +105,15 @@ class ConfigurationPageTest {
   }
 
   @Test
-  void documentedConfigurationExamplesParse() throws IOException {
-    List<NodeConfig> examples =
-        Pattern.compile("```hocon\\n(.*?)```", Pattern.DOTALL)
-            .matcher(Files.readString(page()))
-            .results()
-            .map(example -> NodeConfig.parse(example.group(1), "page", Map.of()))
-            .toList();
+  void documentedConfigurationExamplesParse(@TempDir Path directory) throws IOException {
+    Files.writeString(directory.resolve("common.conf"), "");
+    List<NodeConfig> examples = new ArrayList<>();
+    Matcher blocks =
+        Pattern.compile("```hocon\\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(page()));
+    while (blocks.find()) {
+      Path file = Files.writeString(directory.resolve("node.conf"), blocks.group(1));
+      examples.add(NodeConfig.read(file, Map.of()));
+    }
     assertThat(examples).hasSize(3);
     assertThat(examples.get(0).listeners()).hasSize(3);
     ClusterConfig cluster = examples.get(2).cluster();
