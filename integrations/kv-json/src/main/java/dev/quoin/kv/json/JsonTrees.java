@@ -101,7 +101,7 @@ final class JsonTrees {
     }
     // An integer type cuts off the fraction, and a floating-point type rounds.
     return read.scale() == 0
-        ? exact.setScale(0, RoundingMode.DOWN).equals(read)
+        ? exact.setScale(0, RoundingMode.DOWN).compareTo(read) == 0
         : exact.doubleValue() == read.doubleValue() || exact.floatValue() == read.floatValue();
   }
 
