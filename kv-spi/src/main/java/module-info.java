@@ -50,6 +50,7 @@ module dev.quoin.kv.spi {
       dev.quoin.kv.testkit;
   exports dev.quoin.kv.spi.internal.cache to
       dev.quoin.kv.client,
+      dev.quoin.kv.core,
       dev.quoin.kv.records,
       dev.quoin.kv.testkit;
   exports dev.quoin.kv.spi.internal.call to

@@ -18,6 +18,7 @@ import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.internal.StoreMember;
+import dev.quoin.kv.spi.internal.cache.PlatformKeyspace;
 import dev.quoin.kv.spi.internal.call.BackgroundCalls;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
@@ -39,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * options have no effect. Calls that consist of one engine read or write start immediately and
  * cannot be aborted, so they do not read the clock.
  */
-final class EmbeddedKeyspace implements Edits.Blocking, StoreMember, BackgroundCalls {
+final class EmbeddedKeyspace
+    implements Edits.Blocking, StoreMember, PlatformKeyspace, BackgroundCalls {
   private final EmbeddedStore store;
   private final String name;
   private final Duration timeout;

@@ -17,7 +17,7 @@ import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.codec.ObjectKeys;
 import dev.quoin.kv.spi.codec.SerializationCodec;
-import dev.quoin.kv.spi.internal.StoreMember;
+import dev.quoin.kv.spi.internal.cache.PlatformKeyspace;
 import dev.quoin.kv.spi.internal.retry.ConflictWarning;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -141,7 +141,8 @@ final class StoredEntries<K, V> {
       Class<V> valueType) {
     this.keyspace = keyspace;
     this.near = near;
-    this.clock = (keyspace instanceof StoreMember own ? own.platform() : Platform.system()).clock();
+    this.clock =
+        (keyspace instanceof PlatformKeyspace own ? own.platform() : Platform.system()).clock();
     this.refreshes = new RecentRefreshes(clock);
     this.name = name;
     this.codec = codec;

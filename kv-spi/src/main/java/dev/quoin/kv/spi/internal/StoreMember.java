@@ -3,7 +3,6 @@ package dev.quoin.kv.spi.internal;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.runtime.Platform;
 
 /** A keyspace that can tell whether another belongs to the same store. */
 public interface StoreMember {
@@ -12,9 +11,6 @@ public interface StoreMember {
 
   /** Returns an object that the keyspaces of one client or embedded store share. */
   Object owner();
-
-  /** Returns the platform of that client or store, whose clock a test may control. */
-  Platform platform();
 
   /** May block to ask a node, and fails as any read does. */
   boolean sharesStoreWith(StoreMember other);

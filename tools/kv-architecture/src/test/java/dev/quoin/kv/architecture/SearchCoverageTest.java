@@ -39,7 +39,7 @@ final class SearchCoverageTest {
               "a codec does not reach a store; TupleCodecTest tests it", "Tuple(Codec|Field)\\..*"),
           entry(
               "a transaction of a get and a write; MapViewTest tests it",
-              "Keyspace\\.getAnd(Put|Delete)\\(.*"),
+              "(Async)?Keyspace\\.getAnd(Put|Delete)\\(.*"),
           entry("only applies a codec", "TypedKeyspace\\.(decode|encodeKey)\\(.*"),
           entry("called by TypedReadView", "ReadView\\..*|Transaction\\.page\\(.*"),
           entry("called by the streams that the search reads", "ScanIterator\\.forEachRemaining.*"),

@@ -2,14 +2,11 @@ package dev.quoin.kv.spi.internal.cache;
 
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** What a near cache needs of a client's keyspace. Its calls have the keyspace's timeout. */
-public interface RemoteKeyspace {
-  Platform platform();
-
+public interface RemoteKeyspace extends PlatformKeyspace {
   /** Executes a request, and blocks until it has a response. */
   Response execute(Request request);
 
