@@ -111,8 +111,9 @@ final class NoteSweeps<V> {
     return own.join();
   }
 
+  @SuppressWarnings("ReferenceEquality") // a future stands for one sweep
   private synchronized boolean begin(CompletableFuture<Result> sweep) {
-    if (!next.equals(sweep)) {
+    if (next != sweep) {
       return false;
     }
     running = sweep;
