@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The calls that write, count and delete any number of rows. */
+@SuppressWarnings("StreamToIterable") // the guide teaches this for a lazy import
 class ManyRowsTest {
   record CustomerAndNumber(String customer, long number) {}
 
