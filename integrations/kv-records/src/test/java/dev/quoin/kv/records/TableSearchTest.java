@@ -262,15 +262,20 @@ class TableSearchTest {
       applications.addAll(List.of(inserter, builder));
       Table<Long, Order> old = table(inserter, version);
       AtomicBoolean isBuilding = new AtomicBoolean(true);
-      long rows = old.stream().count();
       for (int i = 0; i < 3; i++) {
         inserter.repeat(2, isBuilding::get, () -> append(old));
       }
+      // The first calls of a new process can take as long as the whole build.
+      while (ascendingKey < 2 * ROWS + 12) {
+        cluster.run(Duration.ofMillis(20));
+      }
+      long rows = old.stream().count();
+      long keyBefore = ascendingKey;
       Index<Order, Long> number = Index.of("number", Long.class, Order::number);
       var orders = builder.store.table("orders", Long.class, Order.CODEC, number);
       cluster.runOnThread("build", () -> orders.awaitIndexes(Duration.ofMillis(1_000 + 10 * rows)));
       assertThat(orders.by(number).all().first(1)).isNotEmpty();
-      assertThat(ascendingKey).as("the keys appended during the build").isGreaterThan(2 * ROWS + 3);
+      assertThat(ascendingKey).as("the keys appended during the build").isGreaterThan(keyBefore);
       isBuilding.set(false);
       assertThat(orders.verify()).isEmpty();
       builder.close();
