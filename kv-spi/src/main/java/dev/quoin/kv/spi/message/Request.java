@@ -65,7 +65,7 @@ public sealed interface Request {
 
   /**
    * Returns whether the node must support expiry, increment and append. A transport must not send
-   * such a request to a node of preview 1, which lacks them.
+   * such a request to a node of feature level 1, which lacks them.
    */
   default boolean needsUpdates() {
     return Feature.UPDATES.isNeededBy(this);
