@@ -38,7 +38,7 @@ final class KeyspaceLimitsTest {
     "Keyspaces on a standalone node",
     "Keyspaces in a cluster",
     "Keyspaces in an embedded store",
-    "Tables (one per keyspace, plus a few internal ones)"
+    "Engine tables (one per keyspace, plus a few internal ones)"
   })
   void storeHoldsTheMostKeyspacesAndReplacesDroppedOnes(Setup setup) throws Exception {
     try (Store store = Store.open(setup, directory, 1, OptionalInt.empty())) {
