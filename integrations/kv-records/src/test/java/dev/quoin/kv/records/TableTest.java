@@ -166,6 +166,45 @@ class TableTest {
   }
 
   @Test
+  void namesHaveAMaximumLength(@TestKv Kv kv) {
+    RecordStore store = RecordStore.of(kv, "shop", "s".repeat(200));
+    String longest = "n".repeat(64);
+    Index<String, String> index = Index.of(longest, String.class, row -> row);
+    var table = store.table(longest, Long.class, Codec.utf8(), index);
+    table.put(1L, "a");
+    assertThat(keys(table.by(index).equalTo("a"))).containsExactly(1L);
+    assertThat(store.queue(longest, Codec.utf8()).addIfAbsent("i".repeat(160), "a")).isTrue();
+    assertThat(store.sequence(longest).next()).isOne();
+
+    String name = longest + "n";
+    assertThatThrownBy(() -> RecordStore.of(kv, "shop", "s".repeat(201)))
+        .hasMessageContaining("1 to 200 bytes");
+    assertThatThrownBy(() -> store.table(name, Long.class, Order.CODEC))
+        .hasMessageContaining("table name");
+    assertThatThrownBy(() -> Index.of(name, String.class, Order::customer))
+        .hasMessageContaining("index name");
+    assertThatThrownBy(() -> store.queue(name, Codec.utf8())).hasMessageContaining("queue name");
+    assertThatThrownBy(() -> store.task(name, after -> after)).hasMessageContaining("task name");
+    assertThatThrownBy(() -> store.sequence(name)).hasMessageContaining("sequence name");
+  }
+
+  @Test
+  void keysAndIndexEntriesHaveAMaximumSize(@TestKv Kv kv) {
+    // Of 400 bytes, {shop} takes 6, the table's name 7, and the key's encoding 2.
+    var texts = RecordStore.of(kv, "shop").table("texts", String.class, Codec.utf8());
+    texts.put("k".repeat(385), "a");
+    assertThat(texts.get("k".repeat(385))).contains("a");
+    assertFails(ErrorCode.TOO_LARGE, () -> texts.put("k".repeat(386), "a"), "table texts");
+
+    // Of 480 bytes, {shop} takes 6, the two names 18, the version 2, and the value's encoding 2.
+    Table<Long, Order> orders = orders(kv);
+    orders.put(1L, Order.of("ann", "r".repeat(452)));
+    assertThat(orders.by(REFERENCE).find("r".repeat(452))).isPresent();
+    Order tooLong = Order.of("ann", "r".repeat(453));
+    assertFails(ErrorCode.TOO_LARGE, () -> orders.put(2L, tooLong), "481 bytes");
+  }
+
+  @Test
   void keyspaceWithACapacityIsRefused(@TestKv Kv kv) {
     kv.setCapacity("shop", Capacity.ofEntries(100));
     assertFails(

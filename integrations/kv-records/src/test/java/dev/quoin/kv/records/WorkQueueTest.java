@@ -2,6 +2,7 @@ package dev.quoin.kv.records;
 
 import static dev.quoin.kv.records.Checks.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
@@ -70,6 +71,20 @@ class WorkQueueTest {
     drain(kv, WorkerOptions.DEFAULT);
     assertThat(ran).containsExactly("a1", "b1", "c1", "d1");
     assertThat(mails.addIfAbsent("0", "again")).isTrue();
+  }
+
+  @Test
+  void idAndDelayHaveAMaximum(@TestKv Kv kv) {
+    WorkQueue<String> mails = mails(kv);
+    String id = "i".repeat(160);
+    Duration century = Duration.ofDays(36_525);
+    assertThat(mails.addIfAbsent(id, "a", century)).isTrue();
+
+    assertFails(ErrorCode.INVALID_ARGUMENT, () -> mails.addIfAbsent(id + "i", "b"), "161 bytes");
+    assertThatThrownBy(() -> mails.add("c", century.plusMillis(1)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("100 years");
+    assertThat(mails.waitingIds()).containsExactly(id);
   }
 
   @Test

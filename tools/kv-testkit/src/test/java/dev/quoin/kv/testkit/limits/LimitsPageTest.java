@@ -50,6 +50,33 @@ final class LimitsPageTest {
               "tools/kv-testkit SnapshotReadsTest.snapshotEndsAfterItsLifetime"),
           Map.entry(
               "Open snapshots", "tools/kv-testkit SnapshotReadsTest.numberOfSnapshotsIsLimited"),
+          Map.entry(
+              "Name of a record store",
+              "integrations/kv-records TableTest.namesHaveAMaximumLength"),
+          Map.entry(
+              "Name of a table, index, queue, task or sequence",
+              "integrations/kv-records TableTest.namesHaveAMaximumLength"),
+          Map.entry(
+              "Key of a row",
+              "integrations/kv-records TableTest.keysAndIndexEntriesHaveAMaximumSize"),
+          Map.entry(
+              "Index entry",
+              "integrations/kv-records TableTest.keysAndIndexEntriesHaveAMaximumSize"),
+          Map.entry(
+              "Rows of a table, for a lookup in an index that is being built",
+              "integrations/kv-records IndexChangeTest.lookupInALargeTableFailsUntilAnInterruptedBuildIsComplete"),
+          Map.entry(
+              "[Notes](../guides/tables.md#deploy-an-index) of an index, for a lookup",
+              "integrations/kv-records IndexChangeTest.lookupFailsWhileTheIndexIsFarBehind"),
+          Map.entry("ID of a job", "integrations/kv-records WorkQueueTest.idAndDelayHaveAMaximum"),
+          Map.entry(
+              "Delay of a job", "integrations/kv-records WorkQueueTest.idAndDelayHaveAMaximum"),
+          Map.entry(
+              "Error of a dead letter",
+              "integrations/kv-records WorkQueueTest.everyKindOfFailureEndsInADeadLetterThatCanBeRetried"),
+          Map.entry(
+              "Handlers of one `start` call that are stuck after their time limit",
+              "integrations/kv-records QueueTimingTest.hungHandlerFreesItsWorkerUpToALimitOfThreads"),
           Map.entry("Nodes", "kv-consensus CatalogTest.registerNodeRejectsInvalidArguments"),
           Map.entry(
               "Pools", "kv-consensus CatalogTest.createPoolAddsGroupsAndRejectsInvalidArguments"),
