@@ -2,6 +2,7 @@
 module dev.quoin.kv.records {
   requires transitive dev.quoin.kv.spi;
   requires static com.google.errorprone.annotations;
+  requires static micrometer.core;
 
   exports dev.quoin.kv.records;
 

@@ -7,6 +7,7 @@ import dev.quoin.kv.spi.runtime.Scheduler;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ final class Attempt {
 
   private final StoreContext storage;
   private final WorkerOptions options;
+  private final AttemptListeners listeners;
   private final Runnable onChange;
   private final long claimedNanos;
 
@@ -55,9 +57,20 @@ final class Attempt {
   @GuardedBy("this")
   private boolean wasInterrupted;
 
+  /** When the handler started, by both clocks. Written with {@link #thread}. */
+  private volatile long startNanos;
+
+  private volatile long startMillis;
+
   private volatile boolean isStuck;
 
-  Attempt(Claim claim, StoreContext storage, WorkerOptions options, Runnable onChange) {
+  Attempt(
+      Claim claim,
+      StoreContext storage,
+      WorkerOptions options,
+      AttemptListeners listeners,
+      Runnable onChange) {
+    this.listeners = listeners;
     this.claim = claim;
     this.storage = storage;
     this.options = options;
@@ -71,6 +84,8 @@ final class Attempt {
         return;
       }
       thread = Thread.currentThread();
+      startNanos = storage.nanos();
+      startMillis = storage.wallMillis();
     }
     Scheduler.Cancellable timer = null;
     Throwable thrown = null;
@@ -135,7 +150,7 @@ final class Attempt {
         failure = thrown;
       }
     }
-    announce(isFirst ? thrown : null, true);
+    announce(isFirst, isFirst ? thrown : null, true);
   }
 
   /** Sets the result unless there is one, and interrupts the handler or keeps it from starting. */
@@ -153,13 +168,17 @@ final class Attempt {
         thread.interrupt();
       }
     }
-    announce(cause, isUnstarted);
+    announce(!isUnstarted, cause, isUnstarted);
   }
 
-  private void announce(@Nullable Throwable cause, boolean hasEnded) {
+  /** {@code isReported} is true once for each handler that has started. */
+  private void announce(boolean isReported, @Nullable Throwable cause, boolean hasEnded) {
     try {
       if (cause != null) {
         log(cause);
+      }
+      if (isReported && !listeners.isEmpty()) {
+        listeners.report(report(cause));
       }
     } finally {
       if (hasEnded) {
@@ -167,6 +186,25 @@ final class Attempt {
       }
       onChange.run();
     }
+  }
+
+  private AttemptReport report(@Nullable Throwable cause) {
+    return new AttemptReport(
+        claim.visibleId(),
+        claim.attempt,
+        consequence(),
+        Duration.ofMillis(Math.max(0, startMillis - claim.dueMillis)),
+        Duration.ofNanos(storage.nanos() - startNanos),
+        Optional.ofNullable(cause));
+  }
+
+  private AttemptReport.Result consequence() {
+    if (result() == Result.COMPLETED) {
+      return AttemptReport.Result.COMPLETED;
+    } else if (result() == Result.RELEASED || failure().requestedDelay() != null) {
+      return AttemptReport.Result.POSTPONED;
+    }
+    return claim.isFinal(failure()) ? AttemptReport.Result.DEAD : AttemptReport.Result.FAILED;
   }
 
   private void log(Throwable cause) {

@@ -25,6 +25,10 @@ final class Claim {
   final String id;
   final int attempt;
   final long token;
+
+  /** The wall time from which a worker could have claimed the job. */
+  final long dueMillis;
+
   final @Nullable Bytes payload;
   private final QueueLayout layout;
   private final @Nullable Series series;
@@ -61,6 +65,7 @@ final class Claim {
     this.options = options;
     this.id = due.id();
     this.attempt = attempt;
+    this.dueMillis = due.dueMillis();
     this.payload = draft.get(layout.payloadKey(id));
     Slot slot = layout.next(id, due.token(), layout.millisAfter(options.claimTime));
     layout.schedule(draft, slot, Status.RUNNING, attempt);
@@ -68,6 +73,10 @@ final class Claim {
     this.state = requireNonNull(draft.get(layout.stateKey(id)));
     this.slotKeys = List.of(layout.slotKey(slot));
     this.extendAtNanos = nextExtension();
+  }
+
+  String visibleId() {
+    return layout.visibleId(id, payload);
   }
 
   private long nextExtension() {
@@ -190,11 +199,11 @@ final class Claim {
 
   private void reschedule(Draft draft, int attempts, Duration delay) {
     slotKeys.forEach(draft::delete);
-    long dueMillis = layout.millisAfter(delay);
+    long nextMillis = layout.millisAfter(delay);
     if (series != null) {
-      dueMillis = Math.min(dueMillis, series.nextDueMillis(requireNonNull(payload)));
+      nextMillis = Math.min(nextMillis, series.nextDueMillis(requireNonNull(payload)));
     }
-    layout.schedule(draft, layout.next(id, token, dueMillis), Status.WAITING, attempts);
+    layout.schedule(draft, layout.next(id, token, nextMillis), Status.WAITING, attempts);
   }
 
   /**

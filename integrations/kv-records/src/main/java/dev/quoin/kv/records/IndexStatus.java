@@ -19,7 +19,10 @@ public record IndexStatus(
   public enum State {
     /** The rows that existed when it was added are being indexed. */
     BUILDING,
-    /** It is built, but processes that do not declare it have written rows since. */
+    /**
+     * It is built, and may have notes: of rows that processes without the index have written, or
+     * that cannot be indexed. It becomes ready shortly after the last note is resolved.
+     */
     CATCHING_UP,
     /** Every row has its entries. */
     READY,

@@ -13,11 +13,9 @@ import dev.quoin.kv.Transaction;
  */
 public final class Job<T> {
   private final Claim claim;
-  private final String id;
   private final T payload;
 
-  Job(Claim claim, String id, T payload) {
-    this.id = id;
+  Job(Claim claim, T payload) {
     this.claim = claim;
     this.payload = payload;
   }
@@ -28,7 +26,7 @@ public final class Job<T> {
    * scheduled time.
    */
   public String id() {
-    return id;
+    return claim.visibleId();
   }
 
   /** Returns the payload. */

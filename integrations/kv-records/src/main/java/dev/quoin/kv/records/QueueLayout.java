@@ -58,7 +58,7 @@ final class QueueLayout {
   private QueueLayout(StoreContext storage, String name, boolean isTask) {
     this.storage = storage;
     this.isTask = isTask;
-    this.name = Keys.checkName(isTask ? "task" : "queue", name);
+    this.name = Keys.checkName(kind(), name);
     String prefix = name + (isTask ? "#task-" : "#");
     this.payloads = storage.key(prefix + "payload");
     this.states = storage.key(prefix + "state");
@@ -197,12 +197,23 @@ final class QueueLayout {
     draft.delete(payloadKey(id));
   }
 
+  String kind() {
+    return isTask ? "task" : "queue";
+  }
+
+  /** Returns the ID that the application sees, which for a task names the occurrence. */
+  String visibleId(String id, @Nullable Bytes payload) {
+    return isTask
+        ? name + "@" + Instant.ofEpochMilli(Series.occurrence(requireNonNull(payload)))
+        : id;
+  }
+
   String describe(String id) {
     return isTask ? toString() : this + ", job " + id;
   }
 
   @Override
   public String toString() {
-    return (isTask ? "task " : "queue ") + name + " of " + storage.name();
+    return kind() + " " + name + " of " + storage.name();
   }
 }

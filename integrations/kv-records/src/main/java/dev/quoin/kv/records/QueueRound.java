@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,9 @@ final class QueueRound {
 
   /** The attempts whose claims need no further write if the round commits. */
   final List<Attempt> settled = new ArrayList<>();
+
+  /** The attempts of other workers that this round has ended, if it commits. */
+  final List<AttemptReport> abandoned = new ArrayList<>();
 
   private final QueueLayout layout;
   private final WorkerOptions options;
@@ -193,6 +197,14 @@ final class QueueRound {
             LOG.log(
                 wasLast ? Level.ERROR : Level.WARNING,
                 "A job failed: " + layout.describe(slot.id()) + ": " + error));
+    abandoned.add(
+        new AttemptReport(
+            layout.visibleId(slot.id(), draft.get(layout.payloadKey(slot.id()))),
+            attempts,
+            wasLast ? AttemptReport.Result.DEAD : AttemptReport.Result.FAILED,
+            Duration.ZERO,
+            Duration.ZERO,
+            Optional.of(new TimeoutException(error))));
     if (!wasLast) {
       addClaim(slot, attempts + 1, isSuspect);
     } else if (series != null) {

@@ -50,7 +50,7 @@ public final class RecurringTask {
             options.forTask(),
             claim -> {
               Instant time = Instant.ofEpochMilli(Series.occurrence(requireNonNull(claim.payload)));
-              handler.handle(new Job<>(claim, layout.name + "@" + time, time));
+              handler.handle(new Job<>(claim, time));
             }));
   }
 

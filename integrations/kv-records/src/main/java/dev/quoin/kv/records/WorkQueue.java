@@ -68,8 +68,7 @@ public final class WorkQueue<T> extends QueueWriter<T> {
             requireNonNull(options, "options"),
             claim ->
                 handler.handle(
-                    new Job<>(
-                        claim, claim.id, layout.decodePayload(codec, claim.id, claim.payload)))));
+                    new Job<>(claim, layout.decodePayload(codec, claim.id, claim.payload)))));
   }
 
   /** Returns a job, or nothing if it has completed, was deleted or never existed. */
@@ -92,7 +91,18 @@ public final class WorkQueue<T> extends QueueWriter<T> {
                 : Optional.empty()));
   }
 
-  /** Counts the jobs, in time proportional to their number. The result is not a snapshot. */
+  /**
+   * Returns the backlog and the number of dead letters, by this process's clock. It reads a bounded
+   * number of keys, so it suits a queue of any length.
+   */
+  public QueueStatus status() {
+    return QueueStatus.of(layout);
+  }
+
+  /**
+   * Counts the jobs, in time proportional to their number. The result is not a snapshot. To monitor
+   * a queue, use {@link #status}.
+   */
   public QueueCounts counts() {
     Map<Status, Long> counts = new EnumMap<>(Status.class);
     layout

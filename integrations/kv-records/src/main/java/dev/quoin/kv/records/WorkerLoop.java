@@ -54,6 +54,7 @@ final class WorkerLoop {
   private final WorkerOptions options;
   private final Attempt.Work work;
   private final DueJobs due;
+  private final AttemptListeners listeners;
   private final @Nullable ClassLoader applicationLoader =
       Thread.currentThread().getContextClassLoader();
   private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
@@ -88,6 +89,7 @@ final class WorkerLoop {
     this.concurrency = concurrency;
     this.options = options;
     this.work = work;
+    this.listeners = new AttemptListeners(layout, options);
     this.due = new DueJobs(layout, options.claimTime, this::wake);
   }
 
@@ -285,6 +287,7 @@ final class WorkerLoop {
     if (wasLastRoundWritten) {
       round.settled.forEach(attempt -> held.remove(attempt.claim.token));
       List<Attempt> started = round.claims.stream().map(this::hold).toList();
+      round.abandoned.forEach(listeners::report);
       started.forEach(this::start);
       storage.await(
           CompletableFuture.allOf(
@@ -294,7 +297,7 @@ final class WorkerLoop {
   }
 
   private Attempt hold(Claim claim) {
-    Attempt attempt = new Attempt(claim, storage, options, this::wake);
+    Attempt attempt = new Attempt(claim, storage, options, listeners, this::wake);
     running.add(attempt);
     held.put(claim.token, attempt);
     return attempt;

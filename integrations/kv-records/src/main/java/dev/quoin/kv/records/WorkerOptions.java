@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ public final class WorkerOptions {
           Duration.ofSeconds(30),
           null,
           Duration.ofSeconds(20),
+          null,
           null);
 
   private static final int DEFAULT_ATTEMPTS = 25;
@@ -36,6 +38,7 @@ public final class WorkerOptions {
   final @Nullable Duration timeLimit;
   final Duration closeTimeout;
   final @Nullable Executor executor;
+  final @Nullable Consumer<AttemptReport> listener;
 
   private WorkerOptions(
       @Nullable Integer chosenAttempts,
@@ -44,7 +47,8 @@ public final class WorkerOptions {
       Duration claimTime,
       @Nullable Duration timeLimit,
       Duration closeTimeout,
-      @Nullable Executor executor) {
+      @Nullable Executor executor,
+      @Nullable Consumer<AttemptReport> listener) {
     this.chosenAttempts = chosenAttempts;
     this.maxAttempts = chosenAttempts == null ? DEFAULT_ATTEMPTS : chosenAttempts;
     this.firstDelay = firstDelay;
@@ -53,6 +57,7 @@ public final class WorkerOptions {
     this.timeLimit = timeLimit;
     this.closeTimeout = closeTimeout;
     this.executor = executor;
+    this.listener = listener;
   }
 
   /**
@@ -64,7 +69,7 @@ public final class WorkerOptions {
       throw new IllegalArgumentException("maxAttempts: " + attempts + " (expected: > 0)");
     }
     return new WorkerOptions(
-        attempts, firstDelay, maxDelay, claimTime, timeLimit, closeTimeout, executor);
+        attempts, firstDelay, maxDelay, claimTime, timeLimit, closeTimeout, executor, listener);
   }
 
   /**
@@ -75,7 +80,7 @@ public final class WorkerOptions {
     check("first delay", first, Duration.ZERO);
     check("maximum delay", max, first);
     return new WorkerOptions(
-        chosenAttempts, first, max, claimTime, timeLimit, closeTimeout, executor);
+        chosenAttempts, first, max, claimTime, timeLimit, closeTimeout, executor, listener);
   }
 
   /**
@@ -86,7 +91,7 @@ public final class WorkerOptions {
   public WorkerOptions claimTime(Duration time) {
     check("claimTime", time, Duration.ofMillis(100));
     return new WorkerOptions(
-        chosenAttempts, firstDelay, maxDelay, time, timeLimit, closeTimeout, executor);
+        chosenAttempts, firstDelay, maxDelay, time, timeLimit, closeTimeout, executor, listener);
   }
 
   /**
@@ -97,14 +102,14 @@ public final class WorkerOptions {
   public WorkerOptions timeLimit(Duration time) {
     check("timeLimit", time, Duration.ofMillis(1));
     return new WorkerOptions(
-        chosenAttempts, firstDelay, maxDelay, claimTime, time, closeTimeout, executor);
+        chosenAttempts, firstDelay, maxDelay, claimTime, time, closeTimeout, executor, listener);
   }
 
   /** Sets how long {@link Workers#close} waits for running handlers. The default is 20 seconds. */
   public WorkerOptions closeTimeout(Duration time) {
     check("closeTimeout", time, Duration.ZERO);
     return new WorkerOptions(
-        chosenAttempts, firstDelay, maxDelay, claimTime, timeLimit, time, executor);
+        chosenAttempts, firstDelay, maxDelay, claimTime, timeLimit, time, executor, listener);
   }
 
   /**
@@ -115,7 +120,32 @@ public final class WorkerOptions {
   public WorkerOptions executor(Executor handlers) {
     requireNonNull(handlers, "executor");
     return new WorkerOptions(
-        chosenAttempts, firstDelay, maxDelay, claimTime, timeLimit, closeTimeout, handlers);
+        chosenAttempts,
+        firstDelay,
+        maxDelay,
+        claimTime,
+        timeLimit,
+        closeTimeout,
+        handlers,
+        listener);
+  }
+
+  /**
+   * Reports the end of each attempt, before its result is stored. The listener runs on the
+   * handler's thread or on one of the workers' own, so it must be thread-safe and must not block.
+   * An exception that it throws is logged. {@link QueueMetrics} needs no listener here.
+   */
+  public WorkerOptions listener(Consumer<AttemptReport> reports) {
+    requireNonNull(reports, "listener");
+    return new WorkerOptions(
+        chosenAttempts,
+        firstDelay,
+        maxDelay,
+        claimTime,
+        timeLimit,
+        closeTimeout,
+        executor,
+        reports);
   }
 
   WorkerOptions forTask() {

@@ -52,6 +52,7 @@ class RecordCostTest {
       measure(app, "next of a sequence", () -> app.store.sequence("orders").next());
       measure(app, "add", () -> mails.add("x"));
       measure(app, "addIfAbsent", () -> mails.addIfAbsent("id", "x"));
+      measure(app, "status", mails::status);
       measure(
           app,
           "insert and add in a transaction",

@@ -40,6 +40,9 @@ class TableSearchTest {
   private static final int HOT_ROWS = 12;
   private static final int DEPLOYMENTS = 10;
 
+  /** Enough that every step of a build finds new rows after its own. */
+  private static final int APPENDERS = Integer.getInteger("appenders", 3);
+
   private static final class Run {
     private final Testbed cluster;
     private final boolean hasFaults;
@@ -262,7 +265,7 @@ class TableSearchTest {
       applications.addAll(List.of(inserter, builder));
       Table<Long, Order> old = table(inserter, version);
       AtomicBoolean isBuilding = new AtomicBoolean(true);
-      for (int i = 0; i < 3; i++) {
+      for (int i = 0; i < APPENDERS; i++) {
         inserter.repeat(2, isBuilding::get, () -> append(old));
       }
       // The first calls of a new process can take as long as the whole build.
