@@ -431,3 +431,29 @@ groups:
           summary: "Changes of {{ $labels.job }} have not been archived for 15 minutes"
           description: >-
             The backup target is slow or a shard has no leader. Run 'kv status' for details.
+  # These metrics come from your applications, so scrape those too, in jobs of any name.
+  - name: quoin-queues
+    rules:
+      - alert: QuoinQueueBacklog
+        expr: max by (job, keyspace, store, kind, queue) (quoin_queue_due_age_seconds > 300)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A job of {{ $labels.kind }} {{ $labels.queue }} has been due for {{ $value | humanizeDuration }}"
+          description: >-
+            Its workers have stopped, or are too slow. Run 'kv queue list', and read the log of the
+            application. See entry 17 of the runbook.
+      - alert: QuoinNewDeadLetters
+        # The timer misses a process that ends before its next scrape, and the gauge has a limit.
+        expr: >-
+          sum by (job, keyspace, store, kind, queue) (increase(quoin_queue_attempts_seconds_count{result="dead"}[15m])) > 0
+          or max by (job, keyspace, store, kind, queue) (quoin_queue_dead_letters > 0)
+          - max by (job, keyspace, store, kind, queue) (quoin_queue_dead_letters offset 15m >= 0) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Workers have given up on jobs of {{ $labels.kind }} {{ $labels.queue }}"
+          description: >-
+            For a queue, 'kv queue dead' shows the errors. For a task, read the log of the
+            application. See entry 18 of the runbook.

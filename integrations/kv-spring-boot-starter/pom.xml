@@ -135,6 +135,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>kv-records</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- For kv-near-cache, if the build has not packaged it with its own copy. -->
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
@@ -144,11 +149,6 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>kv-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.quoin</groupId>
-      <artifactId>kv-records</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -53,6 +53,8 @@ class PrometheusTest {
     assertThat(names).contains("quoin_server_requests_seconds_bucket", "quoin_raft_leaderless");
     // Only a node with TLS has this one; see NodeCertificatesTest.
     assertThat(names.remove("quoin_server_certificate_expiry_timestamp_seconds")).isTrue();
+    // Applications export these; see RunningServiceTest of the help desk.
+    assertThat(names.removeIf(name -> name.startsWith("quoin_queue_"))).isTrue();
     return names;
   }
 
@@ -168,6 +170,43 @@ class PrometheusTest {
                         The shards on this node reject new data with NO_SPACE. Reads and deletes
                         still work. Delete data, add nodes, or restart the node with a larger heap
                         (-Xmx). See entry 6 of the runbook.
+        """);
+    assertThat(promtool("", "test", "rules", file.toString())).contains("SUCCESS");
+  }
+
+  @Test
+  @Tag("campaign")
+  void queueAlertsFireForAnOldDueJobAndForNewDeadLetters() throws Exception {
+    Files.copy(RULES, directory.resolve("rules.yml"));
+    Path file = directory.resolve("alerts.yml");
+    Files.writeString(
+        file,
+        """
+        rule_files: [rules.yml]
+        tests:
+          - interval: 1m
+            input_series:
+              - series: quoin_queue_due_age_seconds{queue="stopped", instance="a"}
+                values: 0+60x40
+              - series: quoin_queue_due_age_seconds{queue="busy", instance="a"}
+                values: 20x40
+              - series: quoin_queue_dead_letters{queue="old letters", instance="a"}
+                values: 7x40
+              - series: quoin_queue_dead_letters{queue="crashed", instance="a"}
+                values: 0x16 1x23
+              - series: quoin_queue_attempts_seconds_count{queue="failed", result="dead", instance="a"}
+                values: 0x16 1x23
+              - series: quoin_queue_attempts_seconds_count{queue="busy", result="failed", instance="a"}
+                values: 0+5x40
+            promql_expr_test:
+              - {expr: 'ALERTS{alertstate="firing"}', eval_time: 10m, exp_samples: []}
+              - expr: count by (alertname, queue) (ALERTS{alertstate="firing"})
+                eval_time: 18m
+                exp_samples:
+                  - {labels: '{alertname="QuoinQueueBacklog", queue="stopped"}', value: 1}
+                  - {labels: '{alertname="QuoinNewDeadLetters", queue="crashed"}', value: 1}
+                  - {labels: '{alertname="QuoinNewDeadLetters", queue="failed"}', value: 1}
+              - {expr: 'ALERTS{alertname="QuoinNewDeadLetters"}', eval_time: 35m, exp_samples: []}
         """);
     assertThat(promtool("", "test", "rules", file.toString())).contains("SUCCESS");
   }

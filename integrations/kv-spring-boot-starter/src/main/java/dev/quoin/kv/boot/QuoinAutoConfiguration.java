@@ -140,6 +140,18 @@ public final class QuoinAutoConfiguration {
   }
 
   @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(
+      name = {"io.micrometer.core.instrument.MeterRegistry", "dev.quoin.kv.records.QueueMetrics"})
+  static class QueueMeters {
+    private QueueMeters() {}
+
+    @Bean
+    static ApplicationQueueMetrics quoinQueueMetrics(ObjectProvider<QuoinMetrics> metrics) {
+      return new ApplicationQueueMetrics(metrics);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
   @ConditionalOnExpression(HEALTH_ENABLED)
   static class Boot3Health {

@@ -42,7 +42,7 @@ final class SourceTest {
           Map.entry("kv-near-cache", Set.of("kv-transport-grpc", "kv-transport-netty")),
           Map.entry(
               "kv-records", Set.of("kv-storage-lmdb", "kv-storage-rocks", "kv-transport-netty")),
-          Map.entry("kv-spring-boot-starter", Set.of("kv-jcache", "kv-records")),
+          Map.entry("kv-spring-boot-starter", Set.of("kv-jcache")),
           Map.entry(
               "kv-testkit",
               Set.of(

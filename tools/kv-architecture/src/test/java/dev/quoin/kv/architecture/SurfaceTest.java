@@ -49,7 +49,7 @@ final class SurfaceTest {
     assertThat(types.undecided())
         .as(
             "new public types; make each package-private, or move it to an internal package, or"
-                + " mark it @Internal, or, if programs may depend on it for good, run with"
+                + " mark it @Internal, or, if programs may depend on it in every later release, run with"
                 + " -Dquoin.surface.promise=NAME,NAME")
         .isEmpty();
     assertThat(types.outsideOfTheApiPackages())

@@ -2,10 +2,17 @@ package dev.quoin.kv.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Codec;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.cli.Commands;
 import dev.quoin.kv.cli.Commands.Result;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.records.Index;
+import dev.quoin.kv.records.PermanentFailureException;
+import dev.quoin.kv.records.QueueCounts;
+import dev.quoin.kv.records.RecordStore;
+import dev.quoin.kv.records.WorkQueue;
+import dev.quoin.kv.records.Workers;
 import dev.quoin.kv.released.Release;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
@@ -43,7 +50,7 @@ final class RunbookTest {
   private static final List<String> PATHS =
       List.of("/backups/shop", "old/n1", "recovered", "restored", "certs/ca.pem");
   private static final String ASKS_NODES =
-      "(status|node|pool|move|shard|scan|keyspace|upgrade|put|get|backup create|restore .*--keyspace).*";
+      "(status|node|pool|move|shard|scan|keyspace|queue|table|upgrade|put|get|backup create|restore .*--keyspace).*";
 
   @TempDir Path directory;
   private RunbookCluster cluster;
@@ -63,7 +70,47 @@ final class RunbookTest {
 
   @Test
   void everyRunbookEntryHasATest() {
-    assertThat(Block.lines(RUNBOOK)).filteredOn(line -> line.matches("## \\d+\\. .*")).hasSize(16);
+    assertThat(Block.lines(RUNBOOK)).filteredOn(line -> line.matches("## \\d+\\. .*")).hasSize(19);
+  }
+
+  @Test
+  void documentedProceduresShowABacklogAndRepairDeadLetters() throws Exception {
+    open(17, "");
+    try (KvClient client = cluster.client()) {
+      WorkQueue<String> mails = RecordStore.of(client, "shop").queue("mails", Codec.utf8());
+      mails.addIfAbsent("19a5f3c2e1b00000c41d7e02a9b35f68", "nobody");
+      mails.add("ann");
+      assertThat(next()).contains("mails", "2 due");
+      try (Workers unused =
+          mails.start(
+              1,
+              job -> {
+                throw new PermanentFailureException("the mail server refused");
+              })) {
+        Awaits.until(() -> mails.status().dead() == 2);
+      }
+      read(18);
+      assertThat(next()).contains("the mail server refused");
+      next();
+      next();
+      assertThat(mails.counts()).isEqualTo(new QueueCounts(1, 0, 0));
+    }
+    assertDone();
+  }
+
+  @Test
+  void documentedProcedureDropsTheIndexOfAReleaseThatWasRolledBack() throws Exception {
+    open(19, "");
+    try (KvClient client = cluster.client()) {
+      RecordStore shop = RecordStore.of(client, "shop");
+      Index<String, String> customer = Index.of("customer", String.class, (String row) -> row);
+      shop.table("orders", Long.class, Codec.utf8(), customer).put(1L, "ann");
+      shop.table("orders", Long.class, Codec.utf8()).put(2L, "bob");
+    }
+    assertThat(next()).contains("catching-up");
+    next();
+    assertThat(succeed("table list")).contains("dropped");
+    assertDone();
   }
 
   /** {@code DifferingReplicasTest} in kv-cli causes the differences, on each engine. */

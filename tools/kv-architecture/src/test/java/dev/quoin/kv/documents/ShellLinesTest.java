@@ -38,7 +38,7 @@ final class ShellLinesTest {
   private static final Path REFERENCE = Path.of("docs/reference/command.md");
 
   /** The start of a row in the reference's command tables, up to the first placeholder. */
-  private static final Pattern COMMAND_ROW = Pattern.compile("\\| `kv((?: [a-z]+)+)");
+  private static final Pattern COMMAND_ROW = Pattern.compile("\\| `kv((?: [a-z][a-z-]*)+)");
 
   private static final Pattern OPTION = Pattern.compile("--[a-z][a-z-]*");
 

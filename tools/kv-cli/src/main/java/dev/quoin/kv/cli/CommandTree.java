@@ -29,6 +29,8 @@ import dev.quoin.kv.cli.data.WatchCommand;
 import dev.quoin.kv.cli.dev.DevCommand;
 import dev.quoin.kv.cli.records.DumpCommand;
 import dev.quoin.kv.cli.records.LoadCommand;
+import dev.quoin.kv.cli.recordstore.QueueCommand;
+import dev.quoin.kv.cli.recordstore.TableCommand;
 import dev.quoin.kv.cli.security.CertsCommand;
 import dev.quoin.kv.cli.security.RoleCommand;
 import dev.quoin.kv.cli.security.TokenCommand;
@@ -70,6 +72,8 @@ public final class CommandTree {
     COMMANDS.put("shell", ShellCommand.class);
     COMMANDS.put("load", LoadCommand.class);
     COMMANDS.put("dump", DumpCommand.class);
+    COMMANDS.put("queue", QueueCommand.class);
+    COMMANDS.put("table", TableCommand.class);
     COMMANDS.put("verify", VerifyCommand.class);
     COMMANDS.put("salvage", SalvageCommand.class);
     COMMANDS.put("backup", BackupCommand.class);
