@@ -987,6 +987,9 @@
             <java>
               <includes>
                 <include>src/**/*.java</include>
+                <!-- The example applications have Spring Boot's parent, so kv-examples checks them. -->
+                <include>help-desk/src/**/*.java</include>
+                <include>spring-boot/src/**/*.java</include>
               </includes>
               <googleJavaFormat>
                 <version>${google-java-format.version}</version>
@@ -1153,6 +1156,7 @@
       <id>integration</id>
       <modules>
         <module>tools/kv-architecture/redis</module>
+        <module>kv-examples/help-desk</module>
       </modules>
       <properties>
         <groups>integration</groups>
@@ -1172,6 +1176,7 @@
         <module>tools/kv-architecture/redis</module>
         <module>tools/kv-architecture/windows</module>
         <module>kv-examples/spring-boot</module>
+        <module>kv-examples/help-desk</module>
       </modules>
       <properties>
         <groups/>

@@ -105,7 +105,10 @@ final class JavaBlocksTest {
   }
 
   static List<Block> blocks() {
-    return Block.in("java");
+    // Those are the files of an application, which has its own tests.
+    return Block.in("java").stream()
+        .filter(block -> !block.document().equals(HelpDeskPageTest.PAGE))
+        .toList();
   }
 
   @ParameterizedTest
