@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -39,9 +40,6 @@ class TableSearchTest {
   private static final int ROWS = 300;
   private static final int HOT_ROWS = 12;
   private static final int DEPLOYMENTS = 10;
-
-  /** Enough that every step of a build finds new rows after its own. */
-  private static final int APPENDERS = Integer.getInteger("appenders", 3);
 
   private static final class Run {
     private final Testbed cluster;
@@ -265,17 +263,29 @@ class TableSearchTest {
       applications.addAll(List.of(inserter, builder));
       Table<Long, Order> old = table(inserter, version);
       AtomicBoolean isBuilding = new AtomicBoolean(true);
-      for (int i = 0; i < APPENDERS; i++) {
-        inserter.repeat(2, isBuilding::get, () -> append(old));
-      }
-      // The first calls of a new process can take as long as the whole build.
-      while (ascendingKey < 2 * ROWS + 12) {
-        cluster.run(Duration.ofMillis(20));
-      }
       long rows = old.stream().count();
       long keyBefore = ascendingKey;
+      for (int i = 0; i < 3; i++) {
+        inserter.repeat(2, isBuilding::get, () -> append(old));
+      }
+      // Concurrent appends leave gaps, in which even a build that follows them would end.
+      AtomicLong steps = new AtomicLong();
+      Kv overtaken =
+          Intercepted.beforeEachCommit(
+              builder.kv,
+              request -> {
+                if (isBuilding.get()) {
+                  assertThat(steps.incrementAndGet())
+                      .as("the steps of a build over %s rows", rows)
+                      .isLessThan(20 + rows / 8);
+                  append(old);
+                }
+              });
       Index<Order, Long> number = Index.of("number", Long.class, Order::number);
-      var orders = builder.store.table("orders", Long.class, Order.CODEC, number);
+      var orders =
+          RecordStore.of(overtaken, Application.KEYSPACE)
+              .withPlatform(builder.process.platform())
+              .table("orders", Long.class, Order.CODEC, number);
       cluster.runOnThread("build", () -> orders.awaitIndexes(Duration.ofMillis(1_000 + 10 * rows)));
       assertThat(orders.by(number).all().first(1)).isNotEmpty();
       assertThat(ascendingKey).as("the keys appended during the build").isGreaterThan(keyBefore);
