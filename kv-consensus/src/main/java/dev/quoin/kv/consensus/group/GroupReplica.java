@@ -274,8 +274,8 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   private KvException noRoom() {
     return KvException.notApplied(
         ErrorCode.NO_SPACE,
-        "group %s: this node's disk is full; writes resume once space is freed"
-            .formatted(spec.number()));
+        "group %s: the log of node %s has no room, because its disk is full; writes resume once space is freed"
+            .formatted(spec.number(), spec.self().name()));
   }
 
   /**

@@ -43,10 +43,12 @@ final class Overfill {
   private static final String KEYSPACE = "load";
   private static final String POOL = ClusterOptions.InitialLayout.NAME;
   private static final int WRITERS = 3;
-  private static final int BATCH_ENTRIES = 50;
 
-  /** Large enough that its headroom holds the empty tables that a split creates. */
-  private static final int MIN_MEMORY_BYTES = 1 << 20;
+  /**
+   * A split, a first transaction and a first lock create tables of 16 KiB on each shard, which no
+   * admission counts. A quarter of this budget's headroom holds them, as that of any real one does.
+   */
+  private static final int MIN_MEMORY_BYTES = 4 << 20;
 
   private static final int MIN_DISK_BYTES = 3 << 20;
   private static final int DISK_VALUE_BYTES = 150;
@@ -59,9 +61,6 @@ final class Overfill {
 
   /** How many entries each writer tries to exchange. */
   private static final int EXCHANGES = 150;
-
-  /** Enough exchanges for every shard to take part in a transaction. */
-  private static final int FIRST_EXCHANGES = 40;
 
   /** Enough to overrun the headroom of a disk, if nothing stopped them. */
   private static final int LARGE_EXCHANGES = 700;
@@ -76,6 +75,7 @@ final class Overfill {
   private final SplittableRandom random;
   private final Resource resource;
   private final Bytes value;
+  private final int batchEntries;
   private final String smallest;
 
   private int batches;
@@ -98,6 +98,7 @@ final class Overfill {
     this.random = cluster.world().random().split();
     this.resource = resource;
     this.value = Bytes.copyOf(new byte[resource == Resource.DISK ? DISK_VALUE_BYTES : 1]);
+    this.batchEntries = resource == Resource.DISK ? 50 : 200;
     this.smallest = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
   }
 
@@ -122,7 +123,7 @@ final class Overfill {
     Keyspace keyspace = kv.keyspace(KEYSPACE);
     load(keyspace);
     check(hasWarned, smallest + " has not warned before it was full");
-    long count = keyspace.count(KeyRange.all()) / BATCH_ENTRIES;
+    long count = keyspace.count(KeyRange.all()) / batchEntries;
     check(
         count >= storedBatches && count <= storedBatches + batchesInDoubt,
         "%s batches were acknowledged, but %s are stored".formatted(storedBatches, count));
@@ -174,6 +175,11 @@ final class Overfill {
     while (true) {
       check(batches < MAX_BATCHES, "the cluster accepts more than its smallest node can hold");
       KvException failure = write(keyspace);
+      if (failure != null && String.valueOf(failure.getMessage()).contains("the log of node")) {
+        // A burst can fill half of a simulated log file before the next one is allocated.
+        cluster.run(PAUSE);
+        failure = write(keyspace);
+      }
       hasWarned |= !checkedUse().isFull() && !smallestNode().warnings().isEmpty();
       if (failure != null && failure.code() == ErrorCode.NO_SPACE) {
         String cause =
@@ -206,21 +212,12 @@ final class Overfill {
         kv.keyspace(KEYSPACE)
             .page(Scan.range(KeyRange.all()), EXCHANGES + LARGE_EXCHANGES, null)
             .entries();
-    // A split and the first transactions of a shard create tables. Even empty ones can take the
-    // room for exchanges in so small a budget.
-    for (Entry entry : entries.subList(0, FIRST_EXCHANGES)) {
-      var unused = exchange(kv, entry.key(), value);
-    }
-    cluster.run(Duration.ofSeconds(2));
     Fullness.Use before = checkedUse();
-    if (before.usedBytes() - before.limitBytes() < before.headroomBytes() / 3) {
-      for (Entry entry : entries.subList(FIRST_EXCHANGES, EXCHANGES)) {
-        // A deleted key takes memory until the node merges its index, which it does every second.
-        for (int attempt = 0; exchange(kv, entry.key(), value) != null; attempt++) {
-          check(
-              attempt < 5, "exchanges have stopped, from %s to %s".formatted(before, checkedUse()));
-          cluster.run(Duration.ofSeconds(1));
-        }
+    for (Entry entry : entries.subList(0, EXCHANGES)) {
+      // A deleted key takes memory until the node merges its index, which it does every second.
+      for (int attempt = 0; exchange(kv, entry.key(), value) != null; attempt++) {
+        check(attempt < 5, "exchanges have stopped, from %s to %s".formatted(before, checkedUse()));
+        cluster.run(Duration.ofSeconds(1));
       }
     }
     if (resource == Resource.DISK && random.nextBoolean()) {
@@ -276,7 +273,7 @@ final class Overfill {
   private @Nullable KvException write(Keyspace keyspace) {
     Batch.Builder batch = Batch.builder();
     int number = batches++;
-    for (int i = 0; i < BATCH_ENTRIES; i++) {
+    for (int i = 0; i < batchEntries; i++) {
       batch.put(utf8("{" + number + "}" + i), value);
     }
     try {
