@@ -35,7 +35,8 @@ import java.util.function.Consumer;
  * <ul>
  *   <li>{@code quoin.queue.due.age}, {@code quoin.queue.due.jobs} and {@code
  *       quoin.queue.dead.letters} are gauges of the {@link QueueStatus}. It is read in the
- *       background every five seconds, and they are NaN if no read has succeeded for 30 seconds.
+ *       background every five seconds, or up to once a minute if reads are slow. They are NaN once
+ *       a read is 25 seconds overdue.
  *   <li>{@code quoin.queue.attempts} times this process's handlers by {@code result}, and {@code
  *       quoin.queue.waits} how long their jobs had been due; see {@link AttemptReport}.
  * </ul>

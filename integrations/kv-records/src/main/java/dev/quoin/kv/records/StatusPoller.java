@@ -6,6 +6,8 @@ import dev.quoin.kv.spi.runtime.Scheduler;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -16,13 +18,20 @@ import org.jspecify.annotations.Nullable;
 final class StatusPoller {
   private static final Logger LOG = System.getLogger(WorkQueue.class.getName());
 
-  static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final Duration MIN_PAUSE = Duration.ofSeconds(5);
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
 
-  /** How long a status stands for the present. It covers a failover. */
-  static final Duration MAX_AGE = Duration.ofSeconds(30);
+  /**
+   * On RocksDB, a read passes the deleted entries of all recent jobs, which can take a large part
+   * of a second. Pausing for this multiple of that time keeps the cost to the store at 1%.
+   */
+  private static final int PAUSE_PER_READ_TIME = 100;
+
+  /** How long a status remains valid after the next read was due. It covers a failover. */
+  private static final Duration GRACE = Duration.ofSeconds(25);
 
   /** The status is null until the first read has succeeded. */
-  private record Reading(@Nullable QueueStatus status, long nanos) {}
+  private record Reading(@Nullable QueueStatus status, long validUntilNanos) {}
 
   private final QueueLayout layout;
   private final Scheduler scheduler;
@@ -33,7 +42,7 @@ final class StatusPoller {
   StatusPoller(QueueLayout layout) {
     this.layout = layout;
     this.scheduler = layout.storage.platform().scheduler();
-    this.last = new Reading(null, layout.storage.nanos());
+    this.last = new Reading(null, validUntil(MIN_PAUSE));
   }
 
   /** Starts the next read, which schedules the one after it. */
@@ -56,12 +65,29 @@ final class StatusPoller {
   }
 
   private boolean isStale(Reading reading) {
-    return layout.storage.nanos() - reading.nanos > MAX_AGE.toNanos();
+    return layout.storage.nanos() - reading.validUntilNanos > 0;
+  }
+
+  private long validUntil(Duration pause) {
+    return layout.storage.nanos() + pause.plus(GRACE).toNanos();
+  }
+
+  static Duration pauseAfter(Duration readTime) {
+    Duration pause =
+        Collections.max(List.of(MIN_PAUSE, readTime.multipliedBy(PAUSE_PER_READ_TIME)));
+    return Collections.min(List.of(pause, MAX_PAUSE));
   }
 
   private void poll() {
+    Duration pause = MIN_PAUSE;
     try {
-      last = new Reading(QueueStatus.of(layout), layout.storage.nanos());
+      long beganNanos = layout.storage.nanos();
+      QueueStatus status = QueueStatus.of(layout);
+      // The first read also waits for connections and for classes to load.
+      if (last.status != null) {
+        pause = pauseAfter(Duration.ofNanos(layout.storage.nanos() - beganNanos));
+      }
+      last = new Reading(status, validUntil(pause));
       hasLoggedFailure = false;
     } catch (KvException e) {
       if (e.code() == ErrorCode.CLOSED) {
@@ -75,7 +101,7 @@ final class StatusPoller {
       }
     } finally {
       if (!isStopped) {
-        var unused = scheduler.schedule(this::start, INTERVAL);
+        var unused = scheduler.schedule(this::start, pause);
       }
     }
   }

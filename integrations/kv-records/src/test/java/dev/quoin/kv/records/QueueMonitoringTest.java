@@ -219,4 +219,11 @@ class QueueMonitoringTest {
     assertThat(registry.find("quoin.queue.due.age").gauges()).hasSize(QueueMetrics.MAX_QUEUES);
     metrics.close();
   }
+
+  @Test
+  void slowReadsOfTheStatusAreRarer() {
+    assertThat(StatusPoller.pauseAfter(Duration.ofMillis(1))).hasSeconds(5);
+    assertThat(StatusPoller.pauseAfter(Duration.ofMillis(240))).hasSeconds(24);
+    assertThat(StatusPoller.pauseAfter(Duration.ofSeconds(9))).hasMinutes(1);
+  }
 }
