@@ -42,7 +42,7 @@ public final class QuoinAutoConfiguration {
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   static ConfigurationPropertiesBindHandlerAdvisor quoinBindHandlers() {
-    return parent -> new DurationProperties(new ExtraProperties(parent));
+    return parent -> new EmptyProperties(new DurationProperties(new ExtraProperties(parent)));
   }
 
   @Bean

@@ -24,13 +24,23 @@ import org.jspecify.annotations.Nullable;
 final class QuoinMetrics implements StoreObserver, MeterBinder {
   private final CompositeMeterRegistry meters = new CompositeMeterRegistry();
 
+  /**
+   * The application's registries. Micrometer warns if one is added to a composite that has meters,
+   * as it has once the store is open. This one stays empty, and its parent finds its members.
+   */
+  private final CompositeMeterRegistry targets = new CompositeMeterRegistry();
+
+  QuoinMetrics() {
+    meters.add(targets);
+  }
+
   MeterRegistry meters() {
     return meters;
   }
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    meters.add(registry);
+    targets.add(registry);
   }
 
   @Override

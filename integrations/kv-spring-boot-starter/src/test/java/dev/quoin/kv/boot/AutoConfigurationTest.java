@@ -354,4 +354,16 @@ final class AutoConfigurationTest {
             Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json")))
         .contains("quoin.endpoints", "quoin.cache.ttls", "Name of the SSL bundle");
   }
+
+  @Test
+  void emptyValueUnsetsAnEnumOrADuration() {
+    runner
+        .withPropertyValues("quoin.data=" + directory, "quoin.durability=", "quoin.timeout=")
+        .run(
+            context -> {
+              QuoinProperties properties = context.getBean(QuoinProperties.class);
+              assertThat(properties.durability()).hasToString("BUFFERED");
+              assertThat(properties.timeout()).hasSeconds(10);
+            });
+  }
 }
