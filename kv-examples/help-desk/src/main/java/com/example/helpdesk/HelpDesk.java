@@ -89,7 +89,8 @@ class HelpDesk {
 
   @ExceptionHandler
   ProblemDetail taken(DuplicateException e) {
-    return ProblemDetail.forStatusAndDetail(HttpStatus.CONFLICT, e.getMessage());
+    String detail = e.index().isPresent() ? "the address is taken" : e.getMessage();
+    return ProblemDetail.forStatusAndDetail(HttpStatus.CONFLICT, detail);
   }
 
   @ExceptionHandler

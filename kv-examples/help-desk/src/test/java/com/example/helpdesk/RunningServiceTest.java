@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.boot.ManagedWorkers;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.config.NodeConfig;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -30,13 +34,13 @@ class RunningServiceTest {
   private String address;
 
   private ConfigurableApplicationContext start() {
+    return start(
+        "--quoin.data=" + directory, "--quoin.serve.settings.listeners.main.endpoint=localhost:0");
+  }
+
+  private ConfigurableApplicationContext start(String first, String second) {
     ConfigurableApplicationContext context =
-        SpringApplication.run(
-            HelpDeskApplication.class,
-            "--server.address=127.0.0.1",
-            "--server.port=0",
-            "--quoin.data=" + directory,
-            "--quoin.serve.settings.listeners.main.endpoint=localhost:0");
+        SpringApplication.run(HelpDeskApplication.class, "--server.port=0", first, second);
     address = "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port");
     return context;
   }
@@ -120,6 +124,20 @@ class RunningServiceTest {
             .isNotEmpty()
             .allMatch(used -> scrape.contains("\n" + used.group() + "{"));
       }
+    }
+  }
+
+  @Test
+  void profileForAClusterConnectsToANode() throws Exception {
+    String settings = "quoin { store.data = \"%s\", listeners.main.endpoint = \"localhost:0\" }";
+    try (Node node = Node.start(NodeConfig.parse(settings.formatted(directory), "test", Map.of()));
+        ConfigurableApplicationContext context =
+            start(
+                "--spring.profiles.active=cluster",
+                "--quoin.endpoints=" + node.endpoints().get("main"))) {
+      assertThat(context.getBean(Kv.class)).isInstanceOf(KvClient.class);
+      post("/acme/users", FORM, "name=Ann&email=ann@example.com");
+      assertThat(post("/acme/tickets", FORM, "email=ann@example.com&subject=first")).isEqualTo("1");
     }
   }
 }

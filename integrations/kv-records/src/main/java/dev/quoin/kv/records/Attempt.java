@@ -211,8 +211,10 @@ final class Attempt {
     JobFailure why = JobFailure.of(cause);
     if (why.requestedDelay() != null) {
       LOG.log(Level.DEBUG, () -> "A job runs again later: " + claim, cause);
+    } else if (claim.isFinal(why)) {
+      LOG.log(Level.ERROR, "A job failed: " + claim + ". It is not retried.", cause);
     } else {
-      LOG.log(claim.isFinal(why) ? Level.ERROR : Level.WARNING, "A job failed: " + claim, cause);
+      LOG.log(Level.WARNING, "A job failed: " + claim, cause);
     }
   }
 

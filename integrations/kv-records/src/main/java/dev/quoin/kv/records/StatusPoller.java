@@ -89,15 +89,15 @@ final class StatusPoller {
       }
       last = new Reading(status, validUntil(pause));
       hasLoggedFailure = false;
-    } catch (KvException e) {
-      if (e.code() == ErrorCode.CLOSED) {
+    } catch (RuntimeException e) {
+      if (e instanceof KvException known && known.code() == ErrorCode.CLOSED) {
         stop();
       } else if (isStale(last) && !hasLoggedFailure) {
         hasLoggedFailure = true;
         LOG.log(
             Level.WARNING,
             "The status of %s cannot be read, so its gauges have no value: %s"
-                .formatted(layout, e.getMessage()));
+                .formatted(layout, e));
       }
     } finally {
       if (!isStopped) {
