@@ -201,10 +201,14 @@ class FullClusterTest {
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
       fill(keyspace, 20);
-      load(kv.keyspace("events"), 0, 9_000);
       if (resource == Overfill.Resource.DISK) {
         resizeDisk(cluster, "n3", RESERVE_ONLY_BYTES);
       } else {
+        // The budget must be large enough that its headroom holds the tables of a first
+        // transaction.
+        for (int from = 0; from < 45_000; from += 9_000) {
+          load(kv.keyspace("events"), from, from + 9_000);
+        }
         fillMemory(cluster, "n3", 101);
       }
 
