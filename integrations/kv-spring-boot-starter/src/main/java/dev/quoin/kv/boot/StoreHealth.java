@@ -15,7 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of a health check, which is independent of the version of Spring Boot. */
 record StoreHealth(boolean isUp, Map<String, Object> details) {
-  private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(1);
+  /**
+   * By default, the client leaves a node that accepts no connection for one second, and reports
+   * that attempt as UNAVAILABLE. This timeout must leave time to try another node afterwards, or
+   * one paused node would look like an outage.
+   */
+  private static final Duration RECONNECT_TIMEOUT = Duration.ofMillis(1500);
 
   /** A member that cannot serve is down at once, because asking its cluster would time out. */
   static StoreHealth of(Kv kv, @Nullable Membership member) {

@@ -3,6 +3,7 @@ package dev.quoin.kv.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.client.PoolOptions;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.storage.mmap.log.MmapLogFactory;
 import dev.quoin.kv.tck.Awaits;
@@ -15,7 +16,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -44,8 +44,16 @@ final class OutageHealthTest {
     }
   }
 
-  @Test
-  void oneSilentEndpointIsNoOutage() throws Exception {
+  /**
+   * The client leaves the silent node after its ping timeout, and the check sees that happen a
+   * little early if the connection attempt began before it. The shorter timeout has that effect.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {1000, 995})
+  void oneSilentEndpointIsNoOutage(int pingMillis) throws Exception {
+    PoolOptions pool =
+        PoolOptions.defaults()
+            .ping(PoolOptions.defaults().pingAfter(), Duration.ofMillis(pingMillis));
     try (TestCluster cluster = cluster();
         KvClient direct = cluster.client();
         ServerSocket silent = new ServerSocket(0, 16, InetAddress.getLoopbackAddress())) {
@@ -55,6 +63,7 @@ final class OutageHealthTest {
         try (KvClient client =
             KvClient.builder()
                 .transport(NettyTransport.client())
+                .pool(pool)
                 .endpoints("127.0.0.1:" + silent.getLocalPort(), live)
                 .build()) {
           assertThat(StoreHealth.of(client).details()).doesNotContainKey("error");
