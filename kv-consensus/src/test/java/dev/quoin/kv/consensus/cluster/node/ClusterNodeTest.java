@@ -11,7 +11,10 @@ import dev.quoin.kv.consensus.catalog.CatalogResult;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.reference.ReferenceEngineFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +22,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,8 +52,19 @@ class ClusterNodeTest {
 
   @Test
   void droppingAKeyspaceDeletesItsEntries() throws Exception {
+    // A shard rejects the reads of a dropped keyspace, so only its engine shows the entries.
+    List<StorageEngine> engines = new CopyOnWriteArrayList<>();
+    StorageEngineFactory factory =
+        new ReferenceEngineFactory()
+            .decorate(
+                engine -> {
+                  engines.add(engine);
+                  return engine;
+                });
+    LongSupplier stored =
+        () -> engines.stream().mapToLong(engine -> engine.statistics().entries()).sum();
     try (TestCluster cluster = new TestCluster(directory, 1, 2)) {
-      cluster.startAll();
+      cluster.start(cluster.options("n1"), cluster.parts(factory));
       cluster.awaitLeaders();
       CreateKeyspace create = new CreateKeyspace("carts", "default", RouteRule.whole(), 100, 1_000);
       int number = (int) cluster.change("n1", create).number();
@@ -56,8 +72,9 @@ class ClusterNodeTest {
         cluster.put("n1", 2, number, "k" + i, "v");
       }
       assertThat(cluster.count("n1", number)).isEqualTo(1_500);
+      long before = stored.getAsLong();
       cluster.change("n1", new DropKeyspace("carts"));
-      Awaits.until("the entries are deleted", () -> cluster.count("n1", number) == 0);
+      Awaits.until("the entries are deleted", () -> stored.getAsLong() <= before - 1_500);
       assertThat(cluster.nodes.get("n1").catalog().keyspaces()).containsOnlyKeys("default");
     }
   }

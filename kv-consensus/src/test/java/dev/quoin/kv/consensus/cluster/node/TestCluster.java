@@ -21,6 +21,7 @@ import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.storage.mmap.log.MmapLog;
 import dev.quoin.kv.storage.mmap.log.MmapLogOptions;
@@ -84,9 +85,11 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public ClusterParts parts() {
-    return ClusterParts.builder(
-            new MicroRaftFactory(), LOG, new ReferenceEngineFactory(), network.peer())
-        .build();
+    return parts(new ReferenceEngineFactory());
+  }
+
+  ClusterParts parts(StorageEngineFactory engines) {
+    return ClusterParts.builder(new MicroRaftFactory(), LOG, engines, network.peer()).build();
   }
 
   public Cluster start(String node) {
