@@ -22,11 +22,8 @@ final class ResponseBudget {
       return response;
     }
     Response.Failed refused = Response.Failed.of(overloaded.get());
-    if (response instanceof Response.Transacted transacted && hasWrites(transacted)) {
-      return new Response.Failed(refused.code(), Outcome.IN_DOUBT, refused.message());
-    }
     if (!(response instanceof Response.Many many)) {
-      return refused;
+      return replace(response, refused);
     }
     List<Response> parts = new ArrayList<>(many.responses().size());
     long sum = 0;
@@ -34,12 +31,24 @@ final class ResponseBudget {
       long more = ResponseSize.payloadBytes(part);
       boolean fits = more <= MemoryBudget.SMALL_BYTES || memory.hasRoom(sum + more);
       sum += fits ? more : 0;
-      parts.add(fits ? part : refused);
+      parts.add(fits ? part : replace(part, refused));
     }
     return new Response.Many(parts);
   }
 
-  private static boolean hasWrites(Response.Transacted response) {
-    return !response.responses().stream().allMatch(part -> part instanceof Response.Found);
+  private static Response replace(Response response, Response.Failed refused) {
+    return hasWrites(response)
+        ? new Response.Failed(refused.code(), Outcome.IN_DOUBT, refused.message())
+        : refused;
+  }
+
+  private static boolean hasWrites(Response response) {
+    if (response instanceof Response.Seen seen) {
+      return hasWrites(seen.response());
+    } else if (response instanceof Response.Many many) {
+      return many.responses().stream().anyMatch(ResponseBudget::hasWrites);
+    }
+    return response instanceof Response.Transacted transacted
+        && !transacted.responses().stream().allMatch(part -> part instanceof Response.Found);
   }
 }

@@ -74,6 +74,21 @@ final class MemoryBudgetTest {
         .isEqualTo(new Response.Failed(ErrorCode.OVERLOADED, Outcome.IN_DOUBT, "over budget"));
   }
 
+  @Test
+  void rejectedResponseOfAWriteIsInDoubtWithATokenAndInABatch() {
+    MemoryBudget memory = new MemoryBudget(10_000);
+    Response wrote = transacted(Response.Done.INSTANCE, found(10_000));
+    Response batch = new Response.Many(List.of(wrote));
+    Response inDoubt = new Response.Failed(ErrorCode.OVERLOADED, Outcome.IN_DOUBT, "over budget");
+    for (Response response : List.of(wrote, batch)) {
+      Response withToken = new Response.Seen(response, Bytes.utf8("token"));
+      assertThat(ResponseBudget.admit(memory, withToken, MemoryBudgetTest::refusal))
+          .isEqualTo(inDoubt);
+    }
+    assertThat(ResponseBudget.admit(memory, batch, MemoryBudgetTest::refusal))
+        .isEqualTo(new Response.Many(List.of(inDoubt)));
+  }
+
   @ParameterizedTest
   @CsvSource({
     // heap, direct memory (0 for the JVM's default), largest request and limit, all in MiB
