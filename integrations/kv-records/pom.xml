@@ -18,6 +18,8 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.records</quoin.module.name>
+    <!-- All remaining modules wait for this one. -->
+    <quoin.test.forks>2</quoin.test.forks>
   </properties>
 
   <dependencies>
