@@ -7,7 +7,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
-import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
@@ -17,7 +16,6 @@ import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
-import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.tck.Awaits;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -25,9 +23,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,9 +33,6 @@ final class CrowdTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final int HELD_BYTES = 4 << 20;
   private static final int VALUE_BYTES = 1 << 20;
-
-  private static final Request GET =
-      new Request.Get("default", Bytes.utf8("k"), ReadOptions.DEFAULT);
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
@@ -57,11 +49,7 @@ final class CrowdTest {
   }
 
   private Listener listen(int connections, Duration handshake) {
-    return listen(connections, handshake, new StoreHandler());
-  }
-
-  private Listener listen(int connections, Duration handshake, RequestHandler handler) {
-    NettyOptions options = NettyOptions.builder().heldBytes(HELD_BYTES).threads(1).build();
+    NettyOptions options = NettyOptions.builder().heldBytes(HELD_BYTES).build();
     return closing(
         NettyTransport.server(options)
             .listen(
@@ -69,7 +57,7 @@ final class CrowdTest {
                     .maxFrameBytes(2 * VALUE_BYTES)
                     .maxConnections(connections)
                     .timeouts(handshake, TIMEOUT),
-                handler));
+                new StoreHandler()));
   }
 
   private RawPeer peer(Listener listener, String input) throws Exception {
@@ -186,66 +174,5 @@ final class CrowdTest {
     }
     Awaits.until("the other connections are closed", () -> listener.connections() == 1);
     assertThat(CallResult.of(connection, put).answer()).isInstanceOf(Response.Written.class);
-  }
-
-  /** Returns a handler that leaves each get to the test, and answers other calls at once. */
-  private static RequestHandler holding(List<Runnable> gets, Runnable onPing) {
-    StoreHandler store = new StoreHandler();
-    Bytes value = UnsafeBytes.wrap(new byte[VALUE_BYTES]);
-    store.execute(new Request.Put("default", Bytes.utf8("k"), value, PutOptions.ALWAYS));
-    return (context, request, responder) -> {
-      if (request instanceof Request.Get) {
-        gets.add(() -> store.handle(context, request, responder));
-      } else {
-        onPing.run();
-        store.handle(context, request, responder);
-      }
-    };
-  }
-
-  @Test
-  void responsesForAPausedConnectionCountAgainstTheMemoryBudget() throws Exception {
-    int calls = 64;
-    List<Runnable> gets = new CopyOnWriteArrayList<>();
-    Listener listener = listen(2, TIMEOUT, holding(gets, () -> {}));
-    Connection other = closing(NettyTransport.client()).connect(listener.endpoint(), TIMEOUT).get();
-    RawPeer peer = closing(RawPeer.welcomed(listener.endpoint()));
-    peer.send(RawPeer.requestFrames(calls, GET));
-    Awaits.until("all calls are in flight", () -> gets.size() == calls);
-
-    for (Runnable get : gets) {
-      get.run();
-      // Both connections share the event loop, which so keeps up with the responses.
-      CallResult.of(other, new Request.Ping()).answer();
-    }
-    // After a malformed frame, the node sends what remains and closes the connection.
-    peer.send(new byte[] {0, 0, 0, 6, 99, 0, 0, 0, 0, 1});
-    assertThat(peer.readAll().length).isBetween(VALUE_BYTES, calls / 4 * VALUE_BYTES);
-  }
-
-  @Test
-  void responsesThatWaitForTheEventLoopCountAgainstTheMemoryBudget() throws Exception {
-    List<Runnable> gets = new CopyOnWriteArrayList<>();
-    // The event loop waits while another thread answers the gets.
-    Runnable answerAll =
-        () -> {
-          CompletableFuture.runAsync(() -> gets.forEach(Runnable::run)).join();
-          gets.clear();
-        };
-    Listener listener = listen(1, TIMEOUT, holding(gets, answerAll));
-    Connection connection =
-        closing(NettyTransport.client()).connect(listener.endpoint(), TIMEOUT).get();
-    int admitted = HELD_BYTES / (VALUE_BYTES + 1);
-
-    // The second round shows that the first has released its memory.
-    for (int round = 0; round < 2; round++) {
-      List<CallResult> calls =
-          Stream.generate(() -> CallResult.of(connection, GET)).limit(admitted + 1).toList();
-      CallResult.of(connection, new Request.Ping()).answer();
-      for (CallResult call : calls.subList(0, admitted)) {
-        assertThat(call.answer()).isInstanceOf(Response.Found.class);
-      }
-      assertThat(calls.get(admitted).failure().code()).isEqualTo(ErrorCode.OVERLOADED);
-    }
   }
 }

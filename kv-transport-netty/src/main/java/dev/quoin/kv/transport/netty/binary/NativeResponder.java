@@ -37,9 +37,6 @@ final class NativeResponder extends Mailbox.Task implements Responder {
   private volatile int ended;
   private @Nullable Object end;
 
-  /** The response that counts against the memory budget, until the event loop clears this. */
-  private @Nullable Response charged;
-
   /** The number of non-final responses that the handler has produced. */
   private volatile long produced;
 
@@ -114,19 +111,9 @@ final class NativeResponder extends Mailbox.Task implements Responder {
 
   private void end(Object result) {
     if (ENDED.compareAndSet(this, 0, 1)) {
-      end = result instanceof Response response ? admit(response) : result;
+      end = result;
       connection.post(this);
     }
-  }
-
-  /** Returns the response, or an exception if a read's response has no room to wait. */
-  private Object admit(Response response) {
-    if (write || connection.ctx().executor().inEventLoop()) {
-      return response;
-    }
-    Response admitted = connection.context().admitWaiting(response);
-    charged = admitted;
-    return admitted instanceof Response.Failed failed ? failed.toException() : admitted;
   }
 
   @Override
@@ -187,10 +174,6 @@ final class NativeResponder extends Mailbox.Task implements Responder {
 
   @Override
   protected void deliver() {
-    if (charged != null) {
-      connection.context().releaseWaiting(charged);
-      charged = null;
-    }
     Object result = end;
     if (delivered || result == null) {
       return;

@@ -283,26 +283,6 @@ public final class ConnectionContext {
     return ResponseBudget.admit(shared.memory(), response, this::overloaded);
   }
 
-  /**
-   * Like {@link #admit}, for a response that has yet to wait for the event loop. Other threads can
-   * read values faster than the loop encodes them, so the result is charged to the budget until it
-   * is passed to {@link #releaseWaiting}. May be called from any thread.
-   */
-  public Response admitWaiting(Response response) {
-    Response admitted = ResponseBudget.admit(shared.memory(), response, this::overloaded);
-    ResponseBudget.charge(shared.memory(), admitted, 1);
-    return admitted;
-  }
-
-  /** Ends the charge for a result of {@link #admitWaiting}. */
-  public void releaseWaiting(Response admitted) {
-    ResponseBudget.charge(shared.memory(), admitted, -1);
-    // A pause stops new requests, but those in flight still add their responses to the backlog.
-    if (!channel.isWritable()) {
-      countUnread();
-    }
-  }
-
   /** Returns the error for a request that does not fit in the memory budget. */
   public KvException overloaded() {
     return KvException.notApplied(

@@ -36,14 +36,6 @@ final class ResponseBudget {
     return new Response.Many(parts);
   }
 
-  /** Adds the size of a large response to the budget, or subtracts it if {@code sign} is -1. */
-  static void charge(MemoryBudget memory, Response response, int sign) {
-    long bytes = ResponseSize.payloadBytes(response);
-    if (bytes > MemoryBudget.SMALL_BYTES) {
-      memory.add(sign * bytes);
-    }
-  }
-
   private static Response replace(Response response, Response.Failed refused) {
     return hasWrites(response)
         ? new Response.Failed(refused.code(), Outcome.IN_DOUBT, refused.message())
