@@ -39,7 +39,8 @@ public enum Release {
   SIXTH("74a8bc88", 16),
   SEVENTH("1917e7f0", 18),
   EIGHTH("70fc8dc2", 18),
-  NINTH("9d5fe259", 19);
+  NINTH("9d5fe259", 19),
+  TENTH("ed063c60", 20);
 
   static final Release LATEST = values()[values().length - 1];
 

@@ -42,7 +42,9 @@ class UpgradeIT {
     "70fc8dc2,format=java",
     "70fc8dc2,format=json",
     "9d5fe259,format=java",
-    "9d5fe259,format=json"
+    "9d5fe259,format=json",
+    "ed063c60,format=java",
+    "ed063c60,format=json"
   })
   void upgradedInstanceSharesEntriesSessionsAndLocksWithAnOldOne(
       String release, String cacheSetting, @TempDir Path data) throws Exception {
