@@ -37,5 +37,10 @@
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jdk8</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>kv-tck</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -18,6 +18,9 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 
 /**
@@ -33,6 +36,17 @@ import java.util.function.UnaryOperator;
  */
 public final class JsonCodec<T> implements Codec<T> {
   private static final ObjectMapper DEFAULT_MAPPER = defaults().addModule(new Jdk8Module()).build();
+
+  private static final Logger LOG = System.getLogger(JsonCodec.class.getName());
+
+  /** Kept for each class, because an application may create a codec for each call. */
+  private static final ClassValue<AtomicBoolean> HAS_WARNED =
+      new ClassValue<>() {
+        @Override
+        protected AtomicBoolean computeValue(Class<?> type) {
+          return new AtomicBoolean();
+        }
+      };
 
   private final JavaType type;
   private final ObjectMapper mapper;
@@ -112,7 +126,8 @@ public final class JsonCodec<T> implements Codec<T> {
    * in nested objects and in the values of maps. An ignored property and an alias are known. A list
    * or number that neither decoding nor the function changes keeps its stored form. A changed list,
    * or an object of another class, is replaced as a whole. With a mapper for another format than
-   * JSON, nothing is kept.
+   * JSON, nothing is kept. Nor is anything kept if the result would not read back as the new value,
+   * which logs one warning for the class.
    *
    * @throws KvException for the reasons of {@link #encode}
    */
@@ -129,15 +144,49 @@ public final class JsonCodec<T> implements Codec<T> {
       before = null; // a getter may need a field that the change is about to set
     }
     T value = change.apply(old);
-    var unused = encode(value);
+    Bytes plain = encode(value);
     try {
-      return unknownProperties.merge(stored, before, unknownProperties.outline(value));
+      Bytes merged = unknownProperties.merge(stored, before, unknownProperties.outline(value));
+      if (merged.equals(plain) || readsLike(merged, plain)) {
+        return merged;
+      } else if (!HAS_WARNED.get(type.getRawClass()).getAndSet(true)) {
+        LOG.log(
+            Level.WARNING,
+            "An update of a value of type %s has dropped its unknown JSON properties, because Jackson would not have read it back correctly with them. Let only the latest release update such values."
+                .formatted(type.toCanonical()));
+      }
+      return plain;
     } catch (IOException e) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "cannot keep the unknown properties of a value of type %s: %s"
               .formatted(type.toCanonical(), e.getMessage()),
           e);
+    }
+  }
+
+  /**
+   * Returns whether two encodings decode to the same value. Few classes define equality, so this
+   * compares how the values are written, in any order because of sets.
+   */
+  private boolean readsLike(Bytes merged, Bytes plain) throws IOException {
+    T copy;
+    try {
+      copy = decode(merged);
+    } catch (UncheckedIOException unreadable) {
+      return false;
+    }
+    String expected = fingerprint(decode(plain));
+    // If a getter reads the clock, not even the plain encoding reads like itself.
+    return expected.equals(fingerprint(copy)) || !expected.equals(fingerprint(decode(plain)));
+  }
+
+  private String fingerprint(T value) throws IOException {
+    try {
+      Bytes json = UnsafeBytes.wrap(writer.writeValueAsBytes(value));
+      return JsonTrees.unordered(JsonTrees.read(mapper.getFactory(), json));
+    } catch (JsonProcessingException e) {
+      return ""; // a getter may need a field that is not stored
     }
   }
 

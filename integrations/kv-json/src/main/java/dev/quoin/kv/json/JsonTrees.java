@@ -1,10 +1,12 @@
 package dev.quoin.kv.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -13,17 +15,29 @@ import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads, compares and writes trees whose numbers keep their digits, whatever a mapper's settings.
+ * Reads, compares and writes trees that lose nothing of their JSON, whatever a mapper's settings.
+ * Numbers keep their digits, and a name that an object repeats keeps all its values.
  */
 final class JsonTrees {
+  /**
+   * The values of a repeated name, in their order. Jackson writes a name twice if a class has a
+   * field that is named like its {@code @JsonTypeInfo} property, and reads both back.
+   */
+  private record Repeated(List<JsonNode> values) {}
+
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final ObjectMapper PLAIN = new ObjectMapper();
 
@@ -52,9 +66,22 @@ final class JsonTrees {
     ObjectNode object = NODES.objectNode();
     for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
       parser.nextToken();
-      object.set(name, value(parser));
+      JsonNode value = value(parser);
+      JsonNode earlier = object.replace(name, value);
+      if (earlier != null) {
+        List<JsonNode> values = new ArrayList<>(values(earlier));
+        values.add(value);
+        object.set(name, NODES.pojoNode(new Repeated(values)));
+      }
     }
     return object;
+  }
+
+  /** Returns the values that a property's node stands for, which is normally just that node. */
+  static List<JsonNode> values(JsonNode property) {
+    return property instanceof POJONode pojo && pojo.getPojo() instanceof Repeated repeated
+        ? repeated.values
+        : List.of(property);
   }
 
   private static ArrayNode array(JsonParser parser) throws IOException {
@@ -76,8 +103,8 @@ final class JsonTrees {
   }
 
   /**
-   * Returns whether {@code stored} holds all that {@code fresh} does. It may have more properties
-   * and digits, and the elements of a set may be in another order.
+   * Returns whether {@code stored} holds all that {@code fresh} does. It may have more properties,
+   * digits and repetitions of a name, and the elements of a set may be in another order.
    */
   static boolean includes(JsonNode stored, JsonNode fresh) {
     if (fresh.isObject() && stored.isObject()) {
@@ -91,8 +118,14 @@ final class JsonTrees {
       }
       return true;
     } else if (fresh.isArray() && stored.isArray()) {
-      return fresh.size() == stored.size()
-          && IntStream.range(0, fresh.size()).allMatch(i -> hasElement(stored, i, fresh.get(i)));
+      return fresh.size() == stored.size() && new StoredElements(stored).includeAll(fresh);
+    }
+    List<JsonNode> held = values(stored);
+    List<JsonNode> wanted = values(fresh);
+    if (held.size() > 1 || wanted.size() > 1) {
+      return IntStream.range(0, wanted.size())
+          .allMatch(
+              i -> i < held.size() ? includes(held.get(i), wanted.get(i)) : isEmpty(wanted.get(i)));
     }
     BigDecimal exact = number(stored);
     BigDecimal read = number(fresh);
@@ -105,13 +138,7 @@ final class JsonTrees {
         : exact.doubleValue() == read.doubleValue() || exact.floatValue() == read.floatValue();
   }
 
-  /** Searches from the index at which a list would have the element. */
-  private static boolean hasElement(JsonNode stored, int from, JsonNode element) {
-    return IntStream.range(from, from + stored.size())
-        .anyMatch(i -> includes(stored.get(i % stored.size()), element));
-  }
-
-  private static @Nullable BigDecimal number(JsonNode node) {
+  static @Nullable BigDecimal number(JsonNode node) {
     if (!(node instanceof POJONode pojo && pojo.getPojo() instanceof RawValue raw)) {
       return null;
     }
@@ -123,6 +150,51 @@ final class JsonTrees {
   }
 
   static Bytes write(JsonNode tree) throws IOException {
-    return UnsafeBytes.wrap(PLAIN.writeValueAsBytes(tree));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (JsonGenerator generator = PLAIN.createGenerator(out)) {
+      write(tree, generator, PLAIN.getSerializerProviderInstance());
+    }
+    return UnsafeBytes.wrap(out.toByteArray());
+  }
+
+  private static void write(JsonNode node, JsonGenerator generator, SerializerProvider provider)
+      throws IOException {
+    if (node.isObject()) {
+      generator.writeStartObject();
+      for (Iterator<String> names = node.fieldNames(); names.hasNext(); ) {
+        String name = names.next();
+        for (JsonNode value : values(node.get(name))) {
+          generator.writeFieldName(name);
+          write(value, generator, provider);
+        }
+      }
+      generator.writeEndObject();
+    } else if (node.isArray()) {
+      generator.writeStartArray();
+      for (JsonNode element : node) {
+        write(element, generator, provider);
+      }
+      generator.writeEndArray();
+    } else {
+      node.serialize(generator, provider);
+    }
+  }
+
+  /** Returns a text that is equal for trees that differ only in the order of their parts. */
+  static String unordered(JsonNode node) {
+    List<String> parts = new ArrayList<>();
+    if (node.isObject()) {
+      node.fieldNames()
+          .forEachRemaining(
+              name ->
+                  parts.add(
+                      name + values(node.get(name)).stream().map(JsonTrees::unordered).toList()));
+    } else if (node.isArray()) {
+      node.forEach(element -> parts.add(unordered(element)));
+    } else {
+      return node.getNodeType() + Objects.toString(number(node), node.asText());
+    }
+    Collections.sort(parts);
+    return node.getNodeType() + parts.toString();
   }
 }

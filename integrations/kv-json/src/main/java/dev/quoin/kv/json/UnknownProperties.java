@@ -92,6 +92,7 @@ final class UnknownProperties {
     }
     ObjectNode unknown = object.objectNode();
     ObjectNode common = object.objectNode();
+    ObjectNode inStoredOrder = object.objectNode();
     for (Iterator<String> names = stored.fieldNames(); names.hasNext(); ) {
       String storedName = names.next();
       String name =
@@ -100,32 +101,40 @@ final class UnknownProperties {
               : properties.currentName(storedName);
       if (name == null) {
         unknown.set(storedName, stored.get(storedName));
+        inStoredOrder.set(storedName, stored.get(storedName));
       } else if (object.has(name) && (name.equals(storedName) || !stored.has(name))) {
         common.set(name, merge(path.appendProperty(name), stored.get(storedName), before, after));
+        inStoredOrder.set(name, common.get(name));
       }
     }
-    return unknown.isEmpty() ? object.setAll(common) : join(unknown, common, object, old);
+    if (unknown.isEmpty()) {
+      return object.setAll(common);
+    }
+    // With @JsonIdentityInfo, a reference must stay after its object, so the order is kept if it
+    // can
+    // be. But an unknown property may be the new name of a lacking one, which a later release reads
+    // as its alias. The lacking one then follows the unknown ones, because Jackson takes the later
+    // value. It must not be last, because Jackson rejects a repeated property once it has all the
+    // arguments of a constructor.
+    ObjectNode lacking = lacking(common, object, old);
+    return lacking.isEmpty() ? inStoredOrder : unknown.<ObjectNode>setAll(lacking).setAll(common);
   }
 
   /**
-   * Combines the unknown properties, those that the stored object lacked, and the common ones.
-   *
-   * <p>An unknown property may be the new name of one that was lacking, which a later release reads
-   * as its alias. So a lacking one is left out while it is empty. Otherwise it follows the unknown
-   * ones, because Jackson takes the later value. It must not be last, because Jackson rejects a
-   * repeated property once it has all the arguments of a constructor.
+   * Returns the properties that the stored object lacked. One is left out while it is empty, so
+   * that it does not hide an unknown property whose alias it is.
    */
-  private static ObjectNode join(
-      ObjectNode unknown, ObjectNode common, ObjectNode fresh, @Nullable JsonNode old) {
+  private static ObjectNode lacking(ObjectNode common, ObjectNode fresh, @Nullable JsonNode old) {
+    ObjectNode lacking = fresh.objectNode();
     for (Iterator<String> names = fresh.fieldNames(); names.hasNext(); ) {
       String name = names.next();
       JsonNode value = fresh.get(name);
       boolean staysEmpty = old != null && JsonTrees.isEmpty(value) && value.equals(old.get(name));
       if (!common.has(name) && !staysEmpty) {
-        unknown.set(name, value);
+        lacking.set(name, value);
       }
     }
-    return unknown.setAll(common);
+    return lacking;
   }
 
   private KnownProperties propertiesOf(Class<?> type) {

@@ -4,12 +4,14 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.io.IOContext;
@@ -18,14 +20,21 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The JSON in these tests has apostrophes for quotes. */
 class UnknownPropertiesTest {
@@ -48,9 +57,9 @@ class UnknownPropertiesTest {
 
     assertThat(rewrite(User.class, stored, user -> new User(2, new City("Bern"))))
         .isEqualTo(
-            "{'a':1.10,'c':12345678901234567890.0,'logins':2,'city':{'zip':[1e400,{'b':null}],'name':'Bern'}}");
+            "{'a':1.10,'logins':2,'city':{'zip':[1e400,{'b':null}],'name':'Bern'},'c':12345678901234567890.0}");
     assertThat(rewrite(User.class, stored, user -> new User(2, null)))
-        .isEqualTo("{'a':1.10,'c':12345678901234567890.0,'logins':2,'city':null}");
+        .isEqualTo("{'a':1.10,'logins':2,'city':null,'c':12345678901234567890.0}");
   }
 
   @Test
@@ -72,7 +81,7 @@ class UnknownPropertiesTest {
     String stored = "{'nick':'ann','town':{'name':'Oslo','zip':1},'secret':'s','legacy':1,'new':2}";
 
     assertThat(rewrite(Renamed.class, stored, old -> new Renamed(null, old.city, null)))
-        .isEqualTo("{'new':2,'city':{'zip':1,'name':'Oslo'}}");
+        .isEqualTo("{'city':{'name':'Oslo','zip':1},'new':2}");
     assertThat(
             rewrite(
                 Renamed.class,
@@ -104,7 +113,7 @@ class UnknownPropertiesTest {
                   trip.owner = new Renamed(null, null, null);
                   return trip;
                 }))
-        .isEqualTo("{'by_age':3,'stops':[{'name':'Oslo','zip':1}],'days':2}");
+        .isEqualTo("{'stops':[{'name':'Oslo','zip':1}],'days':2,'by_age':3}");
     assertThat(
             rewrite(
                 Trip.class,
@@ -125,7 +134,7 @@ class UnknownPropertiesTest {
                 Atlas.class,
                 "{'cities':{'a':{'name':'A'},'0/~':{'name':'B','zip':1}},'capital':{'name':'C','zip':2}}",
                 atlas -> new Atlas(Map.of("0/~", new City("b")), Optional.of(new City("c")))))
-        .isEqualTo("{'cities':{'0/~':{'zip':1,'name':'b'}},'capital':{'zip':2,'name':'c'}}");
+        .isEqualTo("{'cities':{'0/~':{'name':'b','zip':1}},'capital':{'name':'c','zip':2}}");
   }
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
@@ -144,10 +153,136 @@ class UnknownPropertiesTest {
     String stored = "{'type':'card','digits':1,'expires':2}";
 
     assertThat(rewrite(Payment.class, stored, card -> new Card(5)))
-        .isEqualTo("{'expires':2,'type':'card','digits':5}");
+        .isEqualTo("{'type':'card','digits':5,'expires':2}");
     assertThat(rewrite(Payment.class, stored, card -> new Cash())).isEqualTo("{'type':'cash'}");
     assertThat(rewrite(Payment.class, "{'type':'cash','tip':1}", cash -> cash))
-        .isEqualTo("{'tip':1,'type':'cash'}");
+        .isEqualTo("{'type':'cash','tip':1}");
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+  @JsonSubTypes(@JsonSubTypes.Type(value = Voucher.class, name = "voucher"))
+  abstract static class Discount {}
+
+  static class Voucher extends Discount {
+    public @Nullable String type;
+  }
+
+  record Sale(int visits, Discount discount) {}
+
+  @Test
+  void nameThatAnObjectRepeatsKeepsBothValuesWhetherOrNotTheyAreKnown() {
+    String discount = "'discount':{'type':'voucher','type':'gift','code':7}";
+
+    assertThat(
+            rewrite(Sale.class, "{'visits':1," + discount + "}", old -> new Sale(2, old.discount)))
+        .isEqualTo("{'visits':2," + discount + "}");
+    assertThat(rewrite(City.class, "{'name':'a'," + discount + "}", old -> new City("b")))
+        .isEqualTo("{'name':'b'," + discount + "}");
+    assertThat(
+            rewrite(Payment.class, "{'type':'card','type':'visa','digits':1}", old -> new Card(2)))
+        .isEqualTo("{'type':'card','type':'visa','digits':2}");
+    assertThat(rewrite(User.class, "{'logins':1,'logins':2}", old -> new User(1, null)))
+        .isEqualTo("{'logins':1,'city':null}");
+  }
+
+  @JsonIdentityInfo(generator = ObjectIdGenerators.IntSequenceGenerator.class)
+  static class Person {
+    public @Nullable String name;
+  }
+
+  record Task(int edits, Person author) {}
+
+  record AssignedTask(int edits, Person author, Person assignee) {}
+
+  @Test
+  void unknownReferenceStaysAfterItsObject() {
+    Person ann = new Person();
+    JsonCodec<AssignedTask> later = JsonCodec.of(AssignedTask.class);
+
+    AssignedTask task =
+        later.decode(
+            JsonCodec.of(Task.class)
+                .rewrite(
+                    later.encode(new AssignedTask(0, ann, ann)), old -> new Task(1, old.author)));
+
+    assertThat(task.edits).isEqualTo(1);
+    assertThat(task.assignee).isNotNull().isSameAs(task.author);
+  }
+
+  @Test
+  void valueThatWouldNotReadBackIsStoredWithoutItsUnknownProperties() {
+    String stored = "{'edits':0,'assignee':{'@id':1,'name':'ann'},'author':null,'new':1}";
+
+    assertThat(
+            rewrite(
+                AssignedTask.class, stored, old -> new AssignedTask(1, old.assignee, old.assignee)))
+        .isEqualTo("{'edits':1,'author':{'@id':1,'name':'ann'},'assignee':1}");
+  }
+
+  static class Label {
+    public int number;
+  }
+
+  static class Profile {
+    public Set<String> tags = new HashSet<>();
+    public Set<Label> labels = new HashSet<>();
+    private String name = "";
+
+    public String getName() {
+      return name;
+    }
+
+    public void setName(String name) {
+      this.name = name.trim();
+    }
+  }
+
+  static class TimedProfile extends Profile {
+    private static final AtomicLong CLOCK = new AtomicLong();
+
+    public long getAge() {
+      return CLOCK.incrementAndGet();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Profile.class, TimedProfile.class})
+  <T extends Profile> void valueThatIsWrittenDifferentlyEachTimeKeepsItsUnknownProperties(
+      Class<T> type) {
+    String stored = "{'name':' ann ','labels':[{'number':1},{'number':2},{'number':3}],'new':1}";
+    for (int i = 0; i < 20; i++) {
+      String rewritten =
+          rewrite(
+              type,
+              stored,
+              profile -> {
+                profile.tags = new LinkedHashSet<>(List.of("z", "b", "a"));
+                return profile;
+              });
+      assertThat(rewritten).contains("'new':1", "'z'", "{'number':2}");
+    }
+  }
+
+  record Point(int x, float y) {}
+
+  record Track(int edits, Set<Long> times, Set<Point> points) {}
+
+  /** Comparing each element with all others would take minutes. */
+  @Test
+  @Timeout(60)
+  void largeUnchangedSetsKeepTheirUnknownPropertiesAndDigits() {
+    StringJoiner times = new StringJoiner(",", "'times':[", "]");
+    StringJoiner points = new StringJoiner(",", "'points':[", "]");
+    for (int i = 20_000; i > 0; i--) {
+      times.add(i + ".5");
+      points.add("{'x':%s,'y':%s.1234567891,'z':1}".formatted(i % 3, i));
+    }
+    String sets = times + "," + points + "}";
+
+    String rewritten =
+        rewrite(Track.class, "{'edits':0," + sets, old -> new Track(1, old.times, old.points));
+
+    assertThat(rewritten.equals("{'edits':1," + sets)).as("the sets are unchanged").isTrue();
   }
 
   record Price(int schema, long amount) {
@@ -230,7 +365,7 @@ class UnknownPropertiesTest {
     Codec<String> names = JsonCodec.of(City.class).map(City::name, City::new);
 
     assertThat(rewrite(names, "{'name':'a','zip':1}", name -> name + "b"))
-        .isEqualTo("{'zip':1,'name':'ab'}");
+        .isEqualTo("{'name':'ab','zip':1}");
   }
 
   @SuppressWarnings("serial")

@@ -1,0 +1,96 @@
+package dev.quoin.kv.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Finds the elements of a decoded list or set in the stored array. Not thread-safe.
+ *
+ * <p>A set is written in another order than it was read in, and trying every stored element for
+ * each would take quadratic time. Whole elements cannot be hashed, because a stored one {@linkplain
+ * JsonTrees#includes may hold more}. So this indexes the scalars in them, and tries the elements
+ * that have the rarest scalar of the wanted one.
+ */
+final class StoredElements {
+  private final JsonNode array;
+
+  /** Filled when the first element is not at its own index. */
+  private final Map<Object, List<JsonNode>> byScalar = new HashMap<>();
+
+  StoredElements(JsonNode array) {
+    this.array = array;
+  }
+
+  /** Returns whether each element of an array of the same size is included in a stored one. */
+  boolean includeAll(JsonNode fresh) {
+    for (int i = 0; i < fresh.size(); i++) {
+      JsonNode element = fresh.get(i);
+      if (!JsonTrees.includes(array.get(i), element)
+          && !anyIncludes(candidates(element), element)
+          && !anyIncludes(array, element)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean anyIncludes(Iterable<JsonNode> stored, JsonNode element) {
+    for (JsonNode each : stored) {
+      if (JsonTrees.includes(each, element)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private List<JsonNode> candidates(JsonNode element) {
+    if (byScalar.isEmpty()) {
+      array.forEach(stored -> forEachScalar(stored, scalar -> index(scalar, stored)));
+    }
+    List<List<JsonNode>> lists = new ArrayList<>();
+    forEachScalar(element, scalar -> lists.add(holders(scalar)));
+    return lists.stream().min(Comparator.comparingInt(List::size)).orElse(List.of());
+  }
+
+  /** A number is indexed as an integer type, a double and a float would read it. */
+  private void index(JsonNode scalar, JsonNode stored) {
+    BigDecimal number = JsonTrees.number(scalar);
+    List<Object> keys =
+        number == null
+            ? List.of(scalar)
+            : List.of(number.longValue(), number.doubleValue(), number.floatValue());
+    keys.forEach(key -> byScalar.computeIfAbsent(key, first -> new ArrayList<>()).add(stored));
+  }
+
+  private List<JsonNode> holders(JsonNode scalar) {
+    BigDecimal number = JsonTrees.number(scalar);
+    if (number == null) {
+      return holdersOfKey(scalar);
+    } else if (number.scale() == 0) {
+      return holdersOfKey(number.longValue());
+    }
+    List<JsonNode> exact = holdersOfKey(number.doubleValue());
+    return exact.isEmpty() ? holdersOfKey(number.floatValue()) : exact;
+  }
+
+  private List<JsonNode> holdersOfKey(Object key) {
+    return byScalar.getOrDefault(key, List.of());
+  }
+
+  /** Skips empty values, which a stored element may lack. */
+  private static void forEachScalar(JsonNode node, Consumer<JsonNode> action) {
+    for (JsonNode value : JsonTrees.values(node)) {
+      if (value.isContainerNode()) {
+        value.forEach(child -> forEachScalar(child, action));
+      } else if (!JsonTrees.isEmpty(value)) {
+        action.accept(value);
+      }
+    }
+  }
+}
