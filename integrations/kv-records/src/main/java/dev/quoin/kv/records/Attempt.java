@@ -229,6 +229,11 @@ final class Attempt {
     return result;
   }
 
+  /** Returns whether the handler has ended, and for another reason than a lack of space. */
+  synchronized boolean hasFoundSpace() {
+    return result == Result.FAILED ? !failure().isForLackOfSpace() : result != Result.RELEASED;
+  }
+
   synchronized boolean isOnCurrentThread() {
     return Thread.currentThread().equals(thread);
   }

@@ -29,6 +29,9 @@ final class Claim {
   /** The wall time from which a worker could have claimed the job. */
   final long dueMillis;
 
+  /** Whether the job's last attempt lacked space; see {@link SpaceProbes}. */
+  final boolean lackedSpace;
+
   final @Nullable Bytes payload;
   private final QueueLayout layout;
   private final @Nullable Series series;
@@ -66,6 +69,7 @@ final class Claim {
     this.id = due.id();
     this.attempt = attempt;
     this.dueMillis = due.dueMillis();
+    this.lackedSpace = due.lacksSpace();
     this.payload = draft.get(layout.payloadKey(id));
     Slot slot = layout.next(id, due.token(), layout.millisAfter(options.claimTime));
     layout.schedule(draft, slot, Status.RUNNING, attempt);
@@ -172,7 +176,7 @@ final class Claim {
 
   /** Returns the job to the queue without counting this attempt. */
   void release(Draft draft, Duration delay) {
-    reschedule(draft, attempt - 1, delay);
+    reschedule(draft, attempt - 1, delay, false);
   }
 
   void endAsFailed(Draft draft, JobFailure failure, boolean shortensError) {
@@ -185,10 +189,14 @@ final class Claim {
     } else if (isFinal(failure)) {
       slotKeys.forEach(draft::delete);
       layout.makeDeadLetter(draft, id, attempt, failure.text(), shortensError);
-    } else if (attempt < options.maxAttempts) {
-      reschedule(draft, attempt, backoff);
+    } else if (!failure.isForLackOfSpace()) {
+      reschedule(draft, attempt, backoff, false);
     } else {
-      release(draft, Collections.max(List.of(backoff, options.claimTime)));
+      boolean isLast = attempt >= options.maxAttempts;
+      // A lack of space can be momentary, so the first retries have their usual delays.
+      Duration least = isLast || attempt > 2 ? options.claimTime : Duration.ZERO;
+      reschedule(
+          draft, isLast ? attempt - 1 : attempt, Collections.max(List.of(backoff, least)), true);
     }
   }
 
@@ -197,13 +205,16 @@ final class Claim {
     return failure.isPermanent() || (attempt >= options.maxAttempts && !failure.isForLackOfSpace());
   }
 
-  private void reschedule(Draft draft, int attempts, Duration delay) {
+  private void reschedule(Draft draft, int attempts, Duration delay, boolean lacksSpace) {
     slotKeys.forEach(draft::delete);
     long nextMillis = layout.millisAfter(delay);
     if (series != null) {
       nextMillis = Math.min(nextMillis, series.nextDueMillis(requireNonNull(payload)));
     }
-    layout.schedule(draft, layout.next(id, token, nextMillis), Status.WAITING, attempts);
+    Slot slot = layout.next(id, token, nextMillis);
+    // A task has one job, whose backoff is all the pacing that it needs.
+    boolean isMarked = lacksSpace && series == null;
+    layout.schedule(draft, isMarked ? slot.markedAsLackingSpace() : slot, Status.WAITING, attempts);
   }
 
   /**

@@ -57,6 +57,7 @@ final class DueJobs implements AutoCloseable {
   private static final int ROUNDS_AHEAD = 3;
 
   final Leftovers leftovers;
+  final SpaceProbes probes;
   private final QueueLayout layout;
   private final StoreContext storage;
   private final ScheduleWatch watch;
@@ -88,6 +89,7 @@ final class DueJobs implements AutoCloseable {
   private @Nullable Long scanAtNanos;
 
   DueJobs(QueueLayout layout, Duration claimTime, Runnable onNewJob) {
+    this.probes = new SpaceProbes(layout, claimTime);
     this.leftovers = new Leftovers(layout.storage, claimTime);
     this.layout = layout;
     this.storage = layout.storage;
@@ -111,7 +113,7 @@ final class DueJobs implements AutoCloseable {
         scan();
       }
     }
-    List<Slot> taken = new ArrayList<>();
+    List<Slot> taken = new ArrayList<>(probes.take(count));
     while (taken.size() < count && !fetched.isEmpty()) {
       taken.add(fetched.remove());
     }
@@ -177,6 +179,7 @@ final class DueJobs implements AutoCloseable {
   /** Makes the next scan include jobs that were taken, but may not have been claimed. */
   void giveBack(List<Slot> taken) {
     Stream.concat(taken.stream(), fetched.stream())
+        .filter(slot -> !slot.lacksSpace())
         .min(Comparator.comparingLong(Slot::dueMillis))
         .ifPresent(first -> moveBack(layout.scheduleAt(first.dueMillis()), 0));
     fetched.clear();
@@ -207,7 +210,11 @@ final class DueJobs implements AutoCloseable {
    */
   long idleNanos() {
     long untilDue = nextDueMillis - storage.wallMillis();
-    if (!fetched.isEmpty() || watch.hasReport() || (untilDue <= 0 && scanAtNanos == null)) {
+    long untilProbe = probes.idleNanos();
+    if (!fetched.isEmpty()
+        || untilProbe <= 0
+        || watch.hasReport()
+        || (untilDue <= 0 && scanAtNanos == null)) {
       return 0;
     }
     wasIdleSincePoll = true;
@@ -220,7 +227,8 @@ final class DueJobs implements AutoCloseable {
         untilDue <= 0 && scanAtNanos != null
             ? scanAtNanos - storage.nanos()
             : TimeUnit.MILLISECONDS.toNanos(untilDue);
-    return Math.min(untilScan, polledNanos + POLL.toNanos() - storage.nanos());
+    return Math.min(
+        Math.min(untilScan, untilProbe), polledNanos + POLL.toNanos() - storage.nanos());
   }
 
   private void poll() {
@@ -268,6 +276,8 @@ final class DueJobs implements AutoCloseable {
       if (slot != null && slot.dueMillis() > now) {
         nextDueMillis = slot.dueMillis();
         break;
+      } else if (slot != null && slot.lacksSpace()) {
+        probes.skipped(entry.key());
       } else if (slot != null) {
         due.add(slot);
       }
@@ -284,7 +294,7 @@ final class DueJobs implements AutoCloseable {
       Collections.rotate(due.subList(0, among), Math.floorMod(layout.random(), among));
     }
     hasCollided = false;
-    wasLastScanEmpty = due.isEmpty();
+    wasLastScanEmpty = due.isEmpty() && nextDueMillis > now;
     scanAtNanos = null;
     fetched.addAll(due);
   }

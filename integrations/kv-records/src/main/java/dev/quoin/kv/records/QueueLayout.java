@@ -43,8 +43,31 @@ final class QueueLayout {
   private static final int MAX_FRUGAL_ERROR_BYTES = 40;
   private static final TupleCodec<Slot> SLOTS = TupleCodec.of(Slot.class);
 
+  /** The low bits of a token that mark a job as waiting for space. Any constant would do. */
+  private static final long SPACE_MARK = 0x5ACE;
+
+  private static final long MARK_BITS = 0xFFFF;
+
   /** An entry of the schedule. */
-  record Slot(long dueMillis, String id, long token) {}
+  record Slot(long dueMillis, String id, long token) {
+    /**
+     * Returns whether the job's last attempt failed with {@code NO_SPACE}; see {@link SpaceProbes}.
+     * A token of an earlier release may have the mark by chance, which at most delays its job.
+     */
+    boolean lacksSpace() {
+      return (token & MARK_BITS) == SPACE_MARK;
+    }
+
+    /** Marks the job, unless its token is so short that the mark could make it longer. */
+    Slot markedAsLackingSpace() {
+      boolean isShort = (token < 0 ? ~token : token) <= MARK_BITS;
+      return isShort ? this : new Slot(dueMillis, id, (token & ~MARK_BITS) | SPACE_MARK);
+    }
+
+    Slot unmarked() {
+      return lacksSpace() ? new Slot(dueMillis, id, token ^ 2) : this;
+    }
+  }
 
   final StoreContext storage;
   final String name;
@@ -167,7 +190,7 @@ final class QueueLayout {
   /** Returns a job's next entry in the schedule, with a new token of the same encoded length. */
   Slot next(String id, long token, long dueMillis) {
     long lowerBits = Math.max(1, Long.highestOneBit(token < 0 ? ~token : token) - 1);
-    return new Slot(dueMillis, id, token ^ ((random() | 1) & lowerBits));
+    return new Slot(dueMillis, id, token ^ ((random() | 1) & lowerBits)).unmarked();
   }
 
   /** Gives a job a new state and entry in the schedule. The caller deletes the previous entry. */

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A job that kills its process ends the claims of the jobs beside it too. If they were always
  * claimed together again, all would become dead letters. So a job whose retry has ended with its
  * claim is a <em>suspect</em>, and a suspect's last attempt does not start beside another suspect.
+ * After a third lost attempt, a coin toss decides whether it does. That separates a short job from
+ * the crashing one in a few attempts, while the retries of a dead process still resume together.
  *
  * <p>On a full store a round is <em>frugal</em>, so that the store admits it. It is small, it
  * checks the version of every entry that it replaces, and its dead letters have short errors.
@@ -181,9 +183,8 @@ final class QueueRound {
   /** Continues a job whose claim has ended during an attempt. */
   private void takeOver(Slot slot, int attempts) {
     boolean wasLast = attempts >= options.maxAttempts;
-    boolean isLast = attempts + 1 >= options.maxAttempts;
     boolean isSuspect = !wasLast && attempts > 1;
-    if (isSuspect && (isLast ? runsSuspect : runsLastAttemptOfSuspect)) {
+    if (isSuspect && runsSuspect && avoidsOtherSuspects(attempts)) {
       long later =
           layout.storage.wallMillis()
               + 1
@@ -212,6 +213,12 @@ final class QueueRound {
     } else {
       layout.makeDeadLetter(draft, slot.id(), attempts, error, isFrugal);
     }
+  }
+
+  private boolean avoidsOtherSuspects(int attempts) {
+    return runsLastAttemptOfSuspect
+        || attempts + 1 >= options.maxAttempts
+        || (attempts > 2 && layout.random() < 0);
   }
 
   private void addClaim(Slot slot, int attempt, boolean isSuspect) {

@@ -150,7 +150,8 @@ public class QueueWriter<T> {
   }
 
   private void schedule(Draft draft, String id, long dueMillis) {
-    layout.schedule(draft, new QueueLayout.Slot(dueMillis, id, layout.random()), Status.WAITING, 0);
+    QueueLayout.Slot slot = new QueueLayout.Slot(dueMillis, id, layout.random()).unmarked();
+    layout.schedule(draft, slot, Status.WAITING, 0);
   }
 
   private <R> R write(String id, Function<Draft, R> change) {

@@ -285,7 +285,7 @@ final class WorkerLoop {
       due.won();
     }
     if (wasLastRoundWritten) {
-      round.settled.forEach(attempt -> held.remove(attempt.claim.token));
+      round.settled.forEach(this::forget);
       List<Attempt> started = round.claims.stream().map(this::hold).toList();
       round.abandoned.forEach(listeners::report);
       started.forEach(this::start);
@@ -296,7 +296,17 @@ final class WorkerLoop {
     }
   }
 
+  private void forget(Attempt settled) {
+    held.remove(settled.claim.token);
+    if (settled.claim.lackedSpace) {
+      due.probes.ended(settled);
+    }
+  }
+
   private Attempt hold(Claim claim) {
+    if (claim.lackedSpace) {
+      due.probes.started();
+    }
     Attempt attempt = new Attempt(claim, storage, options, listeners, this::wake);
     running.add(attempt);
     held.put(claim.token, attempt);

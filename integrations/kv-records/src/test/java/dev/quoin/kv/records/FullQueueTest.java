@@ -19,14 +19,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A backlog on a full store runs without an operator. */
+/** A backlog on a full store runs without an operator, and jobs that lack space wait for it. */
 class FullQueueTest {
   private static final WorkerOptions TWICE =
       WorkerOptions.DEFAULT
@@ -114,6 +118,97 @@ class FullQueueTest {
           .satisfies(letter -> assertThat(letter.error()).startsWith("java.io.IOException: xxx"));
       QueueCounts counts = mails.counts();
       assertThat(counts.waiting() + counts.running()).isEqualTo(stuck);
+    }
+  }
+
+  /**
+   * The payload of a job is the keyspace of its tenant. Its handler sends a mail, and then writes.
+   */
+  @Nested
+  class WithTenantsAtTheirQuotas {
+    private final Testbed cluster = Application.startCluster(1, RouteRule.tag());
+    private final List<Application> applications = new ArrayList<>();
+    private final WorkQueue<String> jobs = jobs(newApplication());
+    private final Map<String, Integer> mails = new HashMap<>();
+    private final Map<String, Integer> done = new HashMap<>();
+
+    private Application newApplication() {
+      applications.add(new Application(cluster));
+      return applications.get(applications.size() - 1);
+    }
+
+    private WorkQueue<String> jobs(Application application) {
+      return application.store.queue("jobs", Codec.utf8());
+    }
+
+    private void addTenant(String tenant, int count, boolean isFull) {
+      cluster.createKeyspace(tenant, RouteRule.single());
+      if (isFull) {
+        applications.get(0).kv.keyspace(tenant).put(utf8("row"), utf8("value"));
+        cluster.reach(Testbed.Limit.QUOTA, tenant);
+      }
+      Collections.nCopies(count, tenant).forEach(jobs::add);
+    }
+
+    private Application startWorkers() {
+      Application application = newApplication();
+      jobs(application)
+          .start(
+              8,
+              TWICE,
+              job -> {
+                mails.merge(job.payload(), 1, Integer::sum);
+                application.kv.keyspace(job.payload()).put(utf8(job.id()), utf8("sent"));
+                done.merge(job.payload(), 1, Integer::sum);
+              });
+      return application;
+    }
+
+    private void assertDoneWithin(int seconds, String tenant, int count) {
+      long began = cluster.nanos();
+      cluster.until("the jobs of " + tenant, () -> done.getOrDefault(tenant, 0) == count);
+      assertThat(Duration.ofNanos(cluster.nanos() - began)).isLessThan(Duration.ofSeconds(seconds));
+    }
+
+    @AfterEach
+    void stop() {
+      applications.forEach(Application::close);
+      cluster.close();
+    }
+
+    @Test
+    void jobsThatLackSpaceRunOnceAndHoldUpNoOthersUntilThereIsRoom() {
+      addTenant("full", 600, true);
+      addTenant("healthy", 50, false);
+      Application first = startWorkers();
+      assertDoneWithin(10, "healthy", 50);
+      cluster.run(Duration.ofSeconds(10));
+      first.close();
+      Application second = startWorkers();
+      cluster.run(Duration.ofSeconds(20));
+
+      assertThat(mails.get("full")).as("each job once, and the probes").isBetween(601, 630);
+      assertThat(second.requests).as("a probe does not scan the backlog").hasSizeLessThan(150);
+      assertThat(jobs.counts().dead()).isZero();
+
+      startWorkers();
+      cluster.removeQuota("full");
+      assertDoneWithin(10, "full", 600);
+    }
+
+    @Test
+    void tenantThatGetsRoomDoesNotWaitForAnotherNorRepeatsAllItsJobs() {
+      addTenant("full", 200, true);
+      addTenant("relieved", 100, true);
+      startWorkers();
+      cluster.run(Duration.ofSeconds(10));
+      cluster.removeQuota("relieved");
+
+      cluster.until("most jobs", () -> done.getOrDefault("relieved", 0) > 50);
+      cluster.run(Duration.ofSeconds(30));
+
+      assertThat(done).containsEntry("relieved", 100);
+      assertThat(mails.get("full")).isLessThan(3 * 200);
     }
   }
 }

@@ -36,6 +36,10 @@ import org.junit.jupiter.api.Test;
  * <p>The transaction that adds a job also creates a counter at 0, and the one that completes it
  * increments that counter. So in the end, every counter is 1, or 0 for a dead letter.
  *
+ * <p>Two further queues run afterwards, whose handlers count their own starts. One has a job that
+ * kills its process, and the other's jobs meet periods in which their tenants have no space.
+ * Neither may repeat a healthy job more often as its attempts or the time grow.
+ *
  * <p>The processes also run a recurring task, whose schedule changes with some starts. Each
  * occurrence increments a counter of its own, which must never reach 2. Once the faults and the
  * failures of its handler have ended, it must run at every occurrence of the last schedule.
@@ -304,6 +308,9 @@ class QueueSearchTest {
       } finally {
         run.all.forEach(Application::close);
       }
+      RepeatedJobs repeats = new RepeatedJobs(cluster);
+      repeats.besideAJobThatKillsItsProcess();
+      repeats.whileTheirTenantsLackSpace();
     }
   }
 

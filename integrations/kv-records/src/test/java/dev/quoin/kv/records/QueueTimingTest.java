@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When jobs run, with default options and simulated time. */
@@ -144,8 +145,9 @@ class QueueTimingTest {
         .hasMessageContaining("the claim was lost");
   }
 
-  @Test
-  void retriesOfADeadProcessResumeTogether() {
+  @ParameterizedTest
+  @CsvSource({"2, 31000", "5, 61000"})
+  void retriesOfADeadProcessResumeTogether(int lostAttempt, long withinMillis) {
     for (int i = 0; i < 32; i++) {
       mails.add("export");
     }
@@ -153,7 +155,7 @@ class QueueTimingTest {
         .start(
             32,
             job -> {
-              if (job.attempt() == 1) {
+              if (job.attempt() < lostAttempt) {
                 throw new IOException();
               }
               taking(300).handle(job);
@@ -162,11 +164,11 @@ class QueueTimingTest {
     first.close();
     mails.start(32, taking(300));
     awaitStarts(64);
-    assertThat(startMillis.get(63) - startMillis.get(0)).isLessThan(31_000);
+    assertThat(startMillis.get(63) - startMillis.get(0)).isLessThan(withinMillis);
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 6})
+  @ValueSource(ints = {3, 6, 25})
   void onlyTheJobThatKillsItsProcessBecomesADeadLetter(int attempts) {
     WorkerOptions options =
         WorkerOptions.DEFAULT.maxAttempts(attempts).claimTime(Duration.ofSeconds(1));
@@ -180,6 +182,8 @@ class QueueTimingTest {
               job -> {
                 if (job.payload().equals("poison")) {
                   cluster.after(10, worker::close);
+                } else {
+                  startMillis.add(now());
                 }
                 cluster.run(Duration.ofMillis(50));
               });
@@ -188,6 +192,7 @@ class QueueTimingTest {
 
     assertThat(mails.counts()).isEqualTo(new QueueCounts(0, 0, 1));
     assertThat(mails.deadLetters(1, null).entries().get(0).payload()).contains("poison");
+    assertThat(startMillis).as("the starts of three neighbors").hasSizeLessThan(3 * 8);
   }
 
   @Test

@@ -186,6 +186,11 @@ public final class Testbed implements AutoCloseable {
     cluster.until("the shards to serve", cluster::isServing);
   }
 
+  public void removeQuota(String keyspace) {
+    Request quota = new Request.Administer(Request.Action.SET_QUOTA, keyspace, 0);
+    cluster.await(cluster.call(quota, UnaryOperator.identity()));
+  }
+
   /** Returns the simulated time, without the drift of any process. */
   public long nanos() {
     return cluster.world().time().nanos();
