@@ -46,6 +46,7 @@ module dev.quoin.kv.spi {
       dev.quoin.kv.client,
       dev.quoin.kv.consensus,
       dev.quoin.kv.core,
+      dev.quoin.kv.records,
       dev.quoin.kv.server,
       dev.quoin.kv.testkit;
   exports dev.quoin.kv.spi.internal.cache to

@@ -62,6 +62,9 @@ final class Attempt {
 
   private volatile long startMillis;
 
+  /** The wall time at which the result was set. */
+  private volatile long endMillis;
+
   private volatile boolean isStuck;
 
   Attempt(
@@ -148,6 +151,7 @@ final class Attempt {
       if (isFirst) {
         result = thrown == null ? Result.COMPLETED : Result.FAILED;
         failure = thrown;
+        endMillis = storage.wallMillis();
       }
     }
     announce(isFirst, isFirst ? thrown : null, true);
@@ -162,6 +166,7 @@ final class Attempt {
       }
       result = decided;
       failure = cause;
+      endMillis = storage.wallMillis();
       isUnstarted = thread == null;
       if (thread != null) {
         wasInterrupted = true;
@@ -227,6 +232,11 @@ final class Attempt {
 
   synchronized @Nullable Result result() {
     return result;
+  }
+
+  /** Requires a result. */
+  long endMillis() {
+    return endMillis;
   }
 
   /** Returns whether the handler has ended, and for another reason than a lack of space. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The listeners of one set of workers: that of their options, and one from each observer of their
@@ -24,15 +25,15 @@ final class AttemptListeners {
 
   /** Learns of the workers that start on a store. */
   interface Observer {
-    /** Returns a listener for the attempts of those workers. */
-    Consumer<AttemptReport> workersStarted(QueueLayout layout);
+    /** Returns a listener for the attempts of those workers. A queue has no series. */
+    Consumer<AttemptReport> workersStarted(QueueLayout layout, @Nullable Series series);
   }
 
   private final QueueLayout layout;
   private final List<Consumer<AttemptReport>> listeners = new ArrayList<>();
   private volatile boolean hasLoggedFailure;
 
-  AttemptListeners(QueueLayout layout, WorkerOptions options) {
+  AttemptListeners(QueueLayout layout, @Nullable Series series, WorkerOptions options) {
     this.layout = layout;
     if (options.listener != null) {
       listeners.add(options.listener);
@@ -41,7 +42,7 @@ final class AttemptListeners {
     synchronized (OBSERVERS) {
       observers = List.copyOf(OBSERVERS.getOrDefault(layout.storage.kv(), List.of()));
     }
-    observers.forEach(observer -> listeners.add(observer.workersStarted(layout)));
+    observers.forEach(observer -> listeners.add(observer.workersStarted(layout, series)));
   }
 
   static void add(Kv kv, Observer observer) {

@@ -175,28 +175,29 @@ final class Claim {
   }
 
   /** Returns the job to the queue without counting this attempt. */
-  void release(Draft draft, Duration delay) {
-    reschedule(draft, attempt - 1, delay, false);
+  void release(Draft draft) {
+    reschedule(draft, attempt - 1, layout.storage.wallMillis(), false);
   }
 
-  void endAsFailed(Draft draft, JobFailure failure, boolean shortensError) {
+  /** The delay before a retry counts from {@code endMillis}, however late the result is stored. */
+  void endAsFailed(Draft draft, JobFailure failure, long endMillis, boolean shortensError) {
     Duration requested = failure.requestedDelay();
     Duration backoff = options.delayAfter(attempt, layout.random());
     if (requested != null) {
-      release(draft, requested);
+      reschedule(draft, attempt - 1, layout.millisAfter(endMillis, requested), false);
     } else if (isFinal(failure) && series != null) {
       endAsComplete(draft);
     } else if (isFinal(failure)) {
       slotKeys.forEach(draft::delete);
       layout.makeDeadLetter(draft, id, attempt, failure.text(), shortensError);
     } else if (!failure.isForLackOfSpace()) {
-      reschedule(draft, attempt, backoff, false);
+      reschedule(draft, attempt, layout.millisAfter(endMillis, backoff), false);
     } else {
       boolean isLast = attempt >= options.maxAttempts;
       // A lack of space can be momentary, so the first retries have their usual delays.
       Duration least = isLast || attempt > 2 ? options.claimTime : Duration.ZERO;
-      reschedule(
-          draft, isLast ? attempt - 1 : attempt, Collections.max(List.of(backoff, least)), true);
+      long dueMillis = layout.millisAfter(endMillis, Collections.max(List.of(backoff, least)));
+      reschedule(draft, isLast ? attempt - 1 : attempt, dueMillis, true);
     }
   }
 
@@ -205,9 +206,9 @@ final class Claim {
     return failure.isPermanent() || (attempt >= options.maxAttempts && !failure.isForLackOfSpace());
   }
 
-  private void reschedule(Draft draft, int attempts, Duration delay, boolean lacksSpace) {
+  private void reschedule(Draft draft, int attempts, long dueMillis, boolean lacksSpace) {
     slotKeys.forEach(draft::delete);
-    long nextMillis = layout.millisAfter(delay);
+    long nextMillis = dueMillis;
     if (series != null) {
       nextMillis = Math.min(nextMillis, series.nextDueMillis(requireNonNull(payload)));
     }

@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * job deletes its entry in the schedule, and its token never gets longer.
  */
 final class QueueLayout {
+  static final String TASK_INFIX = "#task-";
+
   private static final int MAX_ID_BYTES = 160;
   private static final int MAX_ERROR_CHARS = 1_000;
   private static final int MAX_FRUGAL_ERROR_BYTES = 40;
@@ -82,7 +84,7 @@ final class QueueLayout {
     this.storage = storage;
     this.isTask = isTask;
     this.name = Keys.checkName(kind(), name);
-    String prefix = name + (isTask ? "#task-" : "#");
+    String prefix = name + (isTask ? TASK_INFIX : "#");
     this.payloads = storage.key(prefix + "payload");
     this.states = storage.key(prefix + "state");
     this.schedule = storage.key(prefix + "due");
@@ -180,7 +182,16 @@ final class QueueLayout {
 
   /** Returns the wall time after a delay, which is rounded up because the clock is rounded down. */
   long millisAfter(Duration delay) {
-    return storage.wallMillis() + (delay.isZero() ? 0 : delay.toMillis() + 1);
+    return millisAfter(Long.MAX_VALUE, delay);
+  }
+
+  /**
+   * Like {@link #millisAfter(Duration)}, for a delay that began earlier. The result is never in the
+   * past, where workers would find the job late.
+   */
+  long millisAfter(long beganMillis, Duration delay) {
+    long now = storage.wallMillis();
+    return Math.max(now, Math.min(now, beganMillis) + (delay.isZero() ? 0 : delay.toMillis() + 1));
   }
 
   static long roundUp(Instant time) {

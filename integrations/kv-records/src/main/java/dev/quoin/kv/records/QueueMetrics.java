@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the metrics of queues and recurring tasks to Micrometer, which the application must
@@ -37,6 +38,8 @@ import java.util.function.Consumer;
  *       quoin.queue.dead.letters} are gauges of the {@link QueueStatus}. It is read in the
  *       background every five seconds, or up to once a minute if reads are slow. They are NaN once
  *       a read is 25 seconds overdue.
+ *   <li>A task also has the gauges {@code quoin.task.next.run.timestamp}, {@code
+ *       quoin.task.failed.attempts} and {@code quoin.task.running}, which are read with them.
  *   <li>{@code quoin.queue.attempts} times this process's handlers by {@code result}, and {@code
  *       quoin.queue.waits} how long their jobs had been due; see {@link AttemptReport}.
  * </ul>
@@ -87,18 +90,19 @@ public final class QueueMetrics implements MeterBinder, AutoCloseable {
    */
   @CanIgnoreReturnValue
   public QueueMetrics watch(WorkQueue<?> queue) {
-    var unused = add(queue.layout);
+    var unused = add(queue.layout, null);
     return watch(queue.layout.storage.kv());
   }
 
-  private synchronized Consumer<AttemptReport> add(QueueLayout layout) {
+  private synchronized Consumer<AttemptReport> add(QueueLayout layout, @Nullable Series series) {
     Tags tags = SingleQueueMetrics.tags(layout);
     if (isClosed || (!queues.containsKey(tags) && !hasRoomFor(layout))) {
       return report -> {};
     }
-    List<SingleQueueMetrics> meters =
-        queues.computeIfAbsent(tags, absent -> start(layout, tags)).meters;
-    return report -> meters.forEach(each -> each.record(report));
+    Watched queue = queues.computeIfAbsent(tags, absent -> start(layout, series, tags));
+    // A task may have been started again with another schedule.
+    queue.status.series = series;
+    return report -> queue.meters.forEach(each -> each.record(report));
   }
 
   @GuardedBy("this")
@@ -114,8 +118,8 @@ public final class QueueMetrics implements MeterBinder, AutoCloseable {
   }
 
   @GuardedBy("this")
-  private Watched start(QueueLayout layout, Tags tags) {
-    Watched queue = new Watched(new StatusPoller(layout), new CopyOnWriteArrayList<>());
+  private Watched start(QueueLayout layout, @Nullable Series series, Tags tags) {
+    Watched queue = new Watched(new StatusPoller(layout, series), new CopyOnWriteArrayList<>());
     for (MeterRegistry registry : registries) {
       queue.meters.add(new SingleQueueMetrics(registry, tags, queue.status));
     }

@@ -125,9 +125,9 @@ final class QueueRound {
     } else if (result == Attempt.Result.COMPLETED) {
       claim.endAsComplete(draft);
     } else if (result == Attempt.Result.RELEASED) {
-      claim.release(draft, Duration.ZERO);
+      claim.release(draft);
     } else {
-      claim.endAsFailed(draft, attempt.failure(), isFrugal);
+      claim.endAsFailed(draft, attempt.failure(), attempt.endMillis(), isFrugal);
     }
     settled.add(attempt);
   }
@@ -171,7 +171,7 @@ final class QueueRound {
       // The claim has ended, unless its holder extends it first, which changes only the schedule.
       irrelevant.remove(slotKey);
     }
-    if (series != null && series.skipMissed(draft)) {
+    if (series != null && series.skipMissed(draft, afterCommit::add)) {
       addClaim(slot, 1, false);
     } else if (state.status() == QueuedJob.Status.RUNNING) {
       takeOver(slot, state.attempts());

@@ -33,7 +33,7 @@ import java.util.List;
 public final class RecordStore {
   private static final int MAX_NAME_BYTES = 200;
 
-  private final StoreContext storage;
+  final StoreContext storage;
 
   private RecordStore(StoreContext storage) {
     this.storage = storage;

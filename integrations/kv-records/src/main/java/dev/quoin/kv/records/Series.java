@@ -6,8 +6,12 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.TupleCodec;
 import dev.quoin.kv.records.QueueLayout.Slot;
 import dev.quoin.kv.records.QueuedJob.Status;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The occurrences of a {@link RecurringTask}, as one started worker sees them.
@@ -24,7 +28,13 @@ import java.time.Instant;
  * <p>Any thread may call {@link #endOccurrence}. The rest belongs to the {@link WorkerLoop}.
  */
 final class Series {
-  private static final String ID = "task";
+  static final String ID = "task";
+
+  private static final Logger LOG = System.getLogger(Workers.class.getName());
+
+  /** A task whose runs outlast its interval skips occurrences at every run. */
+  private static final Duration SKIP_WARNING_PAUSE = Duration.ofMinutes(30);
+
   private static final int FORMAT = 1;
   private static final TupleCodec<Position> POSITIONS = TupleCodec.of(Position.class);
 
@@ -46,21 +56,23 @@ final class Series {
   private final QueueLayout layout;
   private final StoreContext storage;
   private final Schedule schedule;
-  private final Duration checkInterval;
+  private final Duration claimTime;
 
   /** When this worker started, or just after the stored rank if that was later at the time. */
   private volatile long rank;
 
   private boolean hasRank;
   private long checkAtNanos;
+  private long warnAtNanos;
 
-  Series(QueueLayout layout, Schedule schedule, Duration checkInterval) {
+  Series(QueueLayout layout, Schedule schedule, Duration claimTime) {
     this.layout = layout;
     this.storage = layout.storage;
     this.schedule = schedule;
-    this.checkInterval = checkInterval;
+    this.claimTime = claimTime;
     this.rank = storage.wallMillis();
     this.checkAtNanos = storage.nanos();
+    this.warnAtNanos = checkAtNanos;
     var unused = next(rank);
   }
 
@@ -86,7 +98,7 @@ final class Series {
     }
     var unused = storage.write(null, layout::toString, this::declare);
     hasRank = true;
-    checkAtNanos = storage.nanos() + checkInterval.toNanos();
+    checkAtNanos = storage.nanos() + claimTime.toNanos();
     return true;
   }
 
@@ -133,10 +145,13 @@ final class Series {
   /**
    * Moves a job that is about to be claimed to the latest occurrence that is due. Returns whether
    * that is another one, whose attempts count from zero.
+   *
+   * @param afterCommit receives what to do if the draft commits, so that only one process warns
    */
-  boolean skipMissed(Draft draft) {
+  boolean skipMissed(Draft draft, Consumer<Runnable> afterCommit) {
     long now = storage.wallMillis();
-    long low = position(draft).occurrence;
+    long skipped = position(draft).occurrence;
+    long low = skipped;
     if (next(low) > now) {
       return false;
     }
@@ -149,8 +164,27 @@ final class Series {
         high = middle;
       }
     }
-    store(draft, low, next(low));
+    long latest = next(low);
+    store(draft, low, latest);
+    afterCommit.accept(() -> warnAboutSkip(skipped, latest));
     return true;
+  }
+
+  private void warnAboutSkip(long skipped, long latest) {
+    boolean isDue = storage.nanos() - warnAtNanos >= 0;
+    if (isDue) {
+      warnAtNanos = storage.nanos() + SKIP_WARNING_PAUSE.toNanos();
+    }
+    LOG.log(
+        isDue ? Level.WARNING : Level.DEBUG,
+        () ->
+            "The occurrences of %s from %s on did not complete in time, and are skipped. That of %s runs instead."
+                .formatted(layout, Instant.ofEpochMilli(skipped), Instant.ofEpochMilli(latest)));
+  }
+
+  /** Reads the task's stored state, and returns null if there is none. Any thread may call it. */
+  @Nullable TaskStatus status() {
+    return TaskStatus.read(layout, claimTime, occurrence -> Instant.ofEpochMilli(next(occurrence)));
   }
 
   /** Returns when the occurrence after a claimed one is due, which may be now. */

@@ -1,6 +1,7 @@
 package dev.quoin.kv.records;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.quoin.kv.records.AttemptReport.Result;
 import io.micrometer.core.instrument.Gauge;
@@ -9,6 +10,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,15 +21,16 @@ import java.util.concurrent.TimeUnit;
 /** The meters of one queue in one registry; see {@link QueueMetrics}. Thread-safe. */
 final class SingleQueueMetrics {
   private static final String PREFIX = "quoin.queue.";
+  private static final String TASK_PREFIX = "quoin.task.";
 
   private final MeterRegistry registry;
-  private final List<Meter> gauges;
+  private final List<Meter> gauges = new ArrayList<>();
   private final Timer waits;
   private final Map<Result, Timer> attempts = new EnumMap<>(Result.class);
 
   SingleQueueMetrics(MeterRegistry registry, Tags tags, StatusPoller status) {
     this.registry = registry;
-    this.gauges =
+    gauges.addAll(
         List.of(
             TimeGauge.builder(
                     PREFIX + "due.age",
@@ -42,7 +46,10 @@ final class SingleQueueMetrics {
             Gauge.builder(PREFIX + "dead.letters", () -> status.value(now -> (double) now.dead()))
                 .description("Dead letters, up to " + QueueStatus.COUNT_LIMIT)
                 .tags(tags)
-                .register(registry));
+                .register(registry)));
+    if (status.series != null) {
+      addTaskGauges(tags, status);
+    }
     this.waits =
         Timer.builder(PREFIX + "waits")
             .description("How long jobs had been due when their handlers started")
@@ -58,6 +65,37 @@ final class SingleQueueMetrics {
               .tag("result", result.name().toLowerCase(Locale.ROOT))
               .register(registry));
     }
+  }
+
+  private void addTaskGauges(Tags tags, StatusPoller status) {
+    gauges.add(
+        TimeGauge.builder(
+                TASK_PREFIX + "next.run.timestamp",
+                () ->
+                    status.taskValue(
+                        task -> (double) requireNonNull(task.nextRun()).toEpochMilli()),
+                TimeUnit.MILLISECONDS)
+            .description("When the next retry or occurrence is due, since 1970")
+            .tags(tags)
+            .register(registry));
+    gauges.add(
+        Gauge.builder(
+                TASK_PREFIX + "failed.attempts", () -> status.taskValue(TaskStatus::failedAttempts))
+            .description("Failed attempts of the current occurrence")
+            .tags(tags)
+            .register(registry));
+    gauges.add(
+        TimeGauge.builder(
+                TASK_PREFIX + "running",
+                () ->
+                    status.taskValue(
+                        task ->
+                            (double)
+                                requireNonNullElse(task.runningFor(), Duration.ZERO).toMillis()),
+                TimeUnit.MILLISECONDS)
+            .description("How long the current attempt has been running, or 0")
+            .tags(tags)
+            .register(registry));
   }
 
   static Tags tags(QueueLayout layout) {

@@ -30,8 +30,12 @@ final class StatusPoller {
   /** How long a status remains valid after the next read was due. It covers a failover. */
   private static final Duration GRACE = Duration.ofSeconds(25);
 
-  /** The status is null until the first read has succeeded. */
-  private record Reading(@Nullable QueueStatus status, long validUntilNanos) {}
+  /** The status is null until the first read has succeeded. Only a stored task has its own. */
+  private record Reading(
+      @Nullable QueueStatus status, @Nullable TaskStatus task, long validUntilNanos) {}
+
+  /** Null unless the queue is that of a recurring task. */
+  volatile @Nullable Series series;
 
   private final QueueLayout layout;
   private final Scheduler scheduler;
@@ -39,10 +43,11 @@ final class StatusPoller {
   private volatile boolean isStopped;
   private volatile boolean hasLoggedFailure;
 
-  StatusPoller(QueueLayout layout) {
+  StatusPoller(QueueLayout layout, @Nullable Series series) {
+    this.series = series;
     this.layout = layout;
     this.scheduler = layout.storage.platform().scheduler();
-    this.last = new Reading(null, validUntil(MIN_PAUSE));
+    this.last = new Reading(null, null, validUntil(MIN_PAUSE));
   }
 
   /** Starts the next read, which schedules the one after it. */
@@ -64,6 +69,12 @@ final class StatusPoller {
         : part.applyAsDouble(reading.status);
   }
 
+  /** Like {@link #value}, for the status of a task. */
+  double taskValue(ToDoubleFunction<TaskStatus> part) {
+    Reading reading = last;
+    return reading.task == null || isStale(reading) ? Double.NaN : part.applyAsDouble(reading.task);
+  }
+
   private boolean isStale(Reading reading) {
     return layout.storage.nanos() - reading.validUntilNanos > 0;
   }
@@ -83,11 +94,13 @@ final class StatusPoller {
     try {
       long beganNanos = layout.storage.nanos();
       QueueStatus status = QueueStatus.of(layout);
+      Series own = series;
+      TaskStatus task = own == null ? null : own.status();
       // The first read also waits for connections and for classes to load.
       if (last.status != null) {
         pause = pauseAfter(Duration.ofNanos(layout.storage.nanos() - beganNanos));
       }
-      last = new Reading(status, validUntil(pause));
+      last = new Reading(status, task, validUntil(pause));
       hasLoggedFailure = false;
     } catch (RuntimeException e) {
       if (e instanceof KvException known && known.code() == ErrorCode.CLOSED) {

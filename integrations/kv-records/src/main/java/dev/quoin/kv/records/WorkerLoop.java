@@ -89,7 +89,7 @@ final class WorkerLoop {
     this.concurrency = concurrency;
     this.options = options;
     this.work = work;
-    this.listeners = new AttemptListeners(layout, options);
+    this.listeners = new AttemptListeners(layout, series, options);
     this.due = new DueJobs(layout, options.claimTime, this::wake);
   }
 
@@ -110,6 +110,7 @@ final class WorkerLoop {
   }
 
   void startThread() {
+    ClockMismatch.warnOnce(storage);
     storage.platform().scheduler().executeBlocking(this::run);
   }
 

@@ -6,14 +6,24 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
-/** Collects the warnings that the creating thread logs until it closes this. */
+/** Collects the warnings that the creating thread logs, or any thread, until it is closed. */
 final class LoggedWarnings extends Handler implements AutoCloseable {
   private final Logger logger = Logger.getLogger("dev.quoin.kv");
-  private final Thread thread = Thread.currentThread();
+  private final @Nullable Thread thread;
   private final List<String> messages = new CopyOnWriteArrayList<>();
 
   LoggedWarnings() {
+    this(Thread.currentThread());
+  }
+
+  static LoggedWarnings ofAllThreads() {
+    return new LoggedWarnings(null);
+  }
+
+  private LoggedWarnings(@Nullable Thread thread) {
+    this.thread = thread;
     logger.addHandler(this);
   }
 
@@ -23,7 +33,8 @@ final class LoggedWarnings extends Handler implements AutoCloseable {
 
   @Override
   public void publish(LogRecord record) {
-    if (record.getLevel().equals(Level.WARNING) && Thread.currentThread().equals(thread)) {
+    if (record.getLevel().equals(Level.WARNING)
+        && (thread == null || Thread.currentThread().equals(thread))) {
       messages.add(record.getMessage());
     }
   }

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -189,6 +190,53 @@ class QueueMonitoringTest {
 
     metrics.close();
     assertThat(registry.find("quoin.queue.due.age").gauges()).isEmpty();
+  }
+
+  private double taskGauge(String name) {
+    return registry.get("quoin.task." + name).tag("queue", "report").gauge().value();
+  }
+
+  @Test
+  void gaugesOfATaskShowWhatAnotherProcessDoes() {
+    Schedule every = after -> after.plusSeconds(100);
+    Duration delay = Duration.ofSeconds(10);
+    WorkerOptions slow =
+        WorkerOptions.DEFAULT.backoff(delay, delay).claimTime(Duration.ofSeconds(5));
+    List<Job<Instant>> runs = new ArrayList<>();
+    Application other = start();
+    other
+        .store
+        .task("report", every)
+        .start(
+            slow,
+            job -> {
+              runs.add(job);
+              if (runs.size() < 3) {
+                throw new IOException();
+              }
+              run(20);
+            });
+    metrics.watch(app.kv).watch(mails).bindTo(registry);
+    cluster.runOnThread("close", app.store.task("report", every).start(slow, job -> {})::close);
+    run(7);
+    double first = taskGauge("next.run.timestamp");
+    assertThat(first - app.process.wallMillis() / 1e3).isBetween(90.0, 94.0);
+    assertThat(taskGauge("failed.attempts") + taskGauge("running")).isZero();
+
+    cluster.until("two failures", () -> runs.size() == 2);
+    run(6);
+    assertThat(taskGauge("failed.attempts")).isEqualTo(2);
+    assertThat(taskGauge("next.run.timestamp") - first).isBetween(20.0, 23.0);
+
+    cluster.until("the long run", () -> runs.size() == 3);
+    run(18);
+    assertThat(taskGauge("running")).isBetween(12.0, 18.1);
+    assertThat(taskGauge("failed.attempts")).isEqualTo(2);
+    assertThat(taskGauge("next.run.timestamp") - first).isBetween(99.9, 100.1);
+
+    run(8);
+    assertThat(taskGauge("failed.attempts") + taskGauge("running")).isZero();
+    assertThat(registry.find("quoin.task.running").gauges()).as("none for a queue").hasSize(1);
   }
 
   @Test

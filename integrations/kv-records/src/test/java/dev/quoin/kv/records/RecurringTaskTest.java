@@ -18,6 +18,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -85,8 +86,14 @@ class RecurringTaskTest {
     }
     clock.advance(Duration.ofDays(3));
     assertThat(RecordStore.of(kv, "shop").queue("report", Codec.bytes()).waitingIds()).isEmpty();
-    try (Workers worker = nightly(kv, clock).start(runs::add)) {
-      awaitIdle(kv, clock);
+    try (LoggedWarnings warnings = LoggedWarnings.ofAllThreads()) {
+      try (Workers worker = nightly(kv, clock).start(runs::add)) {
+        awaitIdle(kv, clock);
+      }
+      assertThat(warnings.messages())
+          .filteredOn(message -> message.contains("skipped"))
+          .singleElement(InstanceOfAssertFactories.STRING)
+          .containsSubsequence("task report", "2027-01-11T01:30:00Z", "2027-01-13T01:30:00Z");
     }
     assertThat(runs).extracting(Job::id).containsExactly("report@2027-01-13T01:30:00Z");
   }
@@ -186,6 +193,15 @@ class RecurringTaskTest {
       awaitRuns(5);
       assertThat(runs).extracting(Job::attempt).containsExactly(1, 1, 1, 2, 1);
       assertThat(secondsBetween(0, 4)).isEqualTo(15);
+    }
+
+    @Test
+    void taskThatOutlastsItsIntervalWarnsOfItsSkipsOnce() {
+      try (LoggedWarnings warnings = LoggedWarnings.ofAllThreads()) {
+        start(every(1), WorkerOptions.DEFAULT, job -> cluster.run(Duration.ofSeconds(3)));
+        awaitRuns(5);
+        assertThat(warnings.messages()).filteredOn(each -> each.contains("skipped")).hasSize(1);
+      }
     }
 
     @Test

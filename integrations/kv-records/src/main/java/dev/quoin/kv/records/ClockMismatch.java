@@ -1,0 +1,38 @@
+package dev.quoin.kv.records;
+
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.spi.internal.cache.PlatformKeyspace;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
+
+/**
+ * Warns a test that has given its clock to the store, but not to the record store, and would wait
+ * in vain for a delayed job. Taking the store's clock instead would stop the jobs of tests in which
+ * it stands still.
+ */
+final class ClockMismatch {
+  private static final Logger LOG = System.getLogger(Workers.class.getName());
+
+  private static final Set<Kv> WARNED =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+  private ClockMismatch() {}
+
+  static void warnOnce(StoreContext storage) {
+    Clock system = Platform.system().clock();
+    if (storage.platform().clock().equals(system)
+        && storage.keyspace() instanceof PlatformKeyspace keyspace
+        && !keyspace.platform().clock().equals(system)
+        && WARNED.add(storage.kv())) {
+      LOG.log(
+          Level.WARNING,
+          "The store has its own clock, but the jobs and tasks of record store %s follow the system's. To use that clock for them, call RecordStore.withPlatform."
+              .formatted(storage.name()));
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package dev.quoin.kv.records;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.records.QueuedJob.Status;
+import dev.quoin.kv.spi.internal.annotation.Internal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the stored state of a recurring task says, for its metrics and the {@code kv} command.
+ *
+ * @param occurrence the occurrence that is running or waiting
+ * @param nextRun when a waiting task is due, which after a failure is its retry. For a running task
+ *     it is the following occurrence, or null if the reader does not know the schedule
+ * @param failedAttempts how many attempts of the occurrence have failed
+ * @param runningFor how long the current attempt has lasted, or null if the task is waiting
+ */
+@Internal
+public record TaskStatus(
+    Instant occurrence,
+    @Nullable Instant nextRun,
+    int failedAttempts,
+    @Nullable Duration runningFor) {
+
+  /** Returns the names of the tasks that were ever started in a record store. */
+  public static List<String> names(RecordStore store) {
+    return StoredNames.withSuffix(
+        StoredNames.ofComponents(store.storage), QueueLayout.TASK_INFIX + "state");
+  }
+
+  /** Reads a task whose workers have the default claim time. Returns null if it is not stored. */
+  public static @Nullable TaskStatus read(RecordStore store, String name) {
+    return read(
+        QueueLayout.ofTask(store.storage, name), WorkerOptions.DEFAULT.claimTime, unknown -> null);
+  }
+
+  static @Nullable TaskStatus read(
+      QueueLayout layout, Duration claimTime, LongFunction<@Nullable Instant> following) {
+    Draft reads = Draft.reading(layout.storage, layout.storage.source());
+    reads.prefetch(layout.payloadKey(Series.ID));
+    JobState state = layout.state(reads, Series.ID);
+    Bytes payload = reads.get(layout.payloadKey(Series.ID));
+    if (state == null || payload == null) {
+      return null;
+    }
+    long occurrenceMillis = Series.occurrence(payload);
+    Instant occurrence = Instant.ofEpochMilli(occurrenceMillis);
+    if (state.status() != Status.RUNNING) {
+      return new TaskStatus(
+          occurrence, Instant.ofEpochMilli(state.millis()), state.attempts(), null);
+    }
+    // The state holds the first end of the claim, which extensions do not change.
+    long startMillis = Math.max(occurrenceMillis, state.millis() - claimTime.toMillis());
+    return new TaskStatus(
+        occurrence,
+        following.apply(occurrenceMillis),
+        state.attempts() - 1,
+        Duration.ofMillis(Math.max(0, layout.storage.wallMillis() - startMillis)));
+  }
+}
