@@ -1,5 +1,6 @@
 package dev.quoin.kv.cli;
 
+import dev.quoin.kv.cli.backup.RestoreCommand;
 import dev.quoin.kv.cli.command.FailureReport;
 import dev.quoin.kv.cli.command.KeyspaceOptionsCommand;
 import dev.quoin.kv.cli.command.ShellStore;
@@ -102,7 +103,7 @@ final class ShellCommand extends KeyspaceOptionsCommand {
     }
     // In restore, --keyspace narrows what is restored instead of naming the current keyspace.
     if (option.longestName().equals("--keyspace")
-        && !(option.command().userObject() instanceof KeyspaceOptionsCommand)) {
+        && option.command().userObject() instanceof RestoreCommand) {
       return null;
     }
     OptionSpec given =

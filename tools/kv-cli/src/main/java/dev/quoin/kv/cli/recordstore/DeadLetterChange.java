@@ -9,6 +9,7 @@ import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.records.DeadLetter;
 import dev.quoin.kv.records.QueueWriter;
+import dev.quoin.kv.records.QueuedJob;
 import dev.quoin.kv.records.WorkQueue;
 import java.io.IOException;
 import java.time.Duration;
@@ -52,9 +53,23 @@ abstract class DeadLetterChange extends RecordStoreCommand {
 
   /** Returns the IDs. Jobs that fail from now on are not among them, so the command ends. */
   final List<String> select(Found found) {
-    return id != null
-        ? List.of(id)
-        : QueueCommand.Dead.of(found.queue()).map(DeadLetter::id).toList();
+    if (id == null) {
+      return QueueCommand.Dead.of(found.queue()).map(DeadLetter::id).toList();
+    }
+    // An ID may contain a real backslash, so the given text comes first.
+    String unescaped = Printable.unescape(id);
+    return List.of(unescaped.equals(id) || isDeadLetter(found, id) ? id : unescaped);
+  }
+
+  private static boolean isDeadLetter(Found found, String id) {
+    try {
+      return found.queue().get(id).filter(job -> job.status() == QueuedJob.Status.DEAD).isPresent();
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.INVALID_ARGUMENT) {
+        throw e;
+      }
+      return false; // with its escapes, the text is too long for an ID
+    }
   }
 
   /** Applies a change to each ID, and returns how many of them were still dead letters. */
@@ -122,8 +137,8 @@ abstract class DeadLetterChange extends RecordStoreCommand {
       List<String> ids = select(found);
       if (all && !yes && !ids.isEmpty()) {
         confirm(
-            "Delete all %s dead letters of queue %s in record store %s?"
-                .formatted(ids.size(), name, Printable.text(found.storeName())));
+            "Delete all %s dead letters of queue %s in record store %s of keyspace %s?"
+                .formatted(ids.size(), name, Printable.text(found.storeName()), found.keyspace()));
       }
       // Alone, delete would also take a job that has been retried since. Retry takes no such job.
       long count =

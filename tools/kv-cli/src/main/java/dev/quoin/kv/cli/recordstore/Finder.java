@@ -6,8 +6,10 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.records.RecordStore;
+import dev.quoin.kv.records.TaskStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -22,13 +24,18 @@ final class Finder {
   /** What to look for. */
   enum Kind {
     /** A queue leaves no trace once its last job is complete. */
-    QUEUE("queue", " with jobs or dead letters"),
-    TABLE("table", "");
+    QUEUE("queue", " with jobs or dead letters", RecordStore::queues),
+    TASK("recurring task", "", TaskStatus::names),
+    TABLE("table", "", RecordStore::tables);
 
     private final String noun;
     private final String condition;
 
-    Kind(String noun, String condition) {
+    @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
+    private final Function<RecordStore, List<String>> names;
+
+    Kind(String noun, String condition, Function<RecordStore, List<String>> names) {
+      this.names = names;
       this.noun = noun;
       this.condition = condition;
     }
@@ -105,14 +112,14 @@ final class Finder {
         + (keyspace == null ? "" : " in keyspace " + keyspace);
   }
 
-  private List<Found> search(Kv kv, Kind kind) {
+  /** Returns all of a kind that the user may read. */
+  List<Found> search(Kv kv, Kind kind) {
     List<Found> found = new ArrayList<>();
     for (String space : keyspaces(kv)) {
       try {
         for (String each : storeName == null ? RecordStore.names(kv, space) : List.of(storeName)) {
           RecordStore store = open(kv, space, each);
-          List<String> names = kind == Kind.QUEUE ? store.queues() : store.tables();
-          names.forEach(name -> found.add(new Found(space, each, store, name)));
+          kind.names.apply(store).forEach(name -> found.add(new Found(space, each, store, name)));
           hasSeenStore = true;
         }
       } catch (KvException e) {

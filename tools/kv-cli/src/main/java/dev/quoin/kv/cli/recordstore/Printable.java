@@ -3,11 +3,13 @@ package dev.quoin.kv.cli.recordstore;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.cli.command.JsonOutput;
 import java.util.Base64;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Makes stored text safe to print. Users of an application often choose a job's contents. */
 final class Printable {
   private static final String BASE64 = "base64:";
+  private static final Pattern ESCAPE = Pattern.compile("\\\\x([0189][0-9a-f]|7f)");
 
   private Printable() {}
 
@@ -19,6 +21,13 @@ final class Printable {
       text.append(Character.isISOControl(next) ? "\\x%02x".formatted((int) next) : next);
     }
     return text.toString();
+  }
+
+  /** Reverses {@link #text}. */
+  static String unescape(String printed) {
+    return ESCAPE
+        .matcher(printed)
+        .replaceAll(escape -> Character.toString(Integer.parseInt(escape.group(1), 16)));
   }
 
   /** Returns bytes as text, or null unless they are UTF-8 without control characters. */

@@ -12,6 +12,7 @@ import dev.quoin.kv.records.QueueStatus;
 import dev.quoin.kv.records.WorkQueue;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
     name = "queue",
     mixinStandardHelpOptions = true,
     description = {
-      "List work queues with their backlog; show, retry and delete dead letters.",
+      "List work queues and recurring tasks; show, retry and delete dead letters.",
       "The commands find a queue by its name, in any record store that you may read."
     },
     synopsisSubcommandLabel = "COMMAND",
@@ -37,11 +38,17 @@ public final class QueueCommand {
   @Command(
       name = "list",
       description = {
-        "List the queues that have jobs, with their backlog and dead letters.",
+        "List the queues that have jobs, with their backlog and dead letters, and the recurring tasks.",
         "Prints the keyspace, record store and name, the due jobs, how long the oldest has been due,"
-            + " and the dead letters. Delayed and running jobs are not due. Counts end at 10,000."
+            + " and the dead letters. Delayed and running jobs are not due. Counts end at 10,000.",
+        "For a task, prints its occurrence, its next run or how long it has been running, and its"
+            + " failed attempts. So that scripts read only queues, tasks go to standard error, and are"
+            + " left out of JSON, unless you pass --tasks."
       })
   static final class ListAll extends RecordStoreCommand {
+    @Option(names = "--tasks", description = "List only the recurring tasks, on standard output.")
+    boolean onlyTasks;
+
     ListAll(Terminal terminal) {
       super(terminal);
       store.useReadOnly();
@@ -49,10 +56,24 @@ public final class QueueCommand {
 
     @Override
     protected void run(OpenStore opened) throws IOException {
+      if (onlyTasks) {
+        List<Found> tasks = finder.all(opened.kv(), Finder.Kind.TASK, terminal());
+        TaskRows.print(tasks, format, terminal(), terminal().out());
+        return;
+      }
+      printQueues(finder.all(opened.kv(), Finder.Kind.QUEUE, terminal()));
+      if (format != OutputFormat.JSON) {
+        terminal().out().flush();
+        List<Found> tasks = finder.search(opened.kv(), Finder.Kind.TASK);
+        TaskRows.print(tasks, OutputFormat.SIMPLE, terminal(), terminal().err());
+      }
+    }
+
+    private void printQueues(List<Found> queues) throws IOException {
       RowPrinter rows =
           new RowPrinter(
               format, terminal(), "keyspace", "store", "queue", "due", "dueAgeSeconds", "dead");
-      for (Found found : finder.all(opened.kv(), Finder.Kind.QUEUE, terminal())) {
+      for (Found found : queues) {
         QueueStatus status = found.queue().status();
         long seconds = status.dueAge().toSeconds();
         if (format == OutputFormat.JSON) {

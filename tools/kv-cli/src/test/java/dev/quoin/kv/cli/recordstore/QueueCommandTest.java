@@ -11,11 +11,18 @@ import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.records.PermanentFailureException;
 import dev.quoin.kv.records.RecordStore;
+import dev.quoin.kv.records.Schedule;
 import dev.quoin.kv.records.WorkQueue;
+import dev.quoin.kv.records.WorkerOptions;
 import dev.quoin.kv.records.Workers;
 import dev.quoin.kv.tck.Awaits;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,13 +44,14 @@ final class QueueCommandTest {
       for (int i = 0; i < payloads.size(); i++) {
         mails.addIfAbsent("j" + i, payloads.get(i));
       }
+      long jobs = mails.counts().waiting();
       try (Workers unused =
           mails.start(
               8,
               job -> {
                 throw new PermanentFailureException(error);
               })) {
-        Awaits.until(() -> mails.status().dead() == payloads.size());
+        Awaits.until(() -> mails.status().dead() == jobs);
       }
     }
   }
@@ -103,6 +111,89 @@ final class QueueCommandTest {
     assertThat(succeed("queue retry mails --all -w json")).isEqualTo("{\"retried\":70}\n");
     assertThat(succeed("queue delete mails --all --yes")).isEqualTo("0 deleted\n");
     assertThat(succeed("queue list")).matches("shops\tzeta\tmails\t70 due\t.*\t0 dead\n");
+  }
+
+  @Test
+  void printedIdWorksAndARealBackslashComesFirst() throws Exception {
+    List<String> ids = List.of("ann\t17", "bob\t", "bob\\x09", "\t".repeat(100));
+    try (Kv store = EmbeddedKv.open(directory)) {
+      ids.forEach(id -> mails(store, "acme").addIfAbsent(id, utf8("x")));
+    }
+    bury("acme", "no such user", List.of());
+
+    assertThat(succeed("queue dead mails")).contains("ann\\x0917\t");
+    for (String printed : List.of("ann\\x0917", "bob\\x09", "\\x09".repeat(100))) {
+      assertThat(succeed("queue delete mails " + printed)).isEqualTo("1 deleted\n");
+    }
+    assertThat(succeed("queue dead mails -w json")).contains("\"bob\\t\"").hasLineCount(1);
+  }
+
+  @Test
+  void shellKeepsTheCommandsWithinItsKeyspace() throws Exception {
+    bury("acme", 3);
+    Answer staging =
+        kv.withInput("queue delete mails --all --yes\n")
+            .run("shell", "--data", directory, "--keyspace", "staging");
+    assertThat(staging.err()).contains("no queue mails", "in keyspace staging");
+    assertThat(kv.withInput("queue list\n").run("shell", "--data", directory).out())
+        .contains("3 dead");
+
+    kv.withInput("no\n");
+    Answer refused = run("queue delete mails --all");
+    assertThat(refused.out() + refused.err()).contains("record store acme of keyspace shops?");
+  }
+
+  private static Schedule dailyFromNow() {
+    AtomicReference<Instant> start = new AtomicReference<>();
+    return after -> {
+      start.compareAndSet(null, after);
+      return after.equals(start.get()) ? after.plusMillis(1) : after.plus(Duration.ofDays(1));
+    };
+  }
+
+  @Test
+  void tasksAreListedWithoutChangingWhatAScriptReads() throws Exception {
+    bury("acme", 1);
+    List<String> formats = List.of("queue list", "queue list -w json", "queue list -w table");
+    List<String> before = formats.stream().map(this::succeed).toList();
+    CountDownLatch attempts = new CountDownLatch(2);
+    WorkerOptions hourly = WorkerOptions.DEFAULT.backoff(Duration.ofHours(1), Duration.ofHours(1));
+    try (Kv store = EmbeddedKv.open(directory)) {
+      RecordStore acme = RecordStore.of(store, "shops", "acme");
+      Workers failing =
+          acme.task("failing", dailyFromNow())
+              .start(
+                  hourly,
+                  job -> {
+                    attempts.countDown();
+                    throw new IOException();
+                  });
+      acme.task("hanging", dailyFromNow())
+          .start(
+              job -> {
+                attempts.countDown();
+                new CountDownLatch(1).await();
+              });
+      Awaits.until(() -> attempts.getCount() == 0);
+      failing.close();
+    }
+
+    assertThat(formats.stream().map(this::succeed)).containsExactlyElementsOf(before);
+    String lines =
+        """
+        shops\tacme\tfailing\ttask for \\S+Z\tnext run \\S+Z\t1 failed attempts
+        shops\tacme\thanging\ttask for \\S+Z\trunning for \\d+ s\t0 failed attempts
+        """;
+    assertThat(run("queue list").err()).matches(lines);
+    assertThat(succeed("queue list --tasks")).matches(lines);
+    assertThat(succeed("queue list --tasks -w table")).contains("runningSeconds").hasLineCount(3);
+    assertThat(succeed("queue list --tasks -w json"))
+        .containsSubsequence(
+            "\"task\":\"failing\"",
+            "\"nextRun\":\"20",
+            "\"failedAttempts\":1}",
+            "\"task\":\"hanging\"",
+            "\"failedAttempts\":0,\"runningSeconds\":");
   }
 
   @Test
