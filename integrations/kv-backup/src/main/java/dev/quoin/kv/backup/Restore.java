@@ -146,10 +146,7 @@ public final class Restore implements Image {
                   name,
                   moment(),
                   layout.routes().keySet(),
-                  new DroppedKeyspace(repository, name)
-                      .lastMoment(layout.millis())
-                      .map(last -> "; the last moment before it was dropped is " + last)
-                      .orElse("")));
+                  new DroppedKeyspace(repository, name).describeDrops(layout.millis())));
     }
     return found;
   }
@@ -168,7 +165,8 @@ public final class Restore implements Image {
   /**
    * Restores the keyspace named {@code keyspace} into an empty keyspace of any store. Entries get
    * new versions. The restore is not atomic: while it runs, and after a failure, readers may see
-   * missing entries and outdated values. The target keeps its own route, quota and capacity.
+   * missing entries and outdated values. So stop the workers of its queues and tasks first, or they
+   * repeat finished jobs. The target keeps its own route, quota and capacity.
    *
    * @throws KvException CONDITION_FAILED if {@code target} is not empty; NOT_FOUND if the keyspace
    *     did not exist at the restored moment

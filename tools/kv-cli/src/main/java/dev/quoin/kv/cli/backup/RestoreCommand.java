@@ -233,13 +233,19 @@ public final class RestoreCommand extends AdminCommand {
       if (shard != null && opened.kv() instanceof KvClient client) {
         keys = keysOf(shard, client.admin().map(), source);
       }
+      // No application runs on a local store that this command has open.
+      if (name.equals(source) && opened.kv() instanceof KvClient) {
+        keys = keys.and(new RestoredJobs(name, terminal().err()));
+      }
       RestoredKeyspace target = new RestoredKeyspace(opened, name, original, terminal().err());
       target.create(rule);
       try {
         restore.into(opened.kv().keyspace(name), source, keys);
       } catch (KvException e) {
         if (e.code() == ErrorCode.CONDITION_FAILED) {
-          throw new FailureReport.WithAdvice(e, "use --as NAME to restore under another name");
+          throw new FailureReport.WithAdvice(
+              e,
+              shard == null ? RestoredKeyspace.ADVICE_IF_IN_USE : RestoredKeyspace.USE_OTHER_NAME);
         }
         terminal()
             .err()

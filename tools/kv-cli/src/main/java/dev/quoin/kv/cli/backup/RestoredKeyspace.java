@@ -27,6 +27,15 @@ import org.jspecify.annotations.Nullable;
  * keeps the properties that it has. Whatever differs in the end is reported as a warning.
  */
 final class RestoredKeyspace {
+  static final String USE_OTHER_NAME = "use --as NAME to restore under another name";
+
+  /**
+   * A recurring task or a transaction creates a dropped keyspace again, although it adds no data.
+   */
+  static final String ADVICE_IF_IN_USE =
+      USE_OTHER_NAME
+          + "; or, if you dropped the keyspace and a running application has created it again, stop the application and drop it once more";
+
   private final OpenStore store;
   private final Kv kv;
   private final String name;
@@ -53,8 +62,8 @@ final class RestoredKeyspace {
       if (rule != null && (map == null || !rule.equals(map.keyspace(name).rule()))) {
         throw KvException.notApplied(
             ErrorCode.CONDITION_FAILED,
-            "keyspace %s exists, and its route cannot change; use --as NAME to restore under another name"
-                .formatted(name));
+            "keyspace %s exists, and its route cannot change; %s"
+                .formatted(name, ADVICE_IF_IN_USE));
       }
       attempt("check the capacity", this::warnAboutSmallerCapacity);
       return;

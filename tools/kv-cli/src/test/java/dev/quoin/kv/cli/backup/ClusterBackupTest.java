@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Acknowledgement;
 import dev.quoin.kv.Change;
+import dev.quoin.kv.Codec;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
@@ -20,6 +21,9 @@ import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import dev.quoin.kv.cli.dev.LocalNodes;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.records.RecordStore;
+import dev.quoin.kv.records.WorkQueue;
+import dev.quoin.kv.records.Workers;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -41,6 +45,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -347,6 +352,53 @@ final class ClusterBackupTest {
                   .contains(copy.getFileName().toString()));
     }
     assertThat(directory.resolve("trials")).isEmptyDirectory();
+  }
+
+  @Test
+  void restoreLeadsToTheFirstDropOfAKeyspaceThatATaskHasCreatedAgainAndWarnsOfItsWorkers()
+      throws Exception {
+    try (LocalNodes nodes = new LocalNodes(directory.resolve("nodes"), 1, 0, scheduled())) {
+      nodes.awaitAfter("backup_latest", Instant.EPOCH);
+      RecordStore shop = RecordStore.of(nodes.client, "shop");
+      WorkQueue<String> mails = shop.queue("mails", Codec.utf8());
+      mails.add("ann");
+      RecordStore.of(nodes.client, "books").table("ledger", Long.class, Codec.utf8()).put(1L, "x");
+      nodes.awaitAfter("backup_archived_until", Instant.now());
+      Instant intact = Instant.now();
+      nodes.client.admin().dropKeyspace("books");
+      nodes.client.admin().dropKeyspace("shop");
+      try (Workers unused =
+          shop.task("report", after -> after.plusSeconds(3_600)).start(job -> {})) {
+        Awaits.until(() -> nodes.client.keyspaces().contains("shop"));
+      }
+      nodes.awaitAfter("backup_archived_until", Instant.now());
+      Function<String, Answer> restore =
+          options ->
+              kv.run(
+                  restore((Object[]) (options + " --endpoints " + nodes.endpoints()).split(" ")));
+
+      assertThat(restore.apply("--keyspace shop").err())
+          .contains("not empty", "stop the application");
+      assertThat(restore.apply("--keyspace shop --route tag").err())
+          .contains("route cannot change", "stop the application");
+      nodes.client.admin().dropKeyspace("shop");
+      String drops = restore.apply("--keyspace shop").err();
+      String hint = "the last moment before that drop is ";
+      assertThat(drops).contains(hint);
+      String at =
+          " --at "
+              + drops.substring(drops.indexOf(hint) + hint.length(), drops.lastIndexOf('Z') + 1);
+
+      assertThat(restore.apply("--keyspace shop" + at).err()).containsOnlyOnce("workers");
+      assertThat(mails.counts().waiting()).isEqualTo(1);
+      assertThat(restore.apply("--keyspace books").err()).doesNotContain(hint);
+      for (String quiet :
+          List.of("--keyspace shop --as copy" + at, "--keyspace books --at " + intact)) {
+        Answer answer = restore.apply(quiet);
+        assertThat(answer.code()).isZero();
+        assertThat(answer.err()).doesNotContain("workers");
+      }
+    }
   }
 
   @Test
