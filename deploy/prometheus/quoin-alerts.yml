@@ -457,3 +457,50 @@ groups:
           description: >-
             For a queue, 'kv queue dead' shows the errors. For a task, read the log of the
             application. See entry 18 of the runbook.
+      - alert: QuoinTaskFails
+        # The stored attempts outlast a restart, but begin at 0 with each occurrence. So the timers
+        # cover frequent tasks: those that fail quickly, and those whose attempts are slow.
+        expr: >-
+          max by (job, keyspace, store, kind, queue) (max_over_time(quoin_task_failed_attempts[5m])) >= 3
+          or sum by (job, keyspace, store, kind, queue) (increase(quoin_queue_attempts_seconds_count{kind="task", result="failed"}[15m])) > 2.5
+          unless sum by (job, keyspace, store, kind, queue) (increase(quoin_queue_attempts_seconds_count{kind="task", result="completed"}[15m])) > 0
+          or sum by (job, keyspace, store, kind, queue) (increase(quoin_queue_attempts_seconds_count{kind="task", result="failed"}[3h])) > 2.5
+          and on (job, keyspace, store, kind, queue)
+          (max_over_time(quoin_task_failed_attempts[5m]) > 0 or max_over_time(quoin_task_running_seconds[5m]) > 0)
+          unless sum by (job, keyspace, store, kind, queue) (increase(quoin_queue_attempts_seconds_count{kind="task", result="completed"}[3h])) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Task {{ $labels.queue }} of {{ $labels.store }} keeps failing"
+          description: >-
+            'kv queue list' shows its failed attempts. For the error, search the log of the application
+            for 'A job failed: task {{ $labels.queue }}'. See entry 18 of the runbook.
+      - alert: QuoinTaskHangs
+        # An attempt has lasted three hours, and an hour beyond the next occurrence. Or the task has
+        # been running for two days without completing, which also covers one that each deployment
+        # starts again.
+        expr: >-
+          max by (job, keyspace, store, kind, queue) (max_over_time(quoin_task_running_seconds[5m])) > 3 * 3600
+          and time() - max by (job, keyspace, store, kind, queue) (max_over_time(quoin_task_next_run_timestamp_seconds[5m])) > 3600
+          or count_over_time((max by (job, keyspace, store, kind, queue) (quoin_task_running_seconds) > 0)[2d:30m]) >= 90
+          unless sum by (job, keyspace, store, kind, queue) (increase(quoin_queue_attempts_seconds_count{kind="task", result="completed"}[2d])) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Task {{ $labels.queue }} of {{ $labels.store }} does not finish"
+          description: >-
+            'kv queue list' shows how long it has been running, and a thread dump of the application
+            shows where. See entry 17 of the runbook.
+      - alert: QuoinQueueStatusUnknown
+        # Only NaN differs from itself.
+        expr: count by (job, instance) (quoin_queue_due_age_seconds != quoin_queue_due_age_seconds)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot read the status of its queues or tasks"
+          description: >-
+            Its workers probably cannot use the store either, and the other alerts for queues and tasks
+            cannot fire. Read the log of the application. See entry 17 of the runbook.

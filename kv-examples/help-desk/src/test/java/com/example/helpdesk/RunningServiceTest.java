@@ -118,7 +118,7 @@ class RunningServiceTest {
       String scrape = get("/actuator/prometheus");
       for (String file : List.of("prometheus/quoin-alerts.yml", "grafana/quoin.json")) {
         assertThat(
-                Pattern.compile("quoin_queue_\\w+")
+                Pattern.compile("quoin_(queue|task)_\\w+")
                     .matcher(Files.readString(Path.of("../../deploy", file)))
                     .results())
             .isNotEmpty()

@@ -54,7 +54,7 @@ class PrometheusTest {
     // Only a node with TLS has this one; see NodeCertificatesTest.
     assertThat(names.remove("quoin_server_certificate_expiry_timestamp_seconds")).isTrue();
     // Applications export these; see RunningServiceTest of the help desk.
-    assertThat(names.removeIf(name -> name.startsWith("quoin_queue_"))).isTrue();
+    assertThat(names.removeIf(name -> name.matches("quoin_(queue|task)_.*"))).isTrue();
     return names;
   }
 
