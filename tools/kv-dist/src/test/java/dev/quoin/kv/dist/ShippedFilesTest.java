@@ -83,6 +83,14 @@ class ShippedFilesTest {
         .noneMatch(line -> line.startsWith("RestartPreventExitStatus"));
   }
 
+  /** With a dynamic user, the state directory is only a link to the data. */
+  @Test
+  void systemdUnitRequiresTheVolumeOfItsData() throws Exception {
+    assertThat(Files.readAllLines(kv.home().resolve("share/systemd/quoin.service")))
+        .containsSubsequence("[Unit]", "RequiresMountsFor=/var/lib/private/quoin", "[Service]")
+        .contains("DynamicUser=yes", "StateDirectory=quoin");
+  }
+
   /** The base image is not pulled, so the host's shell only checks the syntax of each RUN. */
   @Test
   void buildahBuildsTheDockerfileOnAnEmptyBaseImage(@TempDir Path work) throws Exception {
