@@ -18,6 +18,7 @@ import dev.quoin.kv.spi.internal.cache.CallObserver;
 import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.internal.search.SeedSearch;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import dev.quoin.kv.testkit.simulation.Testbed;
@@ -275,5 +276,36 @@ class NearCacheSimulationTest {
     assertThatThrownBy(
             () -> LongStream.rangeClosed(1, MUTANT_SEEDS).forEach(seed -> run(seed, mutation)))
         .hasStackTraceContaining("stale counter");
+  }
+
+  @Test
+  void cacheFollowsAKeyspaceThatAppearsDisappearsAndReturnsInOtherShards() {
+    try (Testbed cluster = Testbed.start(SimulationOptions.defaults().shards(4), 1)) {
+      var job = cluster.cluster().client().keyspace("prices").typed(Codec.utf8(), Codec.int64());
+      var prices = cluster.cluster().client().keyspace("prices").typed(Codec.utf8(), Codec.int64());
+      try (NearCache<String, Long> near = NearCache.of(prices, 100, BOUND)) {
+        for (long edition = 1; edition <= 6; edition++) {
+          assertThat(readAfterTheBound(cluster, near)).isNull();
+          if (edition % 3 == 0) {
+            cluster.createKeyspace("prices", RouteRule.whole());
+          }
+          job.put("apple", edition);
+          assertThat(readAfterTheBound(cluster, near)).isEqualTo(edition);
+
+          cluster.dropKeyspace("prices");
+          job.put("apple", -edition);
+          assertThat(readAfterTheBound(cluster, near)).isEqualTo(-edition);
+          long hits = near.hits();
+          assertThat(readAfterTheBound(cluster, near)).isEqualTo(-edition);
+          assertThat(near.hits()).isGreaterThan(hits);
+          cluster.dropKeyspace("prices");
+        }
+      }
+    }
+  }
+
+  private static @Nullable Long readAfterTheBound(Testbed cluster, NearCache<String, Long> near) {
+    cluster.run(BOUND);
+    return near.get("apple").map(entry -> entry.value()).orElse(null);
   }
 }

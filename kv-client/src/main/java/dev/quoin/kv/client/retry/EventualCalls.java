@@ -73,7 +73,10 @@ public final class EventualCalls implements Interceptor {
       return strict.call(context, request, reply);
     }
     Reply observing = reply.onResponse(response -> observeAndAnswer(response, reply));
+    // Only a Raft pool serves a sequential read, so the map may be out of date. A routed call finds
+    // out.
     return request.consistency() == Consistency.QUORUM
+            || request.consistency() == Consistency.SEQUENTIAL
         ? strict.call(context, request, observing)
         : retry.call(this::race, context, request, observing);
   }

@@ -61,10 +61,11 @@ public final class Router implements Interceptor, FailFast.Targets {
     if (request instanceof Request.OpenSnapshot open) {
       return openSnapshot(context, open, reply);
     }
-    ReplicaGroup group = groupOf(request);
-    return group == null
+    RoutingTable table = maps.table();
+    ReplicaGroup group = table == null ? null : table.groupOf(request);
+    return table == null || group == null
         ? callAny(anyNode(request), context, request, reply)
-        : new Routed(group, context, request, reply).start(choose(group, request, null));
+        : new Routed(table, group, context, request, reply).start(choose(group, request, null));
   }
 
   /**
@@ -118,9 +119,10 @@ public final class Router implements Interceptor, FailFast.Targets {
    * @param node the node, or null to wait for the group's leader
    */
   public Pending callAt(@Nullable Node node, RequestContext context, Request request, Reply reply) {
-    ReplicaGroup group = groupOf(request);
-    if (group != null) {
-      return new Routed(group, context, request, reply).start(node);
+    RoutingTable table = maps.table();
+    ReplicaGroup group = table == null ? null : table.groupOf(request);
+    if (table != null && group != null) {
+      return new Routed(table, group, context, request, reply).start(node);
     }
     return callAny(node == null ? nodes.choose(null) : node, context, request, reply);
   }
@@ -287,6 +289,7 @@ public final class Router implements Interceptor, FailFast.Targets {
 
   /** A call to one group, which follows redirects until a node serves it. */
   private final class Routed extends StagedCall implements Reply {
+    private final RoutingTable routedBy;
     private final ReplicaGroup group;
     private final RequestContext context;
     private final Request request;
@@ -298,7 +301,13 @@ public final class Router implements Interceptor, FailFast.Targets {
     private boolean isForwarded;
     private long history;
 
-    Routed(ReplicaGroup group, RequestContext context, Request request, Reply reply) {
+    Routed(
+        RoutingTable routedBy,
+        ReplicaGroup group,
+        RequestContext context,
+        Request request,
+        Reply reply) {
+      this.routedBy = routedBy;
       this.group = group;
       this.context = context;
       this.request = request;
@@ -335,9 +344,12 @@ public final class Router implements Interceptor, FailFast.Targets {
       attach(stage, node.call(routed, request, this));
     }
 
-    /** Returns whether a node can serve the call itself, according to the latest map. */
+    /**
+     * Returns whether a node can serve the call itself, according to the latest map. In that map, a
+     * split or a new keyspace of the same name may have given the call to another group.
+     */
     private boolean isTarget(Node node, RoutingTable table) {
-      return table.groups().containsKey(group.number)
+      return (table == routedBy || table.groupOf(request) == group)
           && (isForAnyReplica(request) ? group.replicas().contains(node) : group.leader() == node);
     }
 

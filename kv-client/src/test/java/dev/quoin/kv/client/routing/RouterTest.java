@@ -403,4 +403,27 @@ class RouterTest {
 
     assertThat(cluster.node("n2").mapRequests + cluster.node("n3").mapRequests).isBetween(1, 6);
   }
+
+  @Test
+  void redirectedCallIsForwardedIfANewerMapHasReplacedItsKeyspace() {
+    cluster.started();
+    cluster.node("n1").behaviour = call -> {};
+    CompletableFuture<?> write = put(1);
+    cluster.advanceMillis(5);
+    ScriptedCall held = cluster.onlyCallTo("n1");
+    cluster.epoch++;
+    cluster.keyspace = "other";
+    cluster.leaders.put(1L, "n2");
+    cluster.publish();
+    cluster.node("n1").behaviour = call -> cluster.answer("n1", call);
+    ClientFixture.ignore(cluster.client().keyspace("other").async().get(cluster.key(2)));
+    cluster.advanceMillis(200);
+    cluster.clearCalls();
+
+    held.answer(new Response.Moved(1, "n2", cluster.epoch));
+    cluster.advanceMillis(10);
+
+    assertAnswered(write);
+    assertThat(cluster.onlyCallTo("n2").context.mapEpoch()).isZero();
+  }
 }

@@ -24,6 +24,12 @@ public interface ClusterData {
   /** Returns the shard map of {@link #catalog}, with the leaders that this node knows. */
   ShardMap shardMap();
 
+  /**
+   * Returns the first epoch in which this node has seen the keyspace that has a name now, or {@link
+   * Long#MAX_VALUE} if none has it. An older shard map may show a dropped keyspace of that name.
+   */
+  long firstEpochOf(String keyspace);
+
   /** Returns the cluster's current time and this node's clock skew. */
   ClusterTime time();
 

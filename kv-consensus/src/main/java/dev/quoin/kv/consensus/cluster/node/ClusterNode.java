@@ -321,6 +321,11 @@ public final class ClusterNode implements Cluster {
   }
 
   @Override
+  public long firstEpochOf(String keyspace) {
+    return view.firstEpochOf(keyspace);
+  }
+
+  @Override
   public CompletableFuture<CatalogResult.Accepted> change(
       CatalogCommand command, long deadlineNanos) {
     pace.recordActivity();

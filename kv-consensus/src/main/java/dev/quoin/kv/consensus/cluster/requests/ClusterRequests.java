@@ -92,7 +92,7 @@ public final class ClusterRequests implements RequestService {
     this.unknown = new UnknownKeyspaces(cluster, catalog, keyspaces.maxCount());
     this.writes = new KeyWrites(shards, unknown);
     this.snapshots = new ClusterSnapshots(cluster, shards, clock, executor);
-    this.watches = new ClusterWatches(shards, unknown, cluster, clock);
+    this.watches = new ClusterWatches(shards, unknown, cluster, clock, scheduler);
   }
 
   @Override
@@ -125,17 +125,23 @@ public final class ClusterRequests implements RequestService {
   /**
    * Starts a request, or a part of a {@link Request.Many}, if the cluster has its features. Only
    * the current catalog can deny that, because a client remembers the answer and, for leases, falls
-   * back to smaller fencing tokens.
+   * back to smaller fencing tokens. Expiry reads are the exception: their caller falls back to
+   * separate reads and remembers nothing, so a stale refusal does no harm.
    */
   private void start(RoutingContext routing, Request request, Receiver receiver) {
     RequestType type = RequestType.of(request);
     if (type == RequestType.MANY) {
       Burst.run(() -> many(routing, (Request.Many) request, receiver));
-    } else if (!type.accessesEntries() || shards.missingFeature(request) == null) {
+      return;
+    }
+    Feature missing = type.accessesEntries() ? shards.missingFeature(request) : null;
+    if (missing == null) {
       dispatch(routing, request, receiver);
     } else {
       receiver.after(
-          cluster.catchUp(routing.deadlineNanos()),
+          missing == Feature.EXPIRY_READS
+              ? CompletableFuture.completedFuture(null)
+              : cluster.catchUp(routing.deadlineNanos()),
           current -> {
             shards.checkFeatures(request);
             dispatch(routing.withMap(shards.map()), request, receiver);
@@ -216,11 +222,6 @@ public final class ClusterRequests implements RequestService {
   @Override
   public Pages scan(RequestContext context, Request.Scan scan) {
     RoutingContext routing = RoutingContext.of(context, shards.map());
-    Answer moved = cutovers.redirect(routing, scan);
-    if (moved != null) {
-      return new DeferredScan(
-          CompletableFuture.completedFuture(false), () -> pages(routing, scan), moved.response());
-    }
     return cutovers.isBehind(routing, scan)
         ? new DeferredScan(
             cluster.catchUp(routing.deadlineNanos()).thenApply(current -> true),
@@ -230,6 +231,11 @@ public final class ClusterRequests implements RequestService {
   }
 
   private Pages pages(RoutingContext routing, Request.Scan scan) {
+    Answer moved = cutovers.redirect(routing, scan);
+    if (moved != null) {
+      return new DeferredScan(
+          CompletableFuture.completedFuture(false), () -> pages(routing, scan), moved.response());
+    }
     return UnknownKeyspaces.isUnknown(routing, scan)
         ? new DeferredScan(
             unknown.find(routing, scan),

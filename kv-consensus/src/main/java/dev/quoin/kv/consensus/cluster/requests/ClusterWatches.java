@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.Revalidation;
+import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
@@ -21,7 +22,9 @@ import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.routing.ShardMap.Shard;
 import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.watch.WatchToken;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,16 +42,22 @@ final class ClusterWatches {
 
   private static final int MIN_SHARD_BYTES = 16 << 10;
 
+  private static final long KEYSPACE_POLL_NANOS =
+      Duration.ofMillis(Query.ReadChanges.KEYSPACE_POLL_MILLIS).toNanos();
+
   /** Hashes the poll counter, so that a quarter of every client's polls do not wait. */
   private static final int SPREAD = 0x9E3779B9;
 
   private final Shards shards;
   private final Clock clock;
+  private final Scheduler scheduler;
   private final UnknownKeyspaces unknown;
   private final Cluster cluster;
   private final AtomicInteger polls = new AtomicInteger();
 
-  ClusterWatches(Shards shards, UnknownKeyspaces unknown, Cluster cluster, Clock clock) {
+  ClusterWatches(
+      Shards shards, UnknownKeyspaces unknown, Cluster cluster, Clock clock, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.cluster = cluster;
     this.shards = shards;
     this.unknown = unknown;
@@ -138,6 +147,14 @@ final class ClusterWatches {
     if (keyspace == null && !isInitial) {
       return awaitKeyspace(routing, request, clock.nanos() + request.waitMillis() * 1_000_000L);
     }
+    if (keyspace != null && !isInitial && token.keyspace() == WatchToken.NO_KEYSPACE) {
+      List<Part> beginnings =
+          beginningsOfNewPool(routing.map().shards(keyspace, KeyRange.all()), token);
+      if (!beginnings.isEmpty()) {
+        return CompletableFuture.completedFuture(
+            Answer.of(new Response.Changes(number, beginnings)));
+      }
+    }
     // A new token covers all shards of the keyspace, because the client may resume with another
     // range. A keyspace that does not exist yet may be created in any shard.
     List<Shard> targets =
@@ -172,6 +189,22 @@ final class ClusterWatches {
     return isNonWaiting && !isInitial && !isInherited && request.waitMillis() > 0
         ? answer.thenCompose(immediate -> pollAgainIfEmpty(routing, request, token, immediate))
         : answer;
+  }
+
+  /**
+   * Returns where the history of each shard begins, if their pool was created after the token of an
+   * absent keyspace. A response with just these parts adds them to the token before any change.
+   */
+  private List<Part> beginningsOfNewPool(List<Shard> targets, WatchToken token) {
+    Lineage lineage = shards.cutovers().lineage();
+    Set<Long> known =
+        token.positions().seen().keySet().stream().map(lineage::origin).collect(Collectors.toSet());
+    return targets.stream()
+        .map(shard -> lineage.origin(shard.group()))
+        .distinct()
+        .filter(origin -> !known.contains(origin))
+        .map(origin -> new Part(origin, StoredChange.endOf(0), List.of()))
+        .toList();
   }
 
   /**
@@ -265,20 +298,14 @@ final class ClusterWatches {
    */
   private CompletableFuture<Answer> awaitKeyspace(
       RoutingContext routing, Request.Watch request, long endNanos) {
-    Shard any = shards(routing).get(0);
-    Query.ReadChanges pause =
-        new Query.ReadChanges(
-            Query.ReadChanges.NO_KEYSPACE,
-            request.range(),
-            any.group(),
-            WatchToken.decode(request.token()).positions().index(any.group()),
-            false,
-            1,
-            Math.min(request.waitMillis(), Query.ReadChanges.KEYSPACE_POLL_MILLIS));
-    return shards
-        .changes(any.group(), pause, routing.deadlineNanos())
-        .handle((done, failure) -> routing.withMap(shards.map()))
-        .thenCompose(now -> afterPause(now, request, endNanos));
+    long pauseNanos = Math.min(endNanos - clock.nanos(), KEYSPACE_POLL_NANOS);
+    CompletableFuture<Boolean> paused = new CompletableFuture<>();
+    if (pauseNanos > 0) {
+      scheduler.schedule(() -> paused.complete(true), Duration.ofNanos(pauseNanos));
+    } else {
+      paused.complete(true);
+    }
+    return paused.thenCompose(over -> afterPause(routing.withMap(shards.map()), request, endNanos));
   }
 
   private CompletableFuture<Answer> afterPause(

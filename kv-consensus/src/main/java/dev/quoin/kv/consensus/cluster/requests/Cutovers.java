@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries requests across the cutover of a split, which the client, this node and the shards learn
- * of at different times. Thread-safe; never blocks.
+ * of at different times, and across the replacement of a keyspace. Thread-safe; never blocks.
  */
 record Cutovers(ClusterData cluster) {
   Lineage lineage() {
@@ -29,21 +29,24 @@ record Cutovers(ClusterData cluster) {
   }
 
   /**
-   * Returns the redirect for a client that has routed a request to a parent, or else null. That
-   * client would file the response's log position under the wrong group.
+   * Returns the redirect for a client that has routed a request to a parent, or by a map that is
+   * older than the request's keyspace, or else null. That client would file the response's log
+   * position under the wrong group, and send the wrong group's position with a sequential read.
    */
   @Nullable Answer redirect(RoutingContext routing, Request request) {
     long epoch = routing.context().mapEpoch();
-    if (epoch == 0 || !lineage().hasCutoverAfter(epoch, null)) {
+    if (epoch == 0 || (epoch >= routing.map().epoch() && !lineage().hasCutoverAfter(epoch, null))) {
+      return null;
+    }
+    String name = request.keyspace();
+    ShardMap.KeyspaceRoute served = name == null ? null : routing.map().keyspaces().get(name);
+    if (served == null
+        || (cluster.firstEpochOf(served.name()) <= epoch
+            && !lineage().hasCutoverAfter(epoch, served.pool()))) {
       return null;
     }
     ShardMap map = cluster.shardMap();
-    ShardMap.KeyspaceRoute keyspace =
-        request.keyspace() == null ? null : map.keyspaces().get(request.keyspace());
-    return keyspace == null || !lineage().hasCutoverAfter(epoch, keyspace.pool())
-        ? null
-        : Answer.of(
-            new Response.Moved(map.shard(keyspace, Bytes.EMPTY).group(), null, map.epoch()));
+    return Answer.of(new Response.Moved(map.shard(served, Bytes.EMPTY).group(), null, map.epoch()));
   }
 
   /**

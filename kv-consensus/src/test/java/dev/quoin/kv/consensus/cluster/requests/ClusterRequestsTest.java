@@ -19,6 +19,7 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.message.ExpiryRead;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -454,5 +455,19 @@ class ClusterRequestsTest {
     Request probe = new Request.WriteAll("default", List.of());
     assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, probe).code())
         .isEqualTo(ErrorCode.UNSUPPORTED);
+  }
+
+  @Test
+  void onlyARefusalThatCallersRememberWaitsForTheCatalog() {
+    Request expiry = new Request.Update("default", utf8("k"), ExpiryRead.EDIT);
+    Request transaction = new Request.Transact(List.of(), List.of(expiry), List.of());
+    assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, transaction).code())
+        .isEqualTo(ErrorCode.UNSUPPORTED);
+    assertThat(fixture.cluster.catchUps).isZero();
+
+    Request probe = new Request.WriteAll("default", List.of());
+    assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, probe).code())
+        .isEqualTo(ErrorCode.UNSUPPORTED);
+    assertThat(fixture.cluster.catchUps).isOne();
   }
 }

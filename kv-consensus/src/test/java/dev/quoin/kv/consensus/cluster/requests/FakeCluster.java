@@ -38,6 +38,8 @@ final class FakeCluster implements Cluster {
   private final List<StorageEngine> engines = new ArrayList<>();
   private long index;
 
+  int catchUps;
+
   WorkingMemory workingMemory = new WorkingMemory(64 << 20);
 
   /** Creates a cluster that has not been founded yet. */
@@ -96,6 +98,11 @@ final class FakeCluster implements Cluster {
   }
 
   @Override
+  public long firstEpochOf(String keyspace) {
+    return 0;
+  }
+
+  @Override
   public CompletableFuture<CatalogResult.Accepted> change(
       CatalogCommand command, long deadlineNanos) {
     CatalogResult result = CatalogResult.decode(catalog.apply(++index, command.encode()));
@@ -106,6 +113,7 @@ final class FakeCluster implements Cluster {
 
   @Override
   public CompletableFuture<Void> catchUp(long deadlineNanos) {
+    catchUps++;
     return CompletableFuture.completedFuture(null);
   }
 

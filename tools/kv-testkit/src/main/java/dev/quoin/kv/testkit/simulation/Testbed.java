@@ -115,6 +115,10 @@ public final class Testbed implements AutoCloseable {
     cluster.createKeyspace(name, "default", rule);
   }
 
+  public void dropKeyspace(String name) {
+    cluster.setUp(new Request.DropKeyspace(name));
+  }
+
   /** Lowers a limit to just below the current use, or the keyspace's quota to a byte. */
   public void reach(Limit limit, String keyspace) {
     String name = cluster.nodes().get(0);
