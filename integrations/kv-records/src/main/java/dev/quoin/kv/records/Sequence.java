@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.Transaction;
+import dev.quoin.kv.spi.internal.EscapedWrites;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -35,12 +36,13 @@ public final class Sequence {
 
   /**
    * Returns the next number. Outside a transaction this is one increment, and a number that the
-   * caller does not use leaves a gap.
+   * caller does not use leaves a gap. A transaction function may take such a number, which causes
+   * no conflict.
    */
   public long next() {
     if (tx == null) {
       storage.checkNoCapacity();
-      return storage.keyspace().increment(key, 1);
+      return EscapedWrites.intended(() -> storage.keyspace().increment(key, 1));
     }
     return advance(last -> Math.addExact(last, 1));
   }

@@ -77,6 +77,17 @@ public final class EscapedWrites {
     return IN_FUNCTION.get() == null ? reads.get() : detectIn(new Reads(), reads);
   }
 
+  /** Makes a write that is meant to be no part of a transaction, so that it causes no warning. */
+  public static <T> T intended(Supplier<T> write) {
+    Reads outer = IN_FUNCTION.get();
+    IN_FUNCTION.set(null);
+    try {
+      return write.get();
+    } finally {
+      IN_FUNCTION.set(outer);
+    }
+  }
+
   /** Called on the application's thread before each write through a keyspace. */
   public static void checkWrite(String keyspace) {
     if (IN_FUNCTION.get() != null) {
