@@ -115,8 +115,9 @@ public final class Selection<K, V> {
   }
 
   /**
-   * Returns the number of rows that {@link #stream} would return. It counts keys or index entries
-   * without reading rows, unless the index is incomplete or a row could have several entries here.
+   * Returns the number of selected rows. It counts keys or index entries without reading rows,
+   * unless the index is incomplete or a row could have several entries here. It therefore includes
+   * stale entries, which {@link #stream} skips and {@link Table#verify} reports.
    */
   public long count() {
     return finder.count(window.range()).orElseGet(() -> hits().count());

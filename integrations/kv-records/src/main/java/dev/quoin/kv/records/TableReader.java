@@ -35,14 +35,22 @@ public class TableReader<K, V> {
         .map(entry -> schema.stored(entry).value(null));
   }
 
-  /** Returns the rows that exist for the given keys, in the iteration order of the keys. */
+  /**
+   * Returns the rows that exist for the given keys, in the iteration order of the keys. The map has
+   * the caller's keys, so two that name one row, such as 19.9 and 19.90, both occur.
+   */
   public Map<K, V> getAll(Collection<? extends K> keys) {
-    List<Bytes> rowKeys = keys.stream().map(key -> schema.rowKey(schema.id(key))).toList();
+    Map<K, Bytes> rowKeys = new LinkedHashMap<>();
+    keys.forEach(key -> rowKeys.put(key, schema.rowKey(schema.id(key))));
+    Map<Bytes, Entry> found = source.getAll(List.copyOf(rowKeys.values()));
     Map<K, V> rows = new LinkedHashMap<>();
-    for (Entry entry : source.getAll(rowKeys).values()) {
-      Row<K, V> row = schema.decode(schema.stored(entry));
-      rows.put(row.key(), row.value());
-    }
+    rowKeys.forEach(
+        (key, rowKey) -> {
+          Entry entry = found.get(rowKey);
+          if (entry != null) {
+            rows.put(key, schema.stored(entry).value(null));
+          }
+        });
     return rows;
   }
 

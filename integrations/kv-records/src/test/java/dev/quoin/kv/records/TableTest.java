@@ -24,6 +24,7 @@ import java.math.BigDecimal;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -401,5 +402,54 @@ class TableTest {
                       throw new IllegalStateException("own");
                     }))
         .hasMessage("own");
+  }
+
+  @Test
+  void getAllReturnsTheCallersKeys(@TestKv Kv kv) {
+    var prices = RecordStore.of(kv, "shop").table("prices", BigDecimal.class, Codec.utf8());
+    List<BigDecimal> keys =
+        List.of(
+            new BigDecimal("19.90"), BigDecimal.TEN, new BigDecimal("5.0"), new BigDecimal("19.9"));
+    prices.put(keys.get(0), "high");
+    prices.put(keys.get(2), "low");
+
+    assertThat(prices.getAll(keys))
+        .containsExactly(
+            Map.entry(keys.get(0), "high"),
+            Map.entry(keys.get(2), "low"),
+            Map.entry(keys.get(3), "high"));
+  }
+
+  @Test
+  void countIncludesTheEntryOfARowThatWasDeletedWithoutBeingDecoded(@TestKv Kv kv) {
+    Table<Long, Order> orders =
+        RecordStore.of(kv, "shop").table("orders", Long.class, Order.CODEC, CUSTOMER);
+    orders.insertAll(Map.of(1L, Order.of("ann", "a"), 2L, Order.of("ann", "b")));
+    kv.keyspace("shop").put(orders.schema.rowKey(orders.schema.id(1L)), utf8("undecodable"));
+
+    orders.delete(1L);
+
+    assertThat(orders.by(CUSTOMER).equalTo("ann").count()).isEqualTo(2);
+    assertThat(keys(orders.by(CUSTOMER).equalTo("ann"))).containsExactly(2L);
+    assertThat(orders.verify()).singleElement().asString().contains("key 1");
+  }
+
+  @Test
+  void numberThatIsTakenBesideATransactionCausesNoWarning(@TestKv Kv kv) {
+    // The warning is logged once for a keyspace, so no other test may use this one.
+    Sequence numbers = RecordStore.of(kv, "escaped-numbers").sequence("orders");
+    try (LoggedWarnings warnings = new LoggedWarnings()) {
+      kv.inTransaction(
+          tx -> {
+            assertThat(numbers.next()).isOne();
+            assertThat(warnings.messages()).isEmpty();
+            kv.keyspace("escaped-numbers").put(utf8("k"), utf8("v"));
+          });
+
+      assertThat(warnings.messages())
+          .singleElement()
+          .asString()
+          .contains("not part of the transaction");
+    }
   }
 }

@@ -1,0 +1,118 @@
+package dev.quoin.kv.records;
+
+import static dev.quoin.kv.records.Checks.assertFails;
+import static dev.quoin.kv.records.Order.CUSTOMER;
+import static dev.quoin.kv.records.Order.REFERENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.testkit.simulation.Testbed;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Calls for many rows beside single updates of those rows. */
+class BusyTableTest {
+  private static final int ROWS = 600;
+
+  private final Testbed cluster = Application.startCluster(1, RouteRule.single());
+  private final Application job = new Application(cluster);
+  private final Application shop = new Application(cluster);
+  private final SplittableRandom random = cluster.newRandom();
+  private final Table<Long, Order> plain = orders(shop, CUSTOMER);
+
+  /** The rows that another process updates, one during each attempt of the job. */
+  private long busyRows = ROWS;
+
+  private long slowAttemptMillis;
+  private int rowsIndexed;
+
+  /** Lets the other process write after every hundred rows that the job has indexed. */
+  private final Table<Long, Order> disturbed =
+      orders(
+          job,
+          Index.of(
+              "customer",
+              String.class,
+              order -> {
+                if (++rowsIndexed % 100 == 0) {
+                  update();
+                }
+                return order.customer();
+              }));
+
+  private static Table<Long, Order> orders(Application application, Index<Order, String> customer) {
+    return application.store.table("orders", Long.class, Order.CODEC, customer, REFERENCE);
+  }
+
+  /** Updates a row near the one that the job is probably at, on another thread. */
+  private void update() {
+    cluster.runOnThread(
+        "update",
+        () -> {
+          for (int i = 0; i < 5; i++) {
+            plain.update(random.nextLong(busyRows), Order::next);
+          }
+        });
+    cluster.run(Duration.ofMillis(slowAttemptMillis));
+  }
+
+  private static List<Row<Long, Order>> rows(int count, String customer) {
+    return LongStream.range(0, count)
+        .mapToObj(key -> new Row<>(key, Order.of(customer, "r" + key)))
+        .toList();
+  }
+
+  @BeforeEach
+  void fill() {
+    plain.insertAll(rows(ROWS, "ann"));
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void putAllOfSeveralBatchesAndDeleteAllShrinkTheirBatches() {
+    assertThat(disturbed.putAll(rows(ROWS, "bob"))).isEqualTo(ROWS);
+    assertThat(plain.by(CUSTOMER).equalTo("bob").count()).isEqualTo(ROWS);
+
+    busyRows = 300;
+    assertThat(disturbed.byKey().range(0L, busyRows).deleteAll()).isEqualTo(300);
+    assertThat(plain.count()).isEqualTo(ROWS - 300);
+    assertThat(plain.verify()).isEmpty();
+  }
+
+  @Test
+  void putAllOfOneBatchStaysAtomic() {
+    busyRows = 200;
+    slowAttemptMillis = 1_000;
+
+    assertFails(
+        ErrorCode.CONFLICT,
+        () -> disturbed.putAll(rows(200, "bob")),
+        "no earlier row",
+        "pass fewer rows");
+
+    assertThat(plain.by(CUSTOMER).equalTo("bob").count()).isZero();
+  }
+
+  @Test
+  void duplicateDoesNotSplitItsBatch() {
+    busyRows = 200;
+    slowAttemptMillis = 1_000;
+    List<Row<Long, Order>> rows = new ArrayList<>(rows(ROWS, "bob"));
+    rows.set(200, new Row<>(200L, Order.of("bob", "r599")));
+
+    assertFails(ErrorCode.CONFLICT, () -> disturbed.putAll(rows), "no earlier row");
+
+    assertThat(plain.by(CUSTOMER).equalTo("bob").count()).isZero();
+  }
+}
