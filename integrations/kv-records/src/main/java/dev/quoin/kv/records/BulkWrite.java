@@ -9,15 +9,43 @@ import dev.quoin.kv.Transaction;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes any number of rows: in one draft of a transaction, or else in atomic batches, of which it
  * holds one at a time. An instance serves one call.
+ *
+ * <p>A batch that insisted on all its rows would never commit on a busy table. So it is halved
+ * after a few conflicts, and grows again while writes commit at once.
  */
 final class BulkWrite<V> {
   private static final int MAX_ROWS = 512;
   private static final long MAX_BYTES = 1 << 20;
+
+  /** How many attempts of a batch may conflict before it is halved. */
+  private static final int MAX_CONFLICTS = 3;
+
+  enum Kind {
+    STORE("stored"),
+    DELETE("deleted");
+
+    /** Says in a failure's message what was done to the earlier rows. */
+    private final String participle;
+
+    Kind(String participle) {
+      this.participle = participle;
+    }
+  }
+
+  /** Ends the attempts of a batch, none of which was applied. */
+  private static final class Contended extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    Contended() {
+      super(null, null, false, false);
+    }
+  }
 
   interface Step<V> {
     /** Adds the changes of some rows, and returns how many rows they affect. */
@@ -26,23 +54,37 @@ final class BulkWrite<V> {
 
   private final TableLayout<?, V> schema;
   private final @Nullable Transaction tx;
-  private final String participle;
+  private final Kind kind;
   private final Step<V> step;
+  private final Iterator<StoredRow<V>> rows;
   private long done;
 
-  /** {@code participle} says in a failure's message what was done to the earlier rows. */
-  BulkWrite(TableLayout<?, V> schema, @Nullable Transaction tx, String participle, Step<V> step) {
+  /** The most rows in one write, which follows the conflicts. */
+  private int size = Integer.MAX_VALUE;
+
+  private boolean isSplit;
+
+  /** Whether the call has turned out to store a single batch, which is then atomic. */
+  private boolean isAtomic;
+
+  BulkWrite(
+      TableLayout<?, V> schema,
+      @Nullable Transaction tx,
+      Kind kind,
+      Step<V> step,
+      Iterator<StoredRow<V>> rows) {
+    this.rows = rows;
     this.schema = schema;
     this.tx = tx;
-    this.participle = participle;
+    this.kind = kind;
     this.step = step;
   }
 
   /** Returns the number of affected rows. */
-  long run(Iterator<StoredRow<V>> rows) {
+  long run() {
     try {
       while (rows.hasNext()) {
-        write(nextBatch(rows));
+        write(nextBatch());
       }
       return done;
     } catch (KvException e) {
@@ -56,7 +98,7 @@ final class BulkWrite<V> {
     }
   }
 
-  private List<StoredRow<V>> nextBatch(Iterator<StoredRow<V>> rows) {
+  private List<StoredRow<V>> nextBatch() {
     List<StoredRow<V>> batch = new ArrayList<>();
     long bytes = 0;
     while ((tx != null || (batch.size() < MAX_ROWS && bytes < MAX_BYTES)) && rows.hasNext()) {
@@ -67,19 +109,52 @@ final class BulkWrite<V> {
     return batch;
   }
 
-  /** Halves a batch that is too large, until it fits or one row is to blame. */
   private void write(List<StoredRow<V>> batch) {
+    for (int from = 0; from < batch.size(); ) {
+      int count = Math.min(size, batch.size() - from);
+      try {
+        writeUnlessContended(batch.subList(from, from + count));
+        from += count;
+      } catch (Contended e) {
+        if (isSplit || kind == Kind.DELETE || done > 0 || rows.hasNext()) {
+          isSplit = true;
+          size = count / 2;
+        } else {
+          isAtomic = true;
+        }
+      }
+    }
+  }
+
+  /** Halves a batch that is too large, until it fits or one row is to blame. */
+  private void writeUnlessContended(List<StoredRow<V>> batch) {
+    AtomicInteger attempts = new AtomicInteger();
     try {
       done +=
-          schema.storage.write(
-              tx,
-              () -> schema.describe(null, batch.get(0).id),
-              draft -> step.apply(new RowChanges<>(schema, draft, tx), batch));
+          new RowWrite<>(schema, tx)
+              .run(
+                  batch.get(0).id,
+                  changes -> {
+                    if (attempts.get() >= MAX_CONFLICTS
+                        && tx == null
+                        && !isAtomic
+                        && batch.size() > 1) {
+                      throw new Contended();
+                    }
+                    int affected = step.apply(changes, batch);
+                    // An attempt that has found a duplicate does not count.
+                    attempts.incrementAndGet();
+                    return affected;
+                  });
+      if (attempts.get() == 1 && size < MAX_ROWS) {
+        size *= 2;
+      }
     } catch (KvException e) {
       boolean isTooLarge = e.code() == ErrorCode.TOO_LARGE && e.outcome() == Outcome.NOT_APPLIED;
       if (!isTooLarge || batch.size() == 1 || tx != null) {
         throw e.outcome() == Outcome.NOT_APPLIED ? e : inDoubt(e, batch);
       }
+      isSplit = true;
       write(batch.subList(0, batch.size() / 2));
       write(batch.subList(batch.size() / 2, batch.size()));
     }
@@ -93,7 +168,7 @@ final class BulkWrite<V> {
             .formatted(
                 schema.describe(null, batch.get(0).id),
                 batch.size(),
-                participle,
+                kind.participle,
                 failure.getMessage()),
         failure);
   }
@@ -102,6 +177,9 @@ final class BulkWrite<V> {
     Outcome outcome =
         done > 0 && failure.outcome() == Outcome.NOT_APPLIED ? Outcome.PARTIAL : failure.outcome();
     String message = failure.getMessage() + "; " + progress();
+    if (isAtomic && failure.code() == ErrorCode.CONFLICT) {
+      message += ". So few rows are written all or none; pass fewer rows at a time";
+    }
     return failure instanceof DuplicateException duplicate
         ? new DuplicateException(duplicate.index().orElse(null), outcome, message)
         : new KvException(failure.code(), outcome, message, failure);
@@ -109,7 +187,7 @@ final class BulkWrite<V> {
 
   private String progress() {
     return done == 0
-        ? "no earlier row was " + participle
-        : "the first %s rows were %s".formatted(done, participle);
+        ? "no earlier row was " + kind.participle
+        : "the first %s rows were %s".formatted(done, kind.participle);
   }
 }

@@ -33,6 +33,8 @@ final class Draft {
   /** Null stands for a delete. */
   private final Map<Bytes, @Nullable Bytes> writes = new LinkedHashMap<>();
 
+  private boolean hasGuessedEntry;
+
   private Draft(StoreContext storage, RecordReads source, boolean guesses) {
     this.kv = storage.kv();
     this.keyspace = storage.keyspace().name();
@@ -48,6 +50,15 @@ final class Draft {
     return new Draft(storage, source, false);
   }
 
+  RecordReads source() {
+    return source;
+  }
+
+  /** Returns whether the draft has taken an entry for stored without reading it. */
+  boolean hasGuessedEntry() {
+    return hasGuessedEntry;
+  }
+
   /** Includes a key in the next read. */
   void prefetch(Bytes key) {
     if (!reads.containsKey(key)) {
@@ -59,6 +70,7 @@ final class Draft {
   void expect(Bytes key, @Nullable Entry entry) {
     if (guesses && !reads.containsKey(key) && !unread.contains(key)) {
       reads.put(key, entry);
+      hasGuessedEntry |= entry != null;
     } else {
       prefetch(key);
     }

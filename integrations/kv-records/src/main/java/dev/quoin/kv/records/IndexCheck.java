@@ -28,7 +28,7 @@ final class IndexCheck<V> {
     this.indexer = indexer;
     this.schema = indexer.schema;
     this.source = source;
-    this.list = schema.parse(source.get(schema.listKey));
+    this.list = schema.read(source);
     this.state = list.state(indexer.index.id);
   }
 

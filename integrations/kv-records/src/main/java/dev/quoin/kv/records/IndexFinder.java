@@ -33,15 +33,20 @@ record IndexFinder<V>(Indexer<V> indexer, RecordReads source, boolean isOneValue
       return OptionalLong.empty();
     }
     TableLayout<?, V> schema = indexer.schema;
-    IndexList list = schema.lastSeen();
-    if (list.entry() == null || list.state(indexer.index.id) != State.READY) {
-      list = schema.observe(source.get(schema.listKey));
+    OptionalLong count = countWhileReady(schema.lastSeen(), range);
+    if (count.isPresent()) {
+      return count;
     }
+    IndexList list = schema.observe(schema.read(source));
+    return list.isNewTable() ? OptionalLong.of(0) : countWhileReady(list, range);
+  }
+
+  private OptionalLong countWhileReady(IndexList list, KeyRange range) {
     if (list.state(indexer.index.id) != State.READY) {
       return OptionalLong.empty();
     }
     long count = source.count(range);
-    return Objects.equals(source.get(schema.listKey), list.entry())
+    return Objects.equals(source.get(indexer.schema.listKey), list.entry())
         ? OptionalLong.of(count)
         : OptionalLong.empty();
   }

@@ -14,16 +14,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stored list of a table's indexes. Every write is conditional on it, so no write misses an
- * index that another process has added. The first write creates it, so a table without one is
- * empty.
+ * index that another process has added. The first write creates it, so a table without one has rows
+ * only if a tool has copied them.
  *
  * <p>It is stored as text: a line with the format number, then a line such as {@code reference 1
  * unique READY} for each index.
  *
  * @param entry the entry from which the list was read, or null if there is none
+ * @param isNewTable whether the table was found to have neither a list nor rows
  */
-record IndexList(@Nullable Entry entry, Map<IndexId, Item> items) {
-  static final IndexList ABSENT = new IndexList(null, Map.of());
+record IndexList(@Nullable Entry entry, Map<IndexId, Item> items, boolean isNewTable) {
+  /** The list of a table that has none, and may have rows. */
+  static final IndexList ABSENT = new IndexList(null, Map.of(), false);
+
+  static final IndexList OF_NEW_TABLE = new IndexList(null, Map.of(), true);
 
   private static final int FORMAT = 1;
 
@@ -55,7 +59,7 @@ record IndexList(@Nullable Entry entry, Map<IndexId, Item> items) {
             new IndexId(words[0], Integer.parseInt(words[1])),
             new Item(words[2].equals("unique"), State.valueOf(words[3])));
       }
-      return new IndexList(entry, items);
+      return new IndexList(entry, items, false);
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw KvException.notApplied(
           ErrorCode.DAMAGED,
@@ -84,7 +88,7 @@ record IndexList(@Nullable Entry entry, Map<IndexId, Item> items) {
     if (item != null) {
       return item.state;
     }
-    return entry == null ? State.READY : State.BUILDING;
+    return isNewTable ? State.READY : State.BUILDING;
   }
 
   boolean needsWork(IndexId id) {
@@ -104,6 +108,6 @@ record IndexList(@Nullable Entry entry, Map<IndexId, Item> items) {
   private IndexList with(IndexId id, Item item) {
     Map<IndexId, Item> changed = new LinkedHashMap<>(items);
     changed.put(id, item);
-    return new IndexList(entry, changed);
+    return new IndexList(entry, changed, isNewTable);
   }
 }

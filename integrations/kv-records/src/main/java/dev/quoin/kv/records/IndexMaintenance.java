@@ -29,6 +29,9 @@ final class IndexMaintenance {
   /** Shared by all objects for this table in the process. Thread-safe. */
   final NoteSweeps<?> sweeps;
 
+  /** Takes the place of {@link #sweeps} during the build. */
+  final NoteSweeps<?> rowSweeps;
+
   private final Indexer<?> indexer;
   private IndexPass<?> pass;
   private Duration pause = MIN_PAUSE;
@@ -40,7 +43,8 @@ final class IndexMaintenance {
 
   IndexMaintenance(Indexer<?> indexer) {
     this.indexer = indexer;
-    this.sweeps = new NoteSweeps<>(indexer);
+    this.sweeps = new NoteSweeps<>(indexer, indexer.notes, IndexSearch.MAX_NOTES);
+    this.rowSweeps = new NoteSweeps<>(indexer, indexer.schema.rows, IndexSearch.MAX_UNINDEXED_ROWS);
     this.pass = new IndexPass<>(indexer);
     this.dueNanos = indexer.schema.storage.nanos();
   }

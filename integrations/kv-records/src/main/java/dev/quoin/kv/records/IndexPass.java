@@ -62,9 +62,12 @@ final class IndexPass<V> {
    * Writers may append rows and notes forever, so the pass ends after the last ones that it saw at
    * first. The index was listed by then, so a later row has its entries or a note.
    */
-  private @Nullable Bytes endOfRows;
+  private @Nullable EndOfRows endOfRows;
 
   private @Nullable Bytes endOfNotes;
+
+  /** The last row of the table, without its value, at a time when it had this list. */
+  private record EndOfRows(@Nullable Entry list, @Nullable Entry row) {}
 
   IndexPass(Indexer<V> indexer) {
     this.indexer = indexer;
@@ -90,7 +93,7 @@ final class IndexPass<V> {
     Draft draft = Draft.reading(schema.storage, source);
     Bytes progressKey = schema.progressKey(index);
     draft.prefetch(progressKey);
-    IndexList list = schema.parse(draft.stored(schema.listKey));
+    IndexList list = schema.read(draft);
     if (!list.needsWork(index)) {
       isFinal = true;
       return false;
@@ -100,10 +103,11 @@ final class IndexPass<V> {
       draft.put(schema.listKey, list.including(indexer.index).encode());
     } else {
       Bytes from = draft.get(progressKey);
-      if (endOfRows == null) {
-        endOfRows = endOf(schema.rows);
+      Bytes end = endOfRows(list);
+      if (end == null) {
+        return true;
       }
-      List<Entry> rows = next(from == null ? schema.rows : from, endOfRows);
+      List<Entry> rows = next(from == null ? schema.rows : from, end);
       if (rows.isEmpty()) {
         draft.delete(progressKey);
         draft.put(schema.listKey, list.with(index, State.NOTED).encode());
@@ -118,7 +122,7 @@ final class IndexPass<V> {
 
   private boolean resolveNotes(IndexList list) throws InterruptedException {
     if (endOfNotes == null) {
-      endOfNotes = endOf(indexer.notes);
+      endOfNotes = after(indexer.notes, last(indexer.notes));
     }
     List<Entry> notes = next(nextNote, endOfNotes);
     if (notes.isEmpty()) {
@@ -135,10 +139,38 @@ final class IndexPass<V> {
     return nextNote.compareTo(endOfNotes) < 0;
   }
 
-  /** Returns the key after the last one that is stored under a prefix now. */
-  private Bytes endOf(Bytes prefix) {
+  /**
+   * Returns the key at which the build ends, or null if the list has changed again.
+   *
+   * <p>Another list may be that of another table, after a drop. But other indexes change the list
+   * too, and an end that moved each time might never be reached. So the end stays for as long as
+   * its row does, which a drop would have deleted.
+   */
+  private @Nullable Bytes endOfRows(IndexList list) {
+    EndOfRows end = endOfRows;
+    if (end == null || !(Objects.equals(end.list, list.entry()) || isUnchanged(end.row))) {
+      end = new EndOfRows(list.entry(), last(schema.rows));
+      if (!Objects.equals(source.get(schema.listKey), list.entry())) {
+        return null;
+      }
+    }
+    endOfRows = new EndOfRows(list.entry(), end.row);
+    return after(schema.rows, end.row);
+  }
+
+  private boolean isUnchanged(@Nullable Entry row) {
+    Entry now = row == null ? null : source.get(row.key());
+    return row != null && now != null && now.version().equals(row.version());
+  }
+
+  /** Returns the last entry that is stored under a prefix now, without its value. */
+  private @Nullable Entry last(Bytes prefix) {
     List<Entry> last = source.list(Scan.range(Keys.under(prefix)).reversed().keysOnly().limit(1));
-    return last.isEmpty() ? prefix : KeyRange.after(last.get(0).key());
+    return last.isEmpty() ? null : last.get(0);
+  }
+
+  private static Bytes after(Bytes prefix, @Nullable Entry last) {
+    return last == null ? prefix : KeyRange.after(last.key());
   }
 
   private List<Entry> next(Bytes from, Bytes end) {
@@ -153,7 +185,7 @@ final class IndexPass<V> {
    * Indexes the first rows of a batch, normally all.
    *
    * @param progress the stored progress of the build when the batch was chosen
-   * @return the last ID that is done, or null if the progress or the state of the index has changed
+   * @return the last ID that is done, or null if the batch is out of date
    */
   private @Nullable Bytes index(IndexList list, List<Bytes> ids, @Nullable Bytes progress) {
     Bytes progressKey = schema.progressKey(index);
@@ -163,7 +195,12 @@ final class IndexPass<V> {
       List<Bytes> batch = ids.subList(0, Math.min(size, ids.size()));
       Read<V> read = readUnchanged(draft, batch, firstRead, list.state(index) == State.NOTED);
       State state = schema.parse(draft.stored(schema.listKey)).state(index);
-      if (state != list.state(index) || !Objects.equals(progress, draft.get(progressKey))) {
+      // The rows that a build has chosen may be those of a table that was dropped since.
+      boolean isSameTable =
+          state != State.BUILDING || Objects.equals(list.entry(), draft.stored(schema.listKey));
+      if (state != list.state(index)
+          || !isSameTable
+          || !Objects.equals(progress, draft.get(progressKey))) {
         return null;
       }
       Bytes last = batch.get(read.count - 1);

@@ -33,7 +33,7 @@ final class IndexSearch<V> {
   static final int MAX_NOTES = 10_000;
 
   /** A table of up to this size is read whole while its index is being built. */
-  private static final int MAX_UNINDEXED_ROWS = 1_000;
+  static final int MAX_UNINDEXED_ROWS = 1_000;
 
   /** After this many changes of the list, the search reads notes, and so need not start again. */
   private static final int MAX_RESTARTS = 2;
@@ -67,7 +67,7 @@ final class IndexSearch<V> {
   static boolean isAvailable(Indexer<?> indexer, int maxNotes) {
     TableLayout<?, ?> schema = indexer.schema;
     RecordReads source = schema.storage.source();
-    return switch (schema.parse(source.get(schema.listKey)).state(indexer.index.id)) {
+    return switch (schema.read(source).state(indexer.index.id)) {
       case BUILDING -> source.idsUnder(schema.rows, schema.rows, MAX_UNINDEXED_ROWS).isPresent();
       case NOTED -> source.idsUnder(indexer.notes, indexer.notes, maxNotes).isPresent();
       case READY, DROPPED -> true;
@@ -77,13 +77,13 @@ final class IndexSearch<V> {
   Selection.Found<V> run() {
     IndexList list = schema.lastSeen();
     if (list.entry() == null || list.state(index) != State.READY) {
-      list = schema.observe(source.get(schema.listKey));
+      list = schema.observe(schema.read(source));
     }
     for (int restarts = 0; !search(list, restarts >= MAX_RESTARTS); restarts++) {
       found.clear();
       bytes = 0;
       cut = null;
-      list = schema.observe(source.get(schema.listKey));
+      list = schema.observe(schema.read(source));
     }
     return new Selection.Found<>(List.copyOf(found.values()), cut != null || found.size() == count);
   }
@@ -91,9 +91,13 @@ final class IndexSearch<V> {
   /** Returns false if the list of indexes has changed in a way that may have hidden a row. */
   private boolean search(IndexList list, boolean alwaysReadsNotes) {
     State state = list.state(index);
-    if (state == State.DROPPED) {
+    if (list.isNewTable()) {
+      return true;
+    } else if (state == State.DROPPED) {
       throw KvException.notApplied(
-          ErrorCode.NOT_FOUND, indexer + " was dropped; to build it again, raise its version");
+          ErrorCode.NOT_FOUND,
+          indexer
+              + " was dropped, or its table is being dropped; to build a dropped index again, raise its version");
     } else if (state == State.BUILDING) {
       readRowsListedUnder(schema.rows, MAX_UNINDEXED_ROWS, "is still being built");
       return true;

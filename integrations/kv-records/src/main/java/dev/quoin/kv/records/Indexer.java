@@ -128,7 +128,7 @@ final class Indexer<V> {
    *   value                       did not                 the write fails
    * </pre>
    *
-   * @param noted gives the noted rows that may have the value of a unique entry
+   * @param noted gives the rows that may have the value of a unique entry without having the entry
    * @return why the row keeps a note, or null if it is fully indexed
    */
   @Nullable KvException rewrite(

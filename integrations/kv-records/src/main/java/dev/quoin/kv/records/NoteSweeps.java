@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  *       and read only the notes after those rows.
  *   <li>If there are more notes than a lookup reads, they read none.
  * </ul>
+ *
+ * <p>While the index is being built, any row may lack its entries. Another instance then sweeps the
+ * rows themselves, until it finds the table larger than a lookup would read.
  */
 final class NoteSweeps<V> {
   /** The most rows that cannot be indexed that each sweep reads again. */
@@ -43,6 +46,11 @@ final class NoteSweeps<V> {
   private record Result(@Nullable NotedValues values, @Nullable KvException failure) {}
 
   private final Indexer<V> indexer;
+
+  /** The prefix of the keys that name the rows to read: that of the notes, or that of the rows. */
+  private final Bytes prefix;
+
+  private final int maxRows;
   private final AtomicReference<Plan> plan;
   private final Map<Transaction, NotedValues> byTransaction =
       Collections.synchronizedMap(new WeakHashMap<>());
@@ -53,17 +61,19 @@ final class NoteSweeps<V> {
 
   private CompletableFuture<Result> next = new CompletableFuture<>();
 
-  NoteSweeps(Indexer<V> indexer) {
+  NoteSweeps(Indexer<V> indexer, Bytes prefix, int maxRows) {
     this.indexer = indexer;
-    this.plan = new AtomicReference<>(new Plan(null, indexer.notes));
+    this.prefix = prefix;
+    this.maxRows = maxRows;
+    this.plan = new AtomicReference<>(new Plan(null, prefix));
   }
 
   /** Takes the rows that a complete pass could not index. */
   void passEnded(NotedValues stuck) {
     plan.set(
         stuck.rows() > MAX_STUCK_ROWS
-            ? new Plan(stuck, KeyRange.after(indexer.notes.concat(stuck.lastId())))
-            : new Plan(null, indexer.notes));
+            ? new Plan(stuck, KeyRange.after(prefix.concat(stuck.lastId())))
+            : new Plan(null, prefix));
   }
 
   /** Returns the result of a sweep that began after this call, or during the transaction. */
@@ -139,7 +149,7 @@ final class NoteSweeps<V> {
     if (now.from != null) {
       TableLayout<?, V> schema = indexer.schema;
       RecordReads source = schema.storage.source();
-      Optional<List<Bytes>> ids = source.idsUnder(indexer.notes, now.from, IndexSearch.MAX_NOTES);
+      Optional<List<Bytes>> ids = source.idsUnder(prefix, now.from, maxRows);
       if (ids.isEmpty()) {
         plan.compareAndSet(now, new Plan(now.known, null));
       } else {

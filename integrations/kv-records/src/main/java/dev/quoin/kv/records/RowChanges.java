@@ -5,8 +5,10 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.records.IndexList.State;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +23,21 @@ final class RowChanges<V> {
   private final Draft draft;
   private final @Nullable Transaction tx;
 
-  /** The noted rows of each unique index, which are read once for a draft. */
+  /** Null if deletes leave notes, as they normally do. */
+  private final @Nullable EntrySearch search;
+
+  /** The rows that may lack their entries in each unique index, which are read once for a draft. */
   private final Map<IndexId, NotedValues> noted = new HashMap<>();
 
-  RowChanges(TableLayout<?, V> schema, Draft draft, @Nullable Transaction tx) {
+  private @Nullable IndexList storedList;
+  private boolean hasNotedDelete;
+
+  RowChanges(
+      TableLayout<?, V> schema,
+      Draft draft,
+      @Nullable Transaction tx,
+      @Nullable EntrySearch search) {
+    this.search = search;
     this.schema = schema;
     this.draft = draft;
     this.tx = tx;
@@ -66,15 +79,38 @@ final class RowChanges<V> {
   /** Reads the rows again, and deletes those that still match. */
   int delete(List<StoredRow<V>> rows, Predicate<StoredRow<V>> stillMatches) {
     prefetch(rows);
-    int deleted = 0;
+    Set<Bytes> deleted = new HashSet<>();
     for (StoredRow<V> row : rows) {
       StoredRow<V> before = read(row.id);
       if (before.bytes != null && stillMatches.test(before)) {
         replace(before, schema.stored(row.id, null));
-        deleted++;
+        deleted.add(row.id);
       }
     }
-    return deleted;
+    if (search != null && !deleted.isEmpty()) {
+      for (IndexId index : storedList().items().keySet()) {
+        if (isUndeclared(index)) {
+          search.deleteEntries(draft, index, deleted);
+        }
+      }
+    }
+    return deleted.size();
+  }
+
+  /** Returns whether a row was deleted with a note for an index that this process lacks. */
+  boolean hasNotedDelete() {
+    return hasNotedDelete;
+  }
+
+  private IndexList storedList() {
+    if (storedList == null) {
+      storedList = schema.observe(schema.read(draft));
+    }
+    return storedList;
+  }
+
+  private boolean isUndeclared(IndexId index) {
+    return !schema.indexers.containsKey(index) && storedList().state(index) != State.DROPPED;
   }
 
   private void forEachUniqueEntry(StoredRow<V> row, Consumer<Bytes> action) {
@@ -111,29 +147,27 @@ final class RowChanges<V> {
 
   /** Changes a row that {@link #read} has returned. */
   void replace(StoredRow<V> before, StoredRow<V> after) {
-    IndexList stored = schema.observe(draft.stored(schema.listKey));
+    IndexList stored = storedList();
     IndexList list = stored;
+    // A delete needs no index to be listed, and a full store would reject a longer list.
+    boolean isDelete = after.bytes == null;
     for (Indexer<V> indexer : schema.indexers.values()) {
-      list = list.including(indexer.index);
+      list = isDelete ? list : list.including(indexer.index);
       State state = list.state(indexer.index.id);
       if (state == State.READY) {
         indexer.update(draft, before, after);
       } else if (state != State.DROPPED) {
-        var unused =
-            indexer.rewrite(
-                draft,
-                before,
-                after,
-                key -> state == State.NOTED ? notedRowsWith(indexer, key) : List.of());
+        var unused = indexer.rewrite(draft, before, after, key -> rowsLacking(indexer, state, key));
       }
     }
     for (IndexId index : stored.items().keySet()) {
-      if (!schema.indexers.containsKey(index) && stored.state(index) != State.DROPPED) {
+      if (isUndeclared(index) && !(isDelete && search != null)) {
+        hasNotedDelete |= isDelete;
         Indexer.note(draft, schema.notes(index).concat(after.id), before, after);
         list = stored.state(index) == State.READY ? list.with(index, State.NOTED) : list;
       }
     }
-    if (stored.entry() == null || !list.equals(stored)) {
+    if ((stored.entry() == null && !isDelete) || !list.equals(stored)) {
       draft.put(schema.listKey, list.encode());
     }
     if (after.bytes == null) {
@@ -143,9 +177,15 @@ final class RowChanges<V> {
     }
   }
 
-  private List<Bytes> notedRowsWith(Indexer<V> indexer, Bytes entry) {
+  /** Returns the rows that may have the value of a unique entry without having the entry. */
+  private List<Bytes> rowsLacking(Indexer<V> indexer, State state, Bytes entry) {
     return noted
-        .computeIfAbsent(indexer.index.id, id -> MaintenanceLoop.add(indexer).sweeps.read(tx))
+        .computeIfAbsent(
+            indexer.index.id,
+            id -> {
+              IndexMaintenance work = MaintenanceLoop.add(indexer);
+              return (state == State.BUILDING ? work.rowSweeps : work.sweeps).read(tx);
+            })
         .candidates(entry);
   }
 }

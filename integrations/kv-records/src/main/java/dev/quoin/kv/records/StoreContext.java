@@ -9,6 +9,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.ReadView;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.spi.internal.StoreMember;
@@ -92,16 +93,32 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform) {
     if (tx != null) {
       return writeIn(tx, change);
     }
+    Draft draft = Draft.guessing(this);
+    T result;
     try {
-      Draft draft = Draft.guessing(this);
-      T result = change.apply(draft);
-      if (commit(draft, subject)) {
-        return result;
+      result = change.apply(draft);
+    } catch (KvException e) {
+      if (!isUnconfirmed(e, draft)) {
+        throw e;
       }
-    } catch (DuplicateException unconfirmed) {
-      // The draft's reads were made at different times. The transaction validates its own.
+      return kv.transact(own -> writeIn(own, change));
     }
-    return kv.transact(own -> writeIn(own, change));
+    return commit(draft, subject) ? result : kv.transact(own -> writeIn(own, change));
+  }
+
+  /**
+   * Returns whether only a transaction, which validates its reads, can confirm a failure. A draft
+   * finds a duplicate by reads at different times, and may guess an index that has been dropped.
+   */
+  private static boolean isUnconfirmed(KvException failure, Draft draft) {
+    boolean isOfRow =
+        failure.code() == ErrorCode.TOO_LARGE || failure.code() == ErrorCode.INVALID_ARGUMENT;
+    return failure instanceof DuplicateException || (isOfRow && draft.hasGuessedEntry());
+  }
+
+  /** Returns whether the store has rejected a write for lack of memory, disk space or quota. */
+  static boolean isFull(KvException failure) {
+    return failure.code() == ErrorCode.NO_SPACE && failure.outcome() == Outcome.NOT_APPLIED;
   }
 
   private static boolean commit(Draft draft, Supplier<String> subject) {

@@ -47,9 +47,9 @@ public final class Table<K, V> extends TableWriter<K, V> {
 
   /**
    * Builds the declared indexes, and catches up with the writes of processes that lack them. If
-   * there is nothing to do, this takes one read for each index. It retries transient failures of
-   * the store. A process that may only read waits until another has done that work, or enough of it
-   * for lookups.
+   * there is nothing to do, this takes one or two reads for each index. It retries transient
+   * failures of the store. A process that may only read waits until another has done that work, or
+   * enough of it for lookups.
    *
    * <p>If the indexes are built but those writes keep arriving faster than this process can index
    * them, it logs a warning and returns.
@@ -95,32 +95,13 @@ public final class Table<K, V> extends TableWriter<K, V> {
   /**
    * Deletes one version of an index for all processes. Those that still declare it stop maintaining
    * it, and their lookups in it fail. That version cannot be added again. If this call fails,
-   * repeat it to delete the remaining entries.
+   * repeat it to delete the remaining entries. It works on a full store, unless the index has no
+   * entry or note to free.
    *
    * @return false if the table has never had that version, in which case nothing is changed
    */
   public boolean dropIndex(String name, int version) {
-    IndexId index = new IndexId(name, version);
-    boolean isListed =
-        schema.storage.write(
-            null,
-            schema::toString,
-            draft -> {
-              IndexList list = schema.parse(draft.stored(schema.listKey));
-              if (!list.items().containsKey(index)) {
-                return false;
-              }
-              if (list.state(index) != IndexList.State.DROPPED) {
-                draft.put(schema.listKey, list.with(index, IndexList.State.DROPPED).encode());
-                draft.delete(schema.progressKey(index));
-              }
-              return true;
-            });
-    if (isListed) {
-      schema.storage.deleteRange(Keys.under(schema.entries(index)));
-      schema.storage.deleteRange(Keys.under(schema.notes(index)));
-    }
-    return isListed;
+    return new TableDrop(schema).dropIndex(new IndexId(name, version));
   }
 
   /**
@@ -135,13 +116,14 @@ public final class Table<K, V> extends TableWriter<K, V> {
   }
 
   /**
-   * Deletes the table with all its rows and indexes, whatever its size. Its next write creates it
-   * again, without any memory of dropped indexes. If this call fails, repeat it. Until then, some
-   * rows may remain, and lookups in the indexes fail with {@link ErrorCode#NOT_FOUND}.
+   * Deletes the table with all its rows and indexes, whatever its size and on a full store too. Its
+   * next write creates it again, without any memory of dropped indexes. If this call fails, repeat
+   * it. Until then, some rows may remain, and lookups in the indexes fail with {@link
+   * ErrorCode#NOT_FOUND}.
    *
    * @throws KvException with {@link ErrorCode#CONFLICT} if other calls keep writing rows
    */
   public void drop() {
-    new TableDrop(schema).run();
+    new TableDrop(schema).dropTable();
   }
 }

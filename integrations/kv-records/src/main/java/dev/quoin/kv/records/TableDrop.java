@@ -1,33 +1,45 @@
 package dev.quoin.kv.records;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.records.IndexList.State;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes a table in steps, after any of which the process may die.
+ * Deletes a table or an index in steps, after any of which the process may die.
  *
- * <p>It first marks all indexes as dropped, so that no lookup relies on their remaining entries. It
+ * <p>It first marks the indexes as dropped, so that no lookup relies on their remaining entries. It
  * deletes the list of indexes last, and only together with a check that nothing else remains,
- * because the next write takes a table without a list for empty.
+ * because the next write gives a table without a list and without rows ready indexes.
  */
 record TableDrop(TableLayout<?, ?> schema) {
   private static final int MAX_ROUNDS = 20;
 
-  void run() {
+  /** A mark adds up to two bytes to the list, and at a quota any key frees more than 32. */
+  private static final int MARKS_PER_KEY = 16;
+
+  void dropTable() {
     StoreContext storage = schema.storage;
     // A transaction would create a keyspace that does not exist.
     if (storage.source().get(schema.listKey) == null && isEmpty(storage.source())) {
       return;
     }
     for (int round = 0; round < MAX_ROUNDS; round++) {
-      storage.kv().inTransaction(this::markIndexes);
-      ranges().forEach(storage::deleteRange);
+      if (mark(index -> true, ranges()) != null) {
+        ranges().forEach(storage::deleteRange);
+      }
       if (storage.kv().transact(this::deleteListIfEmpty)) {
+        schema.forgetList();
         return;
       }
     }
@@ -35,6 +47,30 @@ record TableDrop(TableLayout<?, ?> schema) {
         ErrorCode.CONFLICT,
         Outcome.PARTIAL,
         schema + " is still being written; stop its writers, and drop it again");
+  }
+
+  /** Returns false if the index is not listed. */
+  boolean dropIndex(IndexId index) {
+    if (!storedList(schema.storage.source()).items().containsKey(index)) {
+      return false;
+    }
+    List<KeyRange> ranges =
+        List.of(
+            Keys.under(schema.entries(index)),
+            Keys.under(schema.notes(index)),
+            KeyRange.single(schema.progressKey(index)));
+    IndexList marked = mark(index::equals, ranges);
+    if (marked == null) {
+      throw KvException.notApplied(
+          ErrorCode.NO_SPACE,
+          "%s: the store is full, and dropping %s would free no space; delete rows first"
+              .formatted(schema, index));
+    } else if (!marked.items().containsKey(index)) {
+      return false;
+    }
+    schema.forgetList();
+    ranges.forEach(schema.storage::deleteRange);
+    return true;
   }
 
   private List<KeyRange> ranges() {
@@ -45,15 +81,71 @@ record TableDrop(TableLayout<?, ?> schema) {
     return ranges().stream().allMatch(range -> source.firstKey(range) == null);
   }
 
-  private void markIndexes(Transaction tx) {
-    IndexList stored = schema.parseUndeclared(schema.storage.source(tx).get(schema.listKey));
+  private IndexList storedList(RecordReads source) {
+    return schema.parseUndeclared(source.get(schema.listKey));
+  }
+
+  /**
+   * Marks indexes as dropped. A full store admits that only as an exchange, so the write then also
+   * deletes some of the keys that the drop will delete anyway.
+   *
+   * @return the new list, or null if the store is full and the ranges are empty
+   */
+  private @Nullable IndexList mark(Predicate<IndexId> isDropped, List<KeyRange> ranges) {
+    Kv kv = schema.storage.kv();
+    try {
+      return kv.transact(tx -> markIn(tx, isDropped));
+    } catch (KvException e) {
+      if (!StoreContext.isFull(e)) {
+        throw e;
+      }
+    }
+    while (true) {
+      List<Bytes> keys = keysToExchange(ranges);
+      if (keys.isEmpty()) {
+        return null;
+      }
+      Optional<IndexList> marked =
+          kv.transact(
+              tx -> deleteIn(tx, keys) ? Optional.of(markIn(tx, isDropped)) : Optional.empty());
+      if (marked.isPresent()) {
+        return marked.get();
+      }
+    }
+  }
+
+  /** Takes the last range first, so that a table gives index entries, which are small. */
+  private List<Bytes> keysToExchange(List<KeyRange> ranges) {
+    RecordReads source = schema.storage.source();
+    int count = 1 + storedList(source).items().size() / MARKS_PER_KEY;
+    List<Bytes> keys = new ArrayList<>();
+    for (int i = ranges.size() - 1; i >= 0 && keys.size() < count; i--) {
+      source
+          .list(Scan.range(ranges.get(i)).keysOnly().limit(count - keys.size()))
+          .forEach(entry -> keys.add(entry.key()));
+    }
+    return keys;
+  }
+
+  /** Returns false if one of the keys is gone. A quota counts only the keys that were read. */
+  private boolean deleteIn(Transaction tx, List<Bytes> keys) {
+    boolean areStored = schema.storage.source(tx).getAll(keys).size() == keys.size();
+    if (areStored) {
+      keys.forEach(key -> tx.delete(schema.storage.keyspace().name(), key));
+    }
+    return areStored;
+  }
+
+  private IndexList markIn(Transaction tx, Predicate<IndexId> isDropped) {
+    IndexList stored = storedList(schema.storage.source(tx));
     IndexList list = stored;
     for (IndexId index : stored.items().keySet()) {
-      list = list.with(index, State.DROPPED);
+      list = isDropped.test(index) ? list.with(index, State.DROPPED) : list;
     }
     if (!list.equals(stored)) {
       tx.put(schema.storage.keyspace().name(), schema.listKey, list.encode());
     }
+    return list;
   }
 
   private boolean deleteListIfEmpty(Transaction tx) {

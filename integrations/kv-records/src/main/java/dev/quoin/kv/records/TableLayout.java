@@ -66,8 +66,8 @@ final class TableLayout<K, V> {
   private final String name;
   private final Codec<V> codec;
 
-  /** Only a guess: whatever relies on it also checks that the stored list is still the same. */
-  private volatile IndexList lastSeen = IndexList.ABSENT;
+  /** Null until this object has needed the list. */
+  private volatile @Nullable IndexList lastSeen;
 
   TableLayout(
       StoreContext storage,
@@ -157,8 +157,27 @@ final class TableLayout<K, V> {
     }
   }
 
+  /** Returns a guess: whatever relies on it also checks that the stored list is still the same. */
   IndexList lastSeen() {
-    return lastSeen;
+    IndexList list = lastSeen;
+    if (list == null) {
+      list = parseUndeclared(KnownLists.of(storage.kv()).get(storage.keyspace().name(), listKey));
+      // A guess must not fail a call. The stored list decides.
+      list = contradiction(list) == null ? list : IndexList.ABSENT;
+      lastSeen = list;
+      warnOfLostConstraints(list);
+    }
+    return list;
+  }
+
+  /** Makes the next call read the list, after a change of it. */
+  void forgetList() {
+    remember(IndexList.ABSENT);
+  }
+
+  private void remember(IndexList list) {
+    lastSeen = list;
+    KnownLists.of(storage.kv()).set(storage.keyspace().name(), listKey, list.entry());
   }
 
   /** Parses the list of indexes without regard to the declared ones. */
@@ -168,27 +187,52 @@ final class TableLayout<K, V> {
 
   /** Parses the list of indexes, checks it against the declared ones, and remembers it. */
   IndexList parse(@Nullable Entry entry) {
-    IndexList list = lastSeen;
+    IndexList list = lastSeen();
     if (Objects.equals(entry, list.entry())) {
       return list;
     }
     list = parseUndeclared(entry);
-    list.items()
-        .forEach(
-            (id, item) -> {
-              Indexer<V> declared = indexers.get(id);
-              if (declared != null && declared.index.isUnique != item.isUnique()) {
-                throw KvException.notApplied(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "%s: %s is stored as %s; to change that, raise its version"
-                        .formatted(this, id, item.isUnique() ? "unique" : "not unique"));
-              }
-            });
+    String contradiction = contradiction(list);
+    if (contradiction != null) {
+      throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, contradiction);
+    }
     if (entry == null || !entry.version().equals(UNCOMMITTED)) {
-      lastSeen = list;
+      remember(list);
     }
     warnOfLostConstraints(list);
     return list;
+  }
+
+  /** Describes a declared index whose uniqueness differs from the stored one, if there is any. */
+  private @Nullable String contradiction(IndexList list) {
+    for (Indexer<V> declared : indexers.values()) {
+      IndexList.Item item = list.items().get(declared.index.id);
+      if (item != null && declared.index.isUnique != item.isUnique()) {
+        return "%s: %s is stored as %s; to change that, raise its version"
+            .formatted(this, declared.index.id, item.isUnique() ? "unique" : "not unique");
+      }
+    }
+    return null;
+  }
+
+  /** Reads and {@linkplain #parse parses} the list. If there is none, this looks for a row. */
+  IndexList read(RecordReads source) {
+    IndexList list = parse(source.get(listKey));
+    if (list.entry() != null) {
+      return list;
+    }
+    // The row may be that of a concurrent first write, which has stored a list too.
+    return mayLackEntries(source) ? parse(source.get(listKey)) : IndexList.OF_NEW_TABLE;
+  }
+
+  /** Like {@link #read(RecordReads)}, for a draft that is then conditional on the list. */
+  IndexList read(Draft draft) {
+    IndexList list = parse(draft.stored(listKey));
+    return list.entry() != null || mayLackEntries(draft.source()) ? list : IndexList.OF_NEW_TABLE;
+  }
+
+  private boolean mayLackEntries(RecordReads source) {
+    return !indexers.isEmpty() && source.firstKey(Keys.under(rows)) != null;
   }
 
   private void warnOfLostConstraints(IndexList list) {
@@ -216,13 +260,12 @@ final class TableLayout<K, V> {
     return isLost
         ? Optional.of(
             indexer
-                + " is declared unique but was dropped, so it rejects no duplicates; raise its version to build it again, or remove the declaration")
+                + " is declared unique but was dropped, so it rejects no duplicates. If its table is being dropped, finish that drop. Otherwise raise its version to build it again, or remove the declaration")
         : Optional.empty();
   }
 
-  /** Like {@link #parse}, and starts the background work that the declared indexes need. */
-  IndexList observe(@Nullable Entry entry) {
-    IndexList list = parse(entry);
+  /** Starts the background work that the declared indexes need, and returns the list. */
+  IndexList observe(IndexList list) {
     for (Indexer<V> indexer : indexers.values()) {
       if (list.needsWork(indexer.index.id)) {
         MaintenanceLoop.add(indexer);

@@ -63,6 +63,9 @@ public class TableWriter<K, V> extends TableReader<K, V> {
    * many were stored. An exception other than a {@link KvException}, such as one of the {@code
    * Iterable}, gets that number as a suppressed one.
    *
+   * <p>Rows that fit in one batch are written all or none, so concurrent writes to them can cause
+   * {@link ErrorCode#CONFLICT}. A call with more rows makes its batches smaller instead.
+   *
    * @throws DuplicateException if a key or a unique value is taken, also by an earlier row of this
    *     call
    */
@@ -122,15 +125,7 @@ public class TableWriter<K, V> extends TableReader<K, V> {
   public boolean delete(K key) {
     Bytes id = schema.id(key);
     checkOverwrite(id);
-    return write(
-        id,
-        change -> {
-          StoredRow<V> before = change.read(id);
-          if (before.bytes != null) {
-            change.replace(before, schema.stored(id, null));
-          }
-          return before.bytes != null;
-        });
+    return write(id, change -> change.delete(List.of(schema.stored(id, null)), row -> true)) > 0;
   }
 
   /** Warns if the transaction's function has read this row only outside the transaction. */
@@ -141,10 +136,7 @@ public class TableWriter<K, V> extends TableReader<K, V> {
   }
 
   private <T> T write(Bytes id, Function<RowChanges<V>, T> change) {
-    return schema.storage.write(
-        tx,
-        () -> schema.describe(null, id),
-        draft -> change.apply(new RowChanges<>(schema, draft, tx)));
+    return new RowWrite<>(schema, tx).run(id, change);
   }
 
   private Stream<StoredRow<V>> encode(Map<? extends K, ? extends V> rows) {
@@ -170,12 +162,12 @@ public class TableWriter<K, V> extends TableReader<K, V> {
   }
 
   private long writeAll(Stream<StoredRow<V>> rows, BulkWrite.Step<V> step) {
-    return new BulkWrite<>(schema, tx, "stored", step).run(rows.iterator());
+    return new BulkWrite<>(schema, tx, BulkWrite.Kind.STORE, step, rows.iterator()).run();
   }
 
   @Override
   long deleteAll(Iterator<StoredRow<V>> found, Predicate<StoredRow<V>> stillMatches) {
     BulkWrite.Step<V> step = (change, rows) -> change.delete(rows, stillMatches);
-    return new BulkWrite<>(schema, tx, "deleted", step).run(found);
+    return new BulkWrite<>(schema, tx, BulkWrite.Kind.DELETE, step, found).run();
   }
 }

@@ -16,18 +16,25 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import dev.quoin.kv.testkit.TestKv;
+import dev.quoin.kv.testkit.simulation.Testbed;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class IndexChangeTest {
   /**
@@ -314,6 +321,123 @@ class IndexChangeTest {
           .singleElement()
           .asString()
           .contains("index customer falls behind", "Finish the deployment");
+    }
+  }
+
+  /** Stores rows as a tool does, without a list of indexes. */
+  private static void load(Kv kv, int rows) {
+    Table<Long, Order> table = oldVersion(kv);
+    fill(table, rows);
+    kv.keyspace("shop").delete(table.schema.listKey);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"write", "transaction", "lookup", "awaitIndexes"})
+  void rowsWithoutAListAreIndexedWhicheverCallComesFirst(String first, @TestKv Kv kv) {
+    load(kv, 10);
+    Table<Long, Order> orders = newVersion(kv);
+    assertThat(orders.verify()).hasSize(2).allMatch(problem -> problem.contains("not built yet"));
+
+    switch (first) {
+      case "write" -> orders.put(0L, Order.of("c0", "changed"));
+      case "transaction" -> kv.inTransaction(tx -> orders.in(tx).update(0L, Order::next));
+      case "lookup" -> assertThat(orders.by(CUSTOMER).all().count()).isEqualTo(10);
+      default -> orders.awaitIndexes(MINUTE);
+    }
+
+    assertThat(keys(orders.by(CUSTOMER).all())).hasSize(10);
+    assertFails(
+        ErrorCode.CONDITION_FAILED, () -> orders.insert(10L, Order.of("c0", "r7")), "key 7");
+    orders.awaitIndexes(MINUTE);
+    assertThat(orders.indexes())
+        .extracting(IndexStatus::state)
+        .containsOnly(IndexStatus.State.READY);
+    assertThat(orders.verify()).isEmpty();
+  }
+
+  @Test
+  void newTableIsReadyAtOnceAfterOneLookForRows() {
+    try (Testbed cluster = Application.startCluster(1, RouteRule.single());
+        Application application = new Application(cluster)) {
+      var orders = application.store.table("orders", Long.class, Order.CODEC, CUSTOMER, REFERENCE);
+
+      orders.insertAll(Map.of(1L, Order.of("ann", "a"), 2L, Order.of("ann", "b")));
+
+      assertThat(application.requests).filteredOn(Request.Scan.class::isInstance).hasSize(1);
+      assertThat(orders.indexes())
+          .extracting(IndexStatus::state)
+          .containsOnly(IndexStatus.State.READY);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0,1500,1,false", "-500,500,1,false", "0,1500,2,true", "-500,500,1,true"})
+  void buildCoversATableThatIsDroppedAndRefilledDuringAStep(
+      long from, long to, int step, boolean isListedAgain, @TestKv Kv kv) {
+    Table<Long, Order> old = oldVersion(kv);
+    fill(old, 500);
+    AtomicLong commits = new AtomicLong(-1);
+    Runnable refill =
+        () -> {
+          old.drop();
+          LongStream.range(from, to).forEach(id -> old.put(id, Order.of("new", "")));
+          if (isListedAgain) {
+            manual(kv).table("orders", Long.class, Order.CODEC, CUSTOMER).update(0L, Order::next);
+          }
+        };
+    Kv paused =
+        Intercepted.beforeEachCommit(
+            kv,
+            request -> {
+              if (commits.incrementAndGet() == step) {
+                refill.run();
+              }
+            });
+    var orders = manual(paused).table("orders", Long.class, Order.CODEC, CUSTOMER);
+    RecordStore.of(paused, "shop")
+        .table("orders", Long.class, Order.CODEC, CUSTOMER)
+        .awaitIndexes(MINUTE);
+
+    assertThat(orders.by(CUSTOMER).equalTo("new").count()).isEqualTo(to - from);
+    assertThat(orders.verify()).isEmpty();
+  }
+
+  @Test
+  void buildEndsBesideInsertsThatOutpaceItWhileOtherIndexesChangeTheList(@TestKv Kv kv)
+      throws Exception {
+    Table<Long, Order> old = oldVersion(kv);
+    fill(old, 1_000);
+    var orders = manual(kv).table("orders", Long.class, Order.CODEC, CUSTOMER);
+    IndexPass<Order> pass =
+        new IndexPass<>(requireNonNull(orders.schema.indexers.get(CUSTOMER.id)));
+
+    for (int step = 1; pass.step(); step++) {
+      assertThat(step).isLessThan(10);
+      long first = 1_000L * step;
+      manual(kv)
+          .table("orders", Long.class, Order.CODEC, CUSTOMER, REFERENCE.version(step))
+          .insertAll(
+              LongStream.range(first, first + 300)
+                  .mapToObj(key -> new Row<>(key, Order.of("late", "")))
+                  .toList());
+    }
+
+    assertThat(orders.verify()).isEmpty();
+  }
+
+  @Test
+  void warningDuringTheDropOfATableNamesThatCause(@TestKv Kv kv) {
+    Table<Long, Order> orders = newVersion(kv);
+    fill(orders, 1);
+    // This is the first step of a drop.
+    IndexList list = orders.schema.read(orders.schema.storage.source());
+    kv.keyspace("shop")
+        .put(orders.schema.listKey, list.with(REFERENCE.id, IndexList.State.DROPPED).encode());
+    try (LoggedWarnings warnings = new LoggedWarnings()) {
+      assertFails(
+          ErrorCode.NOT_FOUND, () -> orders.by(REFERENCE).find("r0"), "table is being dropped");
+
+      assertThat(warnings.messages()).singleElement().asString().contains("table is being dropped");
     }
   }
 }

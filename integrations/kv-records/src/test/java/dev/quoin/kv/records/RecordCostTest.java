@@ -15,40 +15,45 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the requests, log entries and written keys of each call with {@code budgets.txt}. */
 class RecordCostTest {
   private final List<String> measured = new ArrayList<>();
 
-  @Test
-  void callsMatchTheirBudgets() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void callsMatchTheirBudgets(boolean hasTablePerCall) throws IOException {
     try (Testbed cluster = Application.startCluster(1, RouteRule.single());
         Application app = new Application(cluster)) {
-      var orders = app.store.table("orders", Long.class, Order.CODEC, CUSTOMER, REFERENCE);
+      Table<Long, Order> kept = open(app);
+      Supplier<Table<Long, Order>> orders = () -> hasTablePerCall ? open(app) : kept;
       WorkQueue<String> mails = app.store.queue("mails", Codec.utf8());
-      orders.insert(0L, Order.of("ann", "a"));
-      orders.insert(1L, Order.of("ann", "b"));
+      orders.get().insert(0L, Order.of("ann", "a"));
+      orders.get().insert(1L, Order.of("ann", "b"));
 
-      measure(app, "insert", () -> orders.insert(2L, Order.of("ann", "c")));
-      measure(app, "put", () -> orders.put(2L, Order.of("bob", "d")));
-      measure(app, "update", () -> orders.update(2L, old -> Order.of("cy", "e")));
-      measure(app, "update of other fields", () -> orders.update(2L, Order::next));
-      measure(app, "delete", () -> orders.delete(2L));
-      measure(app, "get", () -> orders.get(1L));
-      measure(app, "page by key", () -> orders.byKey().all().page(1, null));
-      measure(app, "page by index", () -> orders.by(CUSTOMER).page("ann", 1, null));
+      measure(app, "insert", () -> orders.get().insert(2L, Order.of("ann", "c")));
+      measure(app, "put", () -> orders.get().put(2L, Order.of("bob", "d")));
+      measure(app, "update", () -> orders.get().update(2L, old -> Order.of("cy", "e")));
+      measure(app, "update of other fields", () -> orders.get().update(2L, Order::next));
+      measure(app, "delete", () -> orders.get().delete(2L));
+      measure(app, "get", () -> orders.get().get(1L));
+      measure(app, "page by key", () -> orders.get().byKey().all().page(1, null));
+      measure(app, "page by index", () -> orders.get().by(CUSTOMER).page("ann", 1, null));
       List<Row<Long, Order>> rows =
           LongStream.range(100, 300)
               .mapToObj(key -> new Row<>(key, Order.of("dee", "r" + key)))
               .toList();
-      measure(app, "insertAll of 200", () -> orders.insertAll(rows));
-      measure(app, "putAll of the same 200", () -> orders.putAll(rows));
-      measure(app, "count", orders::count);
-      measure(app, "count by index", () -> orders.by(CUSTOMER).equalTo("dee").count());
-      measure(app, "deleteAll of 10 by key", () -> orders.byKey().range(100L, 110L).deleteAll());
+      measure(app, "insertAll of 200", () -> orders.get().insertAll(rows));
+      measure(app, "putAll of the same 200", () -> orders.get().putAll(rows));
+      measure(app, "count", () -> orders.get().count());
+      measure(app, "count by index", () -> orders.get().by(CUSTOMER).equalTo("dee").count());
+      measure(
+          app, "deleteAll of 10 by key", () -> orders.get().byKey().range(100L, 110L).deleteAll());
       measure(app, "next of a sequence", () -> app.store.sequence("orders").next());
       measure(app, "add", () -> mails.add("x"));
       measure(app, "addIfAbsent", () -> mails.addIfAbsent("id", "x"));
@@ -59,7 +64,7 @@ class RecordCostTest {
           () ->
               app.kv.transact(
                   tx -> {
-                    orders.in(tx).insert(3L, Order.of("ann", "f"));
+                    orders.get().in(tx).insert(3L, Order.of("ann", "f"));
                     return mails.in(tx).add("x");
                   }));
     }
@@ -68,6 +73,12 @@ class RecordCostTest {
             Files.readAllLines(Path.of("budgets.txt")).stream()
                 .filter(line -> !line.startsWith("#"))
                 .collect(Collectors.joining("\n")));
+  }
+
+  private static Table<Long, Order> open(Application app) {
+    return RecordStore.of(app.kv, Application.KEYSPACE)
+        .withPlatform(app.process.platform())
+        .table("orders", Long.class, Order.CODEC, CUSTOMER, REFERENCE);
   }
 
   private void measure(Application app, String name, Runnable call) {

@@ -10,6 +10,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import dev.quoin.kv.testkit.TestKv;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -118,5 +119,60 @@ class UniquenessTest {
     old.insert(20_000L, order("late"));
 
     assertDuplicate(20_000, () -> orders.insert(-2L, order("late")));
+  }
+
+  /** Returns a table whose index is not even listed, after an old version has written its rows. */
+  private Table<Long, Order> tenantWith(long rows) {
+    RecordStore tenant =
+        RecordStore.of(kv, "shop", "tenant")
+            .withPlatform(Platform.system().withScheduler(new VirtualTime(1)));
+    Index<Order, ?> reference = orders.schema.indexers.values().iterator().next().index;
+    Table<Long, Order> declared = tenant.table("orders", Long.class, Order.CODEC, reference);
+    declared.awaitIndexes(MINUTE);
+    tenant
+        .table("orders", Long.class, Order.CODEC)
+        .insertAll(
+            LongStream.range(0, rows).mapToObj(id -> new Row<>(id, order("r" + id / 2))).toList());
+    rowsIndexed = 0;
+    return declared;
+  }
+
+  @Test
+  void smallTableIsCheckedWholeDuringTheBuildAndItsDuplicatesStayWritable() {
+    Table<Long, Order> tenant = tenantWith(1_000);
+
+    assertDuplicate(998, () -> tenant.insert(-1L, order("r499")));
+    assertDuplicate(0, () -> kv.transact(tx -> tenant.in(tx).update(9L, row -> order("r0"))));
+    assertThat(tenant.update(0L, Order::next)).isPresent();
+    assertThat(tenant.update(1L, Order::next)).isPresent();
+  }
+
+  @Test
+  void checkDuringTheBuildIsNoPartOfTheTransaction() {
+    Table<Long, Order> tenant = tenantWith(4);
+    tenant.insert(10L, order("listed"));
+    AtomicInteger runs = new AtomicInteger();
+
+    kv.inTransaction(
+        tx -> {
+          tenant.in(tx).insert(11L, order("new"));
+          long key = 20 + runs.incrementAndGet();
+          CompletableFuture.runAsync(() -> tenant.insert(key, order("other" + key))).join();
+        });
+
+    assertThat(runs).hasValue(1);
+  }
+
+  @Test
+  void writesDuringTheBuildOfALargeTableReadNoRows() {
+    Table<Long, Order> tenant = tenantWith(1_001);
+    tenant.insert(-1L, order("new"));
+    // The table was found large, so no write scans it again.
+    tenant.byKey().range(0L, 900L).deleteAll();
+    rowsIndexed = 0;
+
+    tenant.insert(-2L, order("newer"));
+
+    assertThat(rowsIndexed).isLessThan(5);
   }
 }

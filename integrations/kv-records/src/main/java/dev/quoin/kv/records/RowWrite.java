@@ -1,0 +1,47 @@
+package dev.quoin.kv.records;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Transaction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One atomic write of rows, in a transaction or alone. An instance serves one call.
+ *
+ * <p>A delete leaves a note for each index that this process does not declare. If a full store
+ * rejects those, the delete is repeated with an {@link EntrySearch} instead, and puts nothing.
+ */
+final class RowWrite<V> {
+  private final TableLayout<?, V> schema;
+  private final @Nullable Transaction tx;
+  private @Nullable RowChanges<V> last;
+
+  RowWrite(TableLayout<?, V> schema, @Nullable Transaction tx) {
+    this.schema = schema;
+    this.tx = tx;
+  }
+
+  /** Applies a change, which may run several times. A failure names the row {@code id}. */
+  <T> T run(Bytes id, Function<RowChanges<V>, T> change) {
+    try {
+      return run(id, change, null);
+    } catch (KvException e) {
+      if (!StoreContext.isFull(e) || last == null || !last.hasNotedDelete()) {
+        throw e;
+      }
+      return run(id, change, new EntrySearch(schema));
+    }
+  }
+
+  private <T> T run(Bytes id, Function<RowChanges<V>, T> change, @Nullable EntrySearch search) {
+    return schema.storage.write(
+        tx,
+        () -> schema.describe(null, id),
+        draft -> {
+          RowChanges<V> changes = new RowChanges<>(schema, draft, tx, search);
+          last = changes;
+          return change.apply(changes);
+        });
+  }
+}
