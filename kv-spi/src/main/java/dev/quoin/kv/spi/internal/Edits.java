@@ -13,6 +13,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -95,11 +96,14 @@ public final class Edits {
 
   private static Request.Transact getAndPutRequest(
       String keyspace, Bytes key, Bytes value, Expiry expiry) {
+    Objects.requireNonNull(key, "key");
+    Objects.requireNonNull(value, "value");
     return getAnd(
         keyspace, key, new Request.Put(keyspace, key, value, PutOptions.ALWAYS.expires(expiry)));
   }
 
   private static Request.Transact getAndDeleteRequest(String keyspace, Bytes key) {
+    Objects.requireNonNull(key, "key");
     return getAnd(keyspace, key, new Request.Delete(keyspace, key, DeleteOptions.ALWAYS));
   }
 
