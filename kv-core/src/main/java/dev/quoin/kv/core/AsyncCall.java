@@ -7,7 +7,6 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.ResultPage;
 import dev.quoin.kv.spi.internal.ResponseSize;
-import dev.quoin.kv.spi.internal.call.LargeResults;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,22 +17,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An asynchronous call of an embedded store, from its admission to the completion of its future.
+ * Only an {@link AsyncRead} can run its operation again.
  */
-final class AsyncCall<T> {
+abstract sealed class AsyncCall<T> permits AsyncRead, AsyncWrite {
   /** The approximate size of an exception with its stack trace. */
   private static final int FAILURE_BYTES = 1 << 10;
 
-  private final EmbeddedStore store;
+  final EmbeddedStore store;
+  final Deadline deadline;
   private final EmbeddedKeyspace keyspace;
   private final Function<EmbeddedKeyspace, T> operation;
-  private final Deadline deadline;
   private final CompletableFuture<T> future = new CompletableFuture<>();
 
   private final long bytes;
   private final List<Bytes> values;
-
-  /** Set before a read is repeated. */
-  private LargeResults.@Nullable Reservation reservation;
 
   /** Creates a call that holds {@code bytes} of heap, including its large {@code values}. */
   AsyncCall(
@@ -51,7 +48,7 @@ final class AsyncCall<T> {
     this.values = values;
   }
 
-  CompletableFuture<T> start() {
+  final CompletableFuture<T> start() {
     KvException refusal = store.callbacks.checkRoom();
     refusal = refusal != null ? refusal : store.accept(bytes, values);
     if (refusal != null) {
@@ -59,15 +56,24 @@ final class AsyncCall<T> {
       return future;
     }
     try {
-      store.execute(this::run);
+      store.execute(this::begin);
     } catch (RuntimeException | Error noThread) {
-      store.finish(bytes, values);
+      finish();
       throw noThread;
     }
     return future;
   }
 
-  private void run() {
+  /** The first step on the store's executor, which leads to {@link #run}. */
+  abstract void begin();
+
+  /** Takes the result of the operation, and ends the call now or later. */
+  abstract void succeeded(Runnable completion, long resultBytes);
+
+  /** Queues the completion of the future, and gives up any room that the call has reserved. */
+  abstract void queue(Runnable completion, long resultBytes);
+
+  final void run() {
     if (future.isDone()) {
       end(() -> {}, 0);
       return;
@@ -81,31 +87,11 @@ final class AsyncCall<T> {
       fail(e);
       return;
     }
-    Runnable completion = () -> future.complete(result);
-    // Only reads have large results.
-    long size = heapBytes(result);
-    if (size <= LargeResults.MAX_SMALL_BYTES || reservation != null) {
-      end(completion, size);
-    } else {
-      endOrWait(completion, size);
-    }
+    succeeded(() -> future.complete(result), heapBytes(result));
   }
 
-  private void endOrWait(Runnable completion, long size) {
-    LargeResults results = store.accepted.largeResults();
-    try {
-      if (!results.offer(completion, size, List.of())) {
-        results.await(size, deadline.remainingNanos(), this::repeat, this::fail);
-        return;
-      }
-    } catch (RuntimeException | Error noThread) {
-      completion.run();
-    }
-    store.finish(bytes, values);
-  }
-
-  private void repeat(LargeResults.Reservation granted) {
-    reservation = granted;
+  /** Runs the operation on the store's executor, after a wait for room. */
+  final void resume() {
     try {
       store.execute(this::run);
     } catch (RuntimeException | Error noThread) {
@@ -113,23 +99,23 @@ final class AsyncCall<T> {
     }
   }
 
-  private void fail(Throwable failure) {
+  final void fail(Throwable failure) {
     end(() -> future.completeExceptionally(failure), FAILURE_BYTES);
   }
 
-  private void end(Runnable completion, long resultBytes) {
+  final void end(Runnable completion, long resultBytes) {
     try {
-      if (reservation == null) {
-        store.callbacks.execute(completion, resultBytes);
-      } else {
-        reservation.complete(completion);
-      }
+      queue(completion, resultBytes);
     } catch (RuntimeException | Error noThread) {
       // Occupying the executor is better than never completing.
       completion.run();
     } finally {
-      store.finish(bytes, values);
+      finish();
     }
+  }
+
+  final void finish() {
+    store.finish(bytes, values);
   }
 
   private static long heapBytes(@Nullable Object result) {

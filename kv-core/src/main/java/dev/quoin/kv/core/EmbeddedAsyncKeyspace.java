@@ -15,6 +15,7 @@ import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.internal.call.AcceptedCalls;
 import dev.quoin.kv.spi.internal.call.SharedValues;
+import dev.quoin.kv.spi.internal.call.WriteResults;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -66,14 +67,14 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
   @Override
   public CompletableFuture<Optional<Entry>> get(Bytes key, ReadOptions options) {
     EscapedWrites.recordRead(store, name(), key);
-    return call(bytes(key), keyspace -> keyspace.get(key, options));
+    return read(bytes(key), keyspace -> keyspace.get(key, options));
   }
 
   @Override
   public CompletableFuture<Map<Bytes, Entry>> getAll(Collection<Bytes> keys, ReadOptions options) {
     List<Bytes> copy = List.copyOf(keys);
     EscapedWrites.recordReads(store, name(), copy);
-    return call(
+    return read(
         AcceptedCalls.bytesOf(new Request.GetAll(name(), copy, options)),
         keyspace -> keyspace.getAll(copy, options));
   }
@@ -96,7 +97,7 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
 
   @Override
   public CompletableFuture<Optional<Instant>> expiry(Bytes key) {
-    return call(bytes(key), keyspace -> keyspace.expiry(key));
+    return read(bytes(key), keyspace -> keyspace.expiry(key));
   }
 
   @Override
@@ -115,12 +116,13 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
 
   @Override
   public CompletableFuture<Boolean> delete(Bytes key, DeleteOptions options) {
-    return write(bytes(key), List.of(), keyspace -> keyspace.delete(key, options));
+    return write(bytes(key), List.of(), false, keyspace -> keyspace.delete(key, options));
   }
 
   @Override
   public CompletableFuture<Long> deleteRange(KeyRange range) {
-    return write(AcceptedCalls.CALL_BYTES, List.of(), keyspace -> keyspace.deleteRange(range));
+    return write(
+        AcceptedCalls.CALL_BYTES, List.of(), false, keyspace -> keyspace.deleteRange(range));
   }
 
   @Override
@@ -130,17 +132,17 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
 
   @Override
   public CompletableFuture<Page> scan(Scan scan) {
-    return call(AcceptedCalls.CALL_BYTES, keyspace -> keyspace.scan(scan));
+    return read(AcceptedCalls.CALL_BYTES, keyspace -> keyspace.scan(scan));
   }
 
   @Override
   public CompletableFuture<Long> count(KeyRange range) {
-    return call(AcceptedCalls.CALL_BYTES, keyspace -> keyspace.count(range));
+    return read(AcceptedCalls.CALL_BYTES, keyspace -> keyspace.count(range));
   }
 
   @Override
   public CompletableFuture<ResultPage<Entry>> page(Scan scan, int size, @Nullable String token) {
-    return call(AcceptedCalls.CALL_BYTES, keyspace -> keyspace.page(scan, size, token));
+    return read(AcceptedCalls.CALL_BYTES, keyspace -> keyspace.page(scan, size, token));
   }
 
   private static long bytes(Bytes key) {
@@ -149,28 +151,36 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
 
   private <T> CompletableFuture<T> writeValue(
       Bytes key, Bytes value, Function<EmbeddedKeyspace, T> operation) {
-    return write(bytes(key) + value.length(), SharedValues.of(value), operation);
+    return write(bytes(key) + value.length(), SharedValues.of(value), false, operation);
   }
 
   private <T> CompletableFuture<T> write(Request request, Function<EmbeddedKeyspace, T> operation) {
-    return write(AcceptedCalls.bytesOf(request), SharedValues.of(request), operation);
+    return write(
+        AcceptedCalls.bytesOf(request),
+        SharedValues.of(request),
+        WriteResults.appliesTo(request),
+        operation);
   }
 
   private <T> CompletableFuture<T> write(
-      long bytes, List<Bytes> values, Function<EmbeddedKeyspace, T> operation) {
+      long bytes,
+      List<Bytes> values,
+      boolean returnsValues,
+      Function<EmbeddedKeyspace, T> operation) {
     EscapedWrites.checkWrite(name());
-    return start(bytes, values, operation);
-  }
-
-  private <T> CompletableFuture<T> call(long bytes, Function<EmbeddedKeyspace, T> operation) {
-    return start(bytes, List.of(), operation);
-  }
-
-  private <T> CompletableFuture<T> start(
-      long bytes, List<Bytes> values, Function<EmbeddedKeyspace, T> operation) {
     return isBackground
-        ? CompletableFuture.supplyAsync(
-            () -> operation.apply(blocking), store.options.platform().scheduler()::execute)
-        : new AsyncCall<>(store, blocking, bytes, values, operation).start();
+        ? inBackground(operation)
+        : new AsyncWrite<>(store, blocking, bytes, values, returnsValues, operation).start();
+  }
+
+  private <T> CompletableFuture<T> read(long bytes, Function<EmbeddedKeyspace, T> operation) {
+    return isBackground
+        ? inBackground(operation)
+        : new AsyncRead<>(store, blocking, bytes, operation).start();
+  }
+
+  private <T> CompletableFuture<T> inBackground(Function<EmbeddedKeyspace, T> operation) {
+    return CompletableFuture.supplyAsync(
+        () -> operation.apply(blocking), store.options.platform().scheduler()::execute);
   }
 }

@@ -170,7 +170,8 @@ final class CallBatch extends StagedCall implements Reply {
       BatchedCall call = calls.get(i);
       if (!(responses.get(i) instanceof Response.Failed failed)) {
         call.answered(responses.get(i));
-      } else if (failed.code().isRetryable()) {
+      } else if (failed.code().isRetryable()
+          && (failed.outcome() == Outcome.NOT_APPLIED || !call.request.isWrite())) {
         call.sendAlone(next);
       } else {
         call.failed(failed.toException());

@@ -4,8 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.BulkheadOptions;
+import dev.quoin.kv.spi.internal.call.WriteResults;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
-import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -82,11 +82,6 @@ public final class Bulkhead implements Interceptor {
     return options.equals(BulkheadOptions.defaults());
   }
 
-  /** Returns whether a request belongs to a lease or its locks, which a burst must not prevent. */
-  static boolean isOfLease(Request request) {
-    return request.needsLeases() || Leases.KEYSPACE.equals(request.keyspace());
-  }
-
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
     if (closing) {
@@ -97,7 +92,8 @@ public final class Bulkhead implements Interceptor {
       return dispatchCommon(context, request, reply);
     }
     if (Renewals.isRenewal(request)
-        || (queuesAll && (isOfLease(request) || RequestType.of(request).isLongPoll()))) {
+        || (queuesAll
+            && (WriteResults.isOfLease(request) || RequestType.of(request).isLongPoll()))) {
       common.take();
       return dispatch(common, next, context, request, reply);
     }

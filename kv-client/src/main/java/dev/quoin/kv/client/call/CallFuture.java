@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.internal.ResponseSize;
 import dev.quoin.kv.spi.internal.call.AcceptedCalls;
 import dev.quoin.kv.spi.internal.call.LargeResults;
 import dev.quoin.kv.spi.internal.call.SharedValues;
+import dev.quoin.kv.spi.internal.call.WriteResults;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The future is completed on the callback executor, so that the application's dependent actions
  * never run on an I/O thread. While the queue of that executor is full, new calls fail with {@code
- * OVERLOADED}, and a read with a large result {@linkplain LargeResults waits for room}.
+ * OVERLOADED}. A read with a large result {@linkplain LargeResults waits for room} and is repeated.
+ * A write that returns values {@linkplain WriteResults waits} before it is sent.
  */
 public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   /** The approximate size of an exception with its stack trace. */
@@ -63,6 +65,9 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   /** Set before a read is repeated. */
   private volatile LargeResults.@Nullable Reservation reservation;
 
+  /** Set before the call starts, if it is an asynchronous write that returns values. */
+  private WriteResults.@Nullable Reservation writeRoom;
+
   /**
    * Creates the future of a call that has not started.
    *
@@ -90,7 +95,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   /** Counts the call until it ends and returns null, or returns why it must not start. */
   @Nullable KvException admit(AcceptedCalls calls, Request request) {
     long bytes =
-        callbacks == Calls.DIRECT || Bulkhead.isOfLease(request)
+        callbacks == Calls.DIRECT || WriteResults.isOfLease(request)
             ? AcceptedCalls.EXEMPT
             : AcceptedCalls.bytesOf(request);
     List<Bytes> values = bytes == AcceptedCalls.EXEMPT ? List.of() : SharedValues.of(request);
@@ -106,6 +111,15 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
       finish();
     }
     return refusal;
+  }
+
+  /** Returns the chain for an admitted call, behind a wait if the call needs room first. */
+  Interceptor reserving(Interceptor chain, Request request) {
+    if (accepted == null || callbacks == Calls.DIRECT || !WriteResults.appliesTo(request)) {
+      return chain;
+    }
+    writeRoom = accepted.writeResults().newReservation();
+    return new ReservingWrite(writeRoom, chain, Objects.requireNonNull(clock));
   }
 
   private void finish() {
@@ -131,6 +145,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
       try {
         call.attach(call.nextStage(), sender.apply(this));
       } catch (RuntimeException | Error e) {
+        releaseWriteRoom();
         finish();
         throw e;
       }
@@ -168,7 +183,10 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     boolean mayWait =
         reader != null && reservation == null && Thread.currentThread() != startingThread;
 
-    if (calls == null || !mayWait || bytes <= LargeResults.MAX_SMALL_BYTES) {
+    if (calls != null && writeRoom != null && Thread.currentThread() != startingThread) {
+      calls.complete(writeRoom, completion, bytes);
+      finish();
+    } else if (calls == null || !mayWait || bytes <= LargeResults.MAX_SMALL_BYTES) {
       end(completion, bytes);
     } else if (calls.largeResults().offer(completion, bytes, valuesOf(response))) {
       finish();
@@ -211,7 +229,14 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     }
   }
 
+  private void releaseWriteRoom() {
+    if (writeRoom != null) {
+      writeRoom.release();
+    }
+  }
+
   private void end(Runnable completion, long bytes) {
+    releaseWriteRoom();
     LargeResults.Reservation reserved = reservation;
     if (reserved != null) {
       reserved.complete(completion);

@@ -108,7 +108,8 @@ public final class Calls {
       listener.called(Verbs.of(request), refusal.code(), 0);
       return CallFuture.refused(refusal);
     }
-    return future.start(reply -> callTracer.call(chain, context, request, reply));
+    Interceptor reserving = future.reserving(chain, request);
+    return future.start(reply -> callTracer.call(reserving, context, request, reply));
   }
 
   /** Sends one request of a compound call, without a span of its own. */

@@ -321,6 +321,15 @@ class BatcherTest {
   }
 
   @Test
+  void writeOfABatchWhoseOwnResultIsInDoubtIsNotSentAgain() {
+    Response inDoubt = new Response.Failed(ErrorCode.OVERLOADED, Outcome.IN_DOUBT, "no room");
+    batchOf(2, this::puts).answer(new Response.Many(List.of(inDoubt, LEFT_OUT)));
+
+    assertThat(sentKeys()).containsExactly(List.of(key(2)));
+    assertThat(calls.get(1)).isCompletedExceptionally();
+  }
+
+  @Test
   void batchInDoubtIsNotResentWithoutSessions() {
     fixture.builder.sessions(false);
     batchOf(2, this::puts).fail(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);

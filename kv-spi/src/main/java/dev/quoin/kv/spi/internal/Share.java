@@ -92,6 +92,8 @@ public enum Share {
   CALLS_IN_FLIGHT(Kind.OF_BUDGET, 1, 4),
   /** The large results of reads that wait for their continuations. */
   LARGE_RESULTS(Kind.OF_BUDGET, 1, 4),
+  /** The values that asynchronous writes return, until their continuations run. */
+  WRITE_RESULTS(Kind.OF_BUDGET, 1, 4),
   /** The other results that wait for theirs. */
   CALLBACKS(Kind.OF_BUDGET, 1, 4),
   JCACHE_EVENTS(Kind.OF_BUDGET, 1, 8),

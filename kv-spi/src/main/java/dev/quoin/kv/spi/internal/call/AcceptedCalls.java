@@ -48,6 +48,7 @@ public final class AcceptedCalls {
   private final Platform platform;
   private final Callbacks callbacks;
   private final LargeResults largeResults;
+  private final WriteResults writeResults;
   private final SharedValues shared = new SharedValues();
   private final Executor transactions;
 
@@ -75,6 +76,11 @@ public final class AcceptedCalls {
     this.platform = platform;
     this.callbacks = new Callbacks(platform);
     this.largeResults = new LargeResults(callbacks, platform.scheduler());
+    this.writeResults =
+        new WriteResults(
+            () -> Share.WRITE_RESULTS.of(ProcessMemory.limitBytes()),
+            platform.clock(),
+            platform.scheduler()::schedule);
     this.transactions = new BoundedExecutor(platform.scheduler()::execute, MAX_TRANSACTION_THREADS);
   }
 
@@ -90,6 +96,25 @@ public final class AcceptedCalls {
 
   public LargeResults largeResults() {
     return largeResults;
+  }
+
+  public WriteResults writeResults() {
+    return writeResults;
+  }
+
+  /**
+   * Queues the completion of a write, whose result takes up the reservation until it begins to run.
+   */
+  public void complete(WriteResults.Reservation room, Runnable completion, long resultBytes) {
+    room.settle(resultBytes);
+    callbacks.execute(
+        () -> {
+          try {
+            room.release();
+          } finally {
+            completion.run();
+          }
+        });
   }
 
   /** Accepts a call and returns null, or returns why not. Follow with {@link #finish(long)}. */

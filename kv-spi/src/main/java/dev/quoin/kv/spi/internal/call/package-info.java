@@ -1,6 +1,7 @@
 /**
- * The bookkeeping of unfinished calls that the client and the embedded store share. Not part of the
- * SPI. Depends on the API, {@code spi.message} and {@code spi.runtime}. Start at {@link
+ * The bookkeeping of unfinished calls and their results, which the client, the embedded store and
+ * the transports share. Not part of the SPI. Depends on the API, {@code spi.lease}, {@code
+ * spi.message} and {@code spi.runtime}. Start at {@link
  * dev.quoin.kv.spi.internal.call.AcceptedCalls}.
  */
 @NullMarked

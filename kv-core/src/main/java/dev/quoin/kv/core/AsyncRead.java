@@ -1,0 +1,57 @@
+package dev.quoin.kv.core;
+
+import dev.quoin.kv.spi.internal.call.LargeResults;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** An asynchronous read. If its result does not fit, it runs once more when there is room. */
+final class AsyncRead<T> extends AsyncCall<T> {
+  /** Set before the read is repeated. */
+  private LargeResults.@Nullable Reservation reservation;
+
+  AsyncRead(
+      EmbeddedStore store,
+      EmbeddedKeyspace keyspace,
+      long bytes,
+      Function<EmbeddedKeyspace, T> operation) {
+    super(store, keyspace, bytes, List.of(), operation);
+  }
+
+  @Override
+  void begin() {
+    run();
+  }
+
+  @Override
+  void succeeded(Runnable completion, long resultBytes) {
+    if (resultBytes <= LargeResults.MAX_SMALL_BYTES || reservation != null) {
+      end(completion, resultBytes);
+      return;
+    }
+    LargeResults results = store.accepted.largeResults();
+    try {
+      if (!results.offer(completion, resultBytes, List.of())) {
+        results.await(resultBytes, deadline.remainingNanos(), this::repeat, this::fail);
+        return;
+      }
+    } catch (RuntimeException | Error noThread) {
+      completion.run();
+    }
+    finish();
+  }
+
+  private void repeat(LargeResults.Reservation granted) {
+    reservation = granted;
+    resume();
+  }
+
+  @Override
+  void queue(Runnable completion, long resultBytes) {
+    if (reservation == null) {
+      store.callbacks.execute(completion, resultBytes);
+    } else {
+      reservation.complete(completion);
+    }
+  }
+}

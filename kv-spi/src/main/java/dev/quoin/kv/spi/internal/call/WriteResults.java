@@ -1,0 +1,265 @@
+package dev.quoin.kv.spi.internal.call;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import dev.quoin.kv.spi.runtime.SerialTask;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the memory of the values that writes return, such as those of {@code getAndDelete}.
+ * Thread-safe.
+ *
+ * <p>Such a result can be neither dropped nor computed again, so the write waits for room before it
+ * starts. A write in flight counts as much as the largest recent result, and at least half of what
+ * one shard may return. If small values give way to large ones, the results thus take at most twice
+ * the limit.
+ *
+ * <p>That minimum ends for a write that has been in flight for a second. Otherwise the writes to a
+ * shard without a leader would keep out those to all other shards.
+ */
+public final class WriteResults {
+  /** The size of the values that a transaction may return from one shard. */
+  private static final long SHARD_RESULT_BYTES = 256 << 10;
+
+  private static final long MIN_RESERVED_BYTES = SHARD_RESULT_BYTES / 2;
+  private static final Duration STALL = Duration.ofSeconds(1);
+  private static final Scheduler.Cancellable NO_TIMEOUT = () -> {};
+
+  /** Each smaller result lowers the expected size by this part. */
+  private static final int DECAY_DIVISOR = 8;
+
+  private final LongSupplier limitBytes;
+  private final Clock clock;
+  private final BiFunction<Runnable, Duration, Scheduler.Cancellable> timer;
+
+  /** Not recursive, although a write may end while it starts. */
+  private final SerialTask admit = new SerialTask(this::startWaiting);
+
+  // The remaining fields are guarded by this.
+  private final Set<Reservation> waiting = new LinkedHashSet<>();
+
+  /** The writes in flight that have not stalled, oldest first. */
+  private final Set<Reservation> recent = new LinkedHashSet<>();
+
+  private int inFlight;
+  private long heldBytes;
+  private long expectedBytes = SHARD_RESULT_BYTES;
+  private boolean isCheckScheduled;
+
+  /** Creates an instance whose {@code timer} runs a task after a delay. */
+  public WriteResults(
+      LongSupplier limitBytes,
+      Clock clock,
+      BiFunction<Runnable, Duration, Scheduler.Cancellable> timer) {
+    this.limitBytes = limitBytes;
+    this.clock = clock;
+    this.timer = timer;
+  }
+
+  /** Returns a timer on an event loop. It drops tasks once the loop has shut down. */
+  public static BiFunction<Runnable, Duration, Scheduler.Cancellable> timerOf(
+      ScheduledExecutorService loop) {
+    return (task, delay) -> {
+      try {
+        Future<?> scheduled = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        return () -> scheduled.cancel(false);
+      } catch (RejectedExecutionException e) {
+        // The loop's connections are closed, which has ended their calls.
+        return NO_TIMEOUT;
+      }
+    };
+  }
+
+  /** Returns whether a request writes and returns values. Those of leases never wait. */
+  public static boolean appliesTo(Request request) {
+    if (!(request instanceof Request.Transact || request instanceof Request.Many)) {
+      return false;
+    }
+    boolean reads = false;
+    boolean writes = false;
+    for (Request part : RequestType.parts(request)) {
+      reads |= !part.isWrite();
+      writes |= part.isWrite();
+    }
+    return reads && writes && !isOfLease(request);
+  }
+
+  /** Returns whether a request belongs to a lease or its locks, which a burst must not delay. */
+  public static boolean isOfLease(Request request) {
+    return request.needsLeases() || Leases.KEYSPACE.equals(request.keyspace());
+  }
+
+  /** Returns the reservation of one write, which holds no room yet. */
+  public Reservation newReservation() {
+    return new Reservation();
+  }
+
+  private synchronized boolean hasRoom(long nowNanos) {
+    for (Iterator<Reservation> oldest = recent.iterator();
+        oldest.hasNext() && nowNanos - oldest.next().startedNanos >= STALL.toNanos(); ) {
+      oldest.remove();
+    }
+    long reserved =
+        inFlight * expectedBytes + recent.size() * Math.max(0, MIN_RESERVED_BYTES - expectedBytes);
+    return heldBytes + reserved < limitBytes.getAsLong();
+  }
+
+  private void startWaiting() {
+    for (Reservation next = grantNext(); next != null; next = grantNext()) {
+      next.timeout.cancel();
+      next.start.run();
+    }
+  }
+
+  private synchronized @Nullable Reservation grantNext() {
+    if (waiting.isEmpty()) {
+      return null;
+    }
+    Reservation first = waiting.iterator().next();
+    if (grant(first)) {
+      waiting.remove(first);
+      return first;
+    }
+    if (!isCheckScheduled && !recent.isEmpty()) {
+      var unused = timer.apply(this::checkForStalls, STALL);
+      isCheckScheduled = true;
+    }
+    return null;
+  }
+
+  private synchronized boolean grant(Reservation reservation) {
+    long now = clock.nanos();
+    if (!hasRoom(now)) {
+      return false;
+    }
+    reservation.startedNanos = now;
+    reservation.isInFlight = true;
+    recent.add(reservation);
+    inFlight++;
+    return true;
+  }
+
+  private synchronized void hold(Reservation reservation, long bytes) {
+    if (reservation.isInFlight) {
+      reservation.isInFlight = false;
+      inFlight--;
+      recent.remove(reservation);
+    }
+    heldBytes += bytes - reservation.bytes;
+    reservation.bytes = bytes;
+  }
+
+  private void checkForStalls() {
+    synchronized (this) {
+      isCheckScheduled = false;
+    }
+    admit.run();
+  }
+
+  /** The room for the result of one write. Its fields are guarded by the enclosing instance. */
+  public final class Reservation implements ResultRoom {
+    private Runnable start = () -> {};
+    private Scheduler.Cancellable timeout = NO_TIMEOUT;
+    private long startedNanos;
+    private long bytes;
+    private boolean isInFlight;
+    private boolean isReleased;
+
+    private Reservation() {}
+
+    /** Returns whether the write may start now. If not, follow with {@link #await}. */
+    public boolean tryAcquire() {
+      synchronized (WriteResults.this) {
+        return !isReleased && waiting.isEmpty() && grant(this);
+      }
+    }
+
+    /**
+     * Waits for room, until the reservation is released.
+     *
+     * @param onRoom starts the write, on any thread; must neither block nor throw
+     */
+    public void await(Runnable onRoom) {
+      enqueue(onRoom, () -> NO_TIMEOUT);
+    }
+
+    /** Like {@link #await(Runnable)}, but ends the write instead if its time runs out first. */
+    public void await(long timeoutNanos, Runnable onRoom, Consumer<KvException> onTimeout) {
+      Duration delay = Duration.ofNanos(Math.max(0, timeoutNanos));
+      enqueue(onRoom, () -> timer.apply(() -> expire(onTimeout), delay));
+    }
+
+    private void enqueue(Runnable onRoom, Supplier<Scheduler.Cancellable> startTimeout) {
+      synchronized (WriteResults.this) {
+        if (isReleased) {
+          return;
+        }
+        start = onRoom;
+        timeout = startTimeout.get();
+        waiting.add(this);
+      }
+      admit.run();
+    }
+
+    private void expire(Consumer<KvException> onTimeout) {
+      if (withdraw()) {
+        onTimeout.accept(
+            KvException.notApplied(
+                ErrorCode.DEADLINE_EXCEEDED,
+                "the deadline passed while the write was waiting for the results of earlier writes"
+                    + " to be consumed; start fewer calls at a time, or raise the timeout"));
+      }
+    }
+
+    /** Ends the wait. Returns true if the write was still waiting, and so will never start. */
+    public boolean withdraw() {
+      synchronized (WriteResults.this) {
+        if (!waiting.remove(this)) {
+          return false;
+        }
+      }
+      timeout.cancel();
+      return true;
+    }
+
+    /** Counts the result at its real size. The result of a write is always kept. */
+    public void settle(long resultBytes) {
+      synchronized (WriteResults.this) {
+        if (!isInFlight) {
+          return;
+        }
+        expectedBytes = Math.max(resultBytes, expectedBytes - expectedBytes / DECAY_DIVISOR);
+        hold(this, resultBytes);
+      }
+      admit.run();
+    }
+
+    @Override
+    public void release() {
+      synchronized (WriteResults.this) {
+        isReleased = true;
+        waiting.remove(this);
+        hold(this, 0);
+      }
+      timeout.cancel();
+      admit.run();
+    }
+  }
+}
