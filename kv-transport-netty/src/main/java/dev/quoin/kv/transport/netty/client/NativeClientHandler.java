@@ -138,7 +138,7 @@ final class NativeClientHandler extends FrameHandler {
       call.markUnsent();
       call.failed(e);
       return;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       out.discard();
       call.markUnsent();
       call.failed(ErrorCode.INTERNAL, "cannot encode the request: " + e);

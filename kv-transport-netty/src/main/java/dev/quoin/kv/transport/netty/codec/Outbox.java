@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Collects a connection's outgoing frames in one buffer, so that many frames take one socket write.
  * It holds a buffer only from the first frame until {@link #flush}. Not thread-safe: used on the
  * connection's event loop.
+ *
+ * <p>Only finished frames are sent. One that is left unfinished, for example because the buffer
+ * could not grow, is dropped.
  */
 public final class Outbox {
   /** The size at which the buffer is passed to the channel, where it counts toward backpressure. */
@@ -21,6 +24,7 @@ public final class Outbox {
   private final int maxFrameBytes;
   private final FrameWriter writer = new FrameWriter();
   private @Nullable ByteBuf out;
+  private int finishedBytes;
   private int typicalBytes = MIN_BYTES;
   private boolean written;
 
@@ -30,20 +34,22 @@ public final class Outbox {
     this.maxFrameBytes = maxFrameBytes;
   }
 
-  /** Starts a frame, which must be finished with {@link #end} or {@link FrameWriter#discard}. */
+  /** Starts a frame, which is sent only if it is finished with {@link #end}. */
   public FrameWriter begin(int kind, int flags, int id) {
     ByteBuf buffer = out;
     if (buffer == null) {
       buffer = ctx.alloc().ioBuffer(typicalBytes);
       out = buffer;
+      finishedBytes = 0;
     }
-    writer.begin(buffer, maxFrameBytes, kind, flags, id);
+    writer.begin(buffer.writerIndex(finishedBytes), maxFrameBytes, kind, flags, id);
     return writer;
   }
 
   public void end() {
     writer.end();
-    if (out != null && out.readableBytes() >= FULL_BYTES) {
+    finishedBytes = out == null ? 0 : out.writerIndex();
+    if (finishedBytes >= FULL_BYTES) {
       writeToChannel();
     }
   }
@@ -56,7 +62,7 @@ public final class Outbox {
 
   /** Sends the buffered frames if they are large enough to be worth a system call of their own. */
   public void flushIfLarge() {
-    if (written || (out != null && out.readableBytes() >= LARGE_BYTES)) {
+    if (written || (out != null && finishedBytes >= LARGE_BYTES)) {
       flush();
     }
   }
@@ -84,7 +90,7 @@ public final class Outbox {
       return;
     }
     out = null;
-    int bytes = buffer.readableBytes();
+    int bytes = buffer.writerIndex(finishedBytes).readableBytes();
     if (bytes == 0) {
       buffer.release();
       return;

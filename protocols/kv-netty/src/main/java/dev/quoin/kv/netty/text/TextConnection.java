@@ -360,6 +360,10 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
       flush(ctx);
     } catch (RuntimeException e) {
       ctx.fireExceptionCaught(e);
+    } catch (OutOfMemoryError e) {
+      // The buffer may end in the middle of a reply.
+      replies.release();
+      ctx.fireExceptionCaught(e);
     }
   }
 
