@@ -56,7 +56,9 @@ module dev.quoin.kv.spi {
       dev.quoin.kv.testkit;
   exports dev.quoin.kv.spi.internal.call to
       dev.quoin.kv.client,
-      dev.quoin.kv.core;
+      dev.quoin.kv.core,
+      dev.quoin.kv.netty,
+      dev.quoin.kv.transport.netty;
   exports dev.quoin.kv.spi.internal.connect to
       dev.quoin.kv.client,
       dev.quoin.kv.transport.netty;

@@ -99,6 +99,10 @@ public final class CallMemory extends ServerStreamTracer {
     return reservation.growTo(FIXED_BYTES + messageBytes, multiplexed && messageBytes > 0);
   }
 
+  Reservation reservation() {
+    return reservation;
+  }
+
   /** Returns whether the arriving message is larger than a Multiplex stream allows. */
   boolean isMessageTooLarge() {
     return multiplexed && incomingBytes > Multiplex.MAX_MESSAGE_BYTES;

@@ -4,15 +4,23 @@ import com.google.protobuf.Message;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.ResponseSize;
+import dev.quoin.kv.spi.internal.call.PostponedReads;
+import dev.quoin.kv.spi.internal.call.ResultRoom;
+import dev.quoin.kv.spi.internal.call.WriteResults;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Identity;
+import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import dev.quoin.kv.transport.grpc.channel.RootContext;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
 import io.grpc.ServerCall;
+import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** The rules for responding to a request, whether it came as an RPC or on a Multiplex stream. */
@@ -22,14 +30,86 @@ abstract class CallResponder<R extends Request, A extends Message> implements Re
   final R request;
   private final ServerCall<?, ?> call;
   private final RpcMethod<R, ?, A> rpc;
+  private final RequestContext context;
+  private final RequestHandler handler;
+  private final Reservation reservation;
+
+  /** Null unless the call is a write that returns values, or a read with a large response. */
+  private volatile @Nullable ResultRoom room;
+
+  private volatile boolean hasResponded;
+  private volatile boolean hasWaited;
   private volatile @Nullable Runnable onReady;
   private volatile boolean cancelled;
   private volatile Identity identity = Identity.NOBODY;
 
-  CallResponder(ServerCall<?, ?> call, RpcMethod<R, ?, A> rpc, R request) {
+  CallResponder(
+      ServerCall<?, ?> call,
+      RpcMethod<R, ?, A> rpc,
+      RpcMethod.Decoded<R> decoded,
+      RequestHandler handler,
+      Reservation reservation) {
     this.call = call;
     this.rpc = rpc;
-    this.request = request;
+    this.request = decoded.request();
+    this.context = decoded.context();
+    this.handler = handler;
+    this.reservation = reservation;
+  }
+
+  /** Passes the request to the handler, and fails the call if it throws. */
+  final void dispatch() {
+    run(() -> handler.handle(context, request, this));
+  }
+
+  /** Returns whether the call may be dispatched now. If not, it dispatches itself later. */
+  final boolean reserveResult() {
+    ConnectionGuard connection = WriteResults.appliesTo(request) ? connection() : null;
+    if (connection == null) {
+      return true;
+    }
+    WriteResults.Reservation write = connection.writes().newReservation();
+    room = write;
+    reservation.attach(write);
+    if (write.tryAcquire()) {
+      return true;
+    }
+    write.await(this::resume);
+    return false;
+  }
+
+  /** Counts a response that is the call's only one, or postpones its read and returns false. */
+  private boolean keep(Response response) {
+    long size = ResponseSize.payloadBytes(response);
+    ConnectionGuard connection =
+        room == null && size > PostponedReads.MAX_SMALL_BYTES ? connection() : null;
+    PostponedReads.Read created = connection == null ? null : connection.reads().newRead(request);
+    if (created != null) {
+      room = created;
+      reservation.attach(created);
+    }
+    if (room instanceof WriteResults.Reservation write) {
+      write.settle(size);
+    } else if (room instanceof PostponedReads.Read read && !read.tryKeep(size)) {
+      read.await(this::resume);
+      return false;
+    }
+    return true;
+  }
+
+  /** Dispatches from a new task, because the thread that made room may be inside the handler. */
+  private void resume() {
+    // The client was slow, not the node, so the wait must not look like overload.
+    hasWaited = true;
+    try {
+      Objects.requireNonNull(connection()).loop().execute(this::dispatch);
+    } catch (RejectedExecutionException e) {
+      LOG.log(System.Logger.Level.DEBUG, "dropped a call because the event loop has shut down", e);
+    }
+  }
+
+  private @Nullable ConnectionGuard connection() {
+    return ConnectionGate.guardOf(call.getAttributes());
   }
 
   /** Sends an encoded response, unless the call has ended. */
@@ -40,7 +120,7 @@ abstract class CallResponder<R extends Request, A extends Message> implements Re
 
   /** Reserves the memory for a response, or else fails the call and returns false. */
   final boolean reserveOrAbort(A message) {
-    // Send a write's response even if it exceeds the budget: it is small and must not be lost.
+    // Send a write's response even if it exceeds the budget: it must not be lost.
     if (reserve(message.getSerializedSize()) || request.isWrite()) {
       return true;
     }
@@ -69,6 +149,10 @@ abstract class CallResponder<R extends Request, A extends Message> implements Re
       fail(failed.toException());
       return;
     }
+    if (last && !hasResponded && !keep(response)) {
+      return;
+    }
+    hasResponded = true;
     A message;
     try {
       message = rpc.responseEncoder().encode(request, response, last);
@@ -109,6 +193,12 @@ abstract class CallResponder<R extends Request, A extends Message> implements Re
   @Override
   public Identity identity() {
     return identity;
+  }
+
+  @Override
+  public boolean isSheddable() {
+    ConnectionGuard connection = connection();
+    return !hasWaited && (connection == null || !connection.reads().isBackedUp());
   }
 
   @Override

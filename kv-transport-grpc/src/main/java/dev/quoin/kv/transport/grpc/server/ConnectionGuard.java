@@ -1,6 +1,8 @@
 package dev.quoin.kv.transport.grpc.server;
 
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.call.PostponedReads;
+import dev.quoin.kv.spi.internal.call.WriteResults;
 import dev.quoin.kv.spi.internal.connect.UploadHeartbeat;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.ListenOptions;
@@ -39,6 +41,8 @@ final class ConnectionGuard extends ChannelDuplexHandler {
   private final Clock clock;
   private final long silenceNanos;
   private final MemoryBudget.Share share;
+  private final PostponedReads reads;
+  private final WriteResults writes;
   private final UploadHeartbeat heartbeat;
   private @Nullable ChannelHandlerContext context;
   private boolean requestArrived;
@@ -57,11 +61,25 @@ final class ConnectionGuard extends ChannelDuplexHandler {
     this.clock = clock;
     this.silenceNanos = Math.min(silenceNanos, options.writeStallTimeout().toNanos() / 2);
     this.share = share;
+    this.reads = share.newPostponedReads();
+    this.writes =
+        new WriteResults(
+            share::writeResultBytes,
+            clock,
+            (task, delay) -> WriteResults.timerOf(loop()).apply(task, delay));
     this.heartbeat = new UploadHeartbeat(clock);
   }
 
   MemoryBudget.Share share() {
     return share;
+  }
+
+  PostponedReads reads() {
+    return reads;
+  }
+
+  WriteResults writes() {
+    return writes;
   }
 
   /** Returns the connection's event loop. The connection must have been registered. */

@@ -5,7 +5,6 @@ import com.google.protobuf.Message;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
@@ -36,17 +35,24 @@ final class GrpcResponder<R extends Request, A extends Message> extends CallResp
   private boolean creditIsFinal;
 
   GrpcResponder(
-      ServerCall<?, A> call, CallMemory memory, RpcMethod<R, ?, A> rpc, R request, int credit) {
-    super(call, rpc, request);
+      ServerCall<?, A> call,
+      CallMemory memory,
+      RpcMethod<R, ?, A> rpc,
+      RpcMethod.Decoded<R> decoded,
+      RequestHandler handler,
+      int credit) {
+    super(call, rpc, decoded, handler, memory.reservation());
     this.call = call;
     this.memory = memory;
     this.credit = credit;
   }
 
-  /** Passes the request to the handler as {@code caller}, and fails the call if it throws. */
-  void dispatch(RequestHandler handler, RequestContext context, Identity caller) {
+  /** Passes the request to the handler as {@code caller}, once its result has room. */
+  void start(Identity caller) {
     identifyAs(caller);
-    run(() -> handler.handle(context, request, this));
+    if (reserveResult()) {
+      dispatch();
+    }
   }
 
   @Override

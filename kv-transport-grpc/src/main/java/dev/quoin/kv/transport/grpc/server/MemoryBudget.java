@@ -3,6 +3,7 @@ package dev.quoin.kv.transport.grpc.server;
 import static dev.quoin.kv.spi.internal.Share.GRPC_LISTENER;
 
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.call.PostponedReads;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -21,8 +22,12 @@ public final class MemoryBudget {
   private final AtomicLong taken = new AtomicLong();
   private final AtomicInteger shares = new AtomicInteger();
 
+  /** Leaves a quarter for requests and small responses. */
+  private final PostponedReads.Limit readResponses;
+
   MemoryBudget(long limit) {
     this.limit = limit;
+    this.readResponses = new PostponedReads.Limit(limit / 4 * 3);
   }
 
   /** Returns a budget sized for a node's heap and for requests of up to {@code maxFrameBytes}. */
@@ -45,6 +50,15 @@ public final class MemoryBudget {
   /** The memory reserved by one connection. */
   final class Share {
     private final AtomicLong own = new AtomicLong();
+
+    PostponedReads newPostponedReads() {
+      return new PostponedReads(readResponses);
+    }
+
+    /** Returns how much the values that this connection's writes return may take. */
+    long writeResultBytes() {
+      return limit / 2;
+    }
 
     /** Reserves more memory, or reserves nothing and returns false if over budget. */
     boolean tryReserve(long bytes) {

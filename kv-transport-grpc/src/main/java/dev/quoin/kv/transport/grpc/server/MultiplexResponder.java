@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.transport.Arrival;
+import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
 import io.grpc.ServerCall;
 
@@ -17,8 +18,9 @@ final class MultiplexResponder<R extends Request, A extends Message> extends Cal
       ServerCall<?, ?> stream,
       MultiplexedCall call,
       RpcMethod<R, ?, A> rpc,
-      RpcMethod.Decoded<R> decoded) {
-    super(stream, rpc, decoded.request());
+      RpcMethod.Decoded<R> decoded,
+      RequestHandler handler) {
+    super(stream, rpc, decoded, handler, call.reservation());
     this.call = call;
     this.arrival = new Arrival(decoded.context(), decoded.request(), this);
   }

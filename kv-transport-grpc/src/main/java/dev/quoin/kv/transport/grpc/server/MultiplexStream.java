@@ -186,7 +186,7 @@ final class MultiplexStream extends ServerCall.Listener<CallParts> {
       RpcMethod<R, Q, A> rpc, CallPart part, MultiplexedCall call) {
     Q message = rpc.checked(rpc.parseRequest(part.getMessage()));
     return new MultiplexResponder<>(
-        stream, call, rpc, rpc.decode(message, null, call.deadlineNanos()));
+        stream, call, rpc, rpc.decode(message, null, call.deadlineNanos()), handler);
   }
 
   /** Passes the calls of one message to the handler. May be called on any thread. */
@@ -194,7 +194,9 @@ final class MultiplexStream extends ServerCall.Listener<CallParts> {
     List<Arrival> arrivals = new ArrayList<>(arrived.size());
     for (MultiplexResponder<?, ?> responder : arrived) {
       responder.identifyAs(caller);
-      arrivals.add(responder.arrival());
+      if (responder.reserveResult()) {
+        arrivals.add(responder.arrival());
+      }
     }
     try {
       RootContext.run(() -> handler.handleAll(arrivals));

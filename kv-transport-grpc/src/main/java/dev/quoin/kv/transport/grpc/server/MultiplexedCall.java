@@ -77,6 +77,10 @@ final class MultiplexedCall implements Deadlines.Timed {
     responder = created;
   }
 
+  Reservation reservation() {
+    return reservation;
+  }
+
   boolean isAnswered() {
     return answered;
   }

@@ -1,6 +1,7 @@
 package dev.quoin.kv.transport.grpc.server;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quoin.kv.spi.internal.call.ResultRoom;
 import org.jspecify.annotations.Nullable;
 
 /** The memory that one call holds of its connection's share of the budget. Thread-safe. */
@@ -10,6 +11,9 @@ final class Reservation {
 
   @GuardedBy("this")
   private long reserved;
+
+  @GuardedBy("this")
+  private @Nullable ResultRoom room;
 
   /** Starts charging a share. Until then, and after {@link #close}, any size is granted. */
   synchronized void open(MemoryBudget.Share charged) {
@@ -40,8 +44,27 @@ final class Reservation {
     }
   }
 
-  synchronized void close() {
-    shrinkTo(0);
-    share = null;
+  /** Releases the room for the call's response on {@link #close}, or now if that has happened. */
+  void attach(ResultRoom attached) {
+    synchronized (this) {
+      if (share != null) {
+        room = attached;
+        return;
+      }
+    }
+    attached.release();
+  }
+
+  void close() {
+    ResultRoom held;
+    synchronized (this) {
+      shrinkTo(0);
+      share = null;
+      held = room;
+      room = null;
+    }
+    if (held != null) {
+      held.release();
+    }
   }
 }

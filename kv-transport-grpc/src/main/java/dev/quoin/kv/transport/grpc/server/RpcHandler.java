@@ -139,14 +139,9 @@ final class RpcHandler<R extends Request, Q extends Message, A extends Message>
         return;
       }
       GrpcResponder<R, A> created =
-          new GrpcResponder<>(call, memory, rpc, decoded.request(), credit);
+          new GrpcResponder<>(call, memory, rpc, decoded, handler, credit);
       responder = created;
-      Authentication.identify(
-          handler,
-          call,
-          headers,
-          caller -> created.dispatch(handler, decoded.context(), caller),
-          created::fail);
+      Authentication.identify(handler, call, headers, created::start, created::fail);
     }
 
     private void refuse(String message) {

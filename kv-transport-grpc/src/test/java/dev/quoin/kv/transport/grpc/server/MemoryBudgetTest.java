@@ -80,7 +80,7 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  void clientThatReadsNoResponsesHitsTheMemoryLimitWithoutAffectingOthers() throws Exception {
+  void clientThatReadsNoResponsesWaitsForRoomWithoutAffectingOthers() throws Exception {
     // A response that fits the flow control window leaves the server even if it is never read.
     try (ForeignClient modest = new ForeignClient(listener.endpoint());
         ForeignClient greedy = ForeignClient.withWindow(listener.endpoint(), VALUE / 2)) {
@@ -90,12 +90,14 @@ final class MemoryBudgetTest {
       for (int i = 0; i < CALLS; i++) {
         unread.add(begin(greedy, statuses));
       }
-      Awaits.until(
-          "the calls over budget are rejected", () -> statuses.size() >= CALLS - LIMIT / VALUE);
-      assertThat(statuses).containsOnly(Status.Code.RESOURCE_EXHAUSTED);
+      Awaits.until("the connection has used up its room", () -> budget.taken() > LIMIT / 2);
       GetResponse read = modest.call(GetRequest.newBuilder().setKey(utf8("large")).build());
       assertThat(read.getEntry().getValue().size()).isEqualTo(VALUE);
-      unread.forEach(call -> call.cancel("enough", null));
+      assertThat(budget.taken()).isLessThan(LIMIT);
+
+      unread.forEach(call -> call.request(2));
+      Awaits.until("all calls end", () -> statuses.size() == CALLS);
+      assertThat(statuses).containsOnly(Status.Code.OK);
       Awaits.until("all memory is released", () -> budget.taken() == 0);
     }
   }

@@ -50,6 +50,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The node's side of the Multiplex stream, as a client in another language sees it. */
 final class MultiplexStreamTest {
@@ -235,7 +236,8 @@ final class MultiplexStreamTest {
   }
 
   @Test
-  void unreadResponsesCountAgainstTheBudgetAndFailOnlyTheReadsThatExceedIt() throws Exception {
+  @Timeout(120)
+  void readsWhoseResponsesHaveNoRoomAreRepeatedWhileOtherCallsPass() throws Exception {
     Stream stream = new Stream();
     int reads = 100;
     stream.send(put(0, 1));
@@ -245,20 +247,29 @@ final class MultiplexStreamTest {
     for (int i = 0; i < reads; i++) {
       responders.add(arrived());
     }
+    assertThat(responders).allMatch(Responder::isSheddable);
     responders.forEach(read -> read.answer(found(VALUE), true));
     write.answer(WRITTEN, true);
-    assertThat(budget.taken()).isBetween(LIMIT / 2L, (long) LIMIT);
+    assertThat(budget.taken()).isBetween(LIMIT / 4L, LIMIT * 3L / 4);
+    stream.send(get(reads + 1));
+    Responder small = arrived();
+    assertThat(small.isSheddable()).as("while the client sets the pace").isFalse();
+    small.answer(found(1), true);
+
     stream.read();
-    int rejected = 0;
-    for (int i = 0; i <= reads; i++) {
-      CallPart part = stream.next();
-      if (part.hasFailure()) {
-        assertThat(part.getId()).as("ID of a rejected call").isPositive();
-        assertFailure(Multiplex.failure(part), ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
-        rejected++;
+    List<Long> answered = new ArrayList<>();
+    while (answered.size() < reads + 2) {
+      for (Arrival again; (again = arrivals.poll()) != null; ) {
+        assertThat(again.responder()).isIn(responders).matches(read -> !read.isSheddable());
+        again.responder().answer(found(VALUE), true);
+      }
+      CallPart part = stream.parts.poll(1, TimeUnit.MILLISECONDS);
+      if (part != null && !part.getMore()) {
+        assertThat(part.hasFailure()).isFalse();
+        answered.add(part.getId());
       }
     }
-    assertThat(rejected).isBetween(reads - LIMIT / VALUE - 2, reads - 1);
+    assertThat(answered.subList(0, reads / 2)).contains(0L, reads + 1L);
     Awaits.until("the idle stream holds no buffers", () -> budget.taken() < 4_096);
   }
 

@@ -1,11 +1,20 @@
 package dev.quoin.kv.transport.netty.binary;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.loop.Mailbox;
 import dev.quoin.kv.spi.internal.Burst;
+import dev.quoin.kv.spi.internal.ResponseSize;
+import dev.quoin.kv.spi.internal.call.PostponedReads;
+import dev.quoin.kv.spi.internal.call.ResultRoom;
+import dev.quoin.kv.spi.internal.call.WriteResults;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.transport.Arrival;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Responder;
+import io.netty.channel.Channel;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
@@ -15,8 +24,11 @@ import org.jspecify.annotations.Nullable;
  * The responder of one native call. It doubles as the mailbox task that carries the final result to
  * the event loop, so a call with a single response needs no further allocation.
  *
- * <p>Each field has one writer: the handler's threads write {@code ended}, {@code end} and {@code
- * produced}, and the event loop writes the others.
+ * <p>A call whose response has no room waits in the connection's {@link Backlog}: a read after its
+ * response has been dropped, and a write before it is dispatched.
+ *
+ * <p>Each field has one writer at a time: the handler's threads write {@code ended}, {@code end},
+ * {@code produced} and a read's {@code room}, and the event loop writes the others.
  */
 final class NativeResponder extends Mailbox.Task implements Responder {
   private static final AtomicIntegerFieldUpdater<NativeResponder> ENDED =
@@ -30,9 +42,14 @@ final class NativeResponder extends Mailbox.Task implements Responder {
   private final NativeServerHandler connection;
   private final int id;
   private final int bytes;
-  private final long arrivedNanos;
-  private final long deadlineNanos;
+  private final Arrival arrival;
   private final boolean write;
+
+  private volatile long arrivedNanos;
+  private volatile boolean hasWaited;
+
+  /** Null unless the call is a write that returns values, or a read with a large response. */
+  private volatile @Nullable ResultRoom room;
 
   private volatile int ended;
   private @Nullable Object end;
@@ -62,14 +79,18 @@ final class NativeResponder extends Mailbox.Task implements Responder {
       int id,
       int bytes,
       long arrivedNanos,
-      long deadlineNanos,
-      boolean write) {
+      RequestContext context,
+      Request request) {
     this.connection = connection;
     this.id = id;
     this.bytes = bytes;
     this.arrivedNanos = arrivedNanos;
-    this.deadlineNanos = deadlineNanos;
-    this.write = write;
+    this.arrival = new Arrival(context, request, this);
+    this.write = request.isWrite();
+  }
+
+  Arrival arrival() {
+    return arrival;
   }
 
   int id() {
@@ -91,10 +112,25 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     if (response instanceof Response.Failed failed) {
       fail(failed.toException());
     } else if (last) {
-      end(response);
+      if (ended == 0 && keep(response)) {
+        end(response);
+      }
     } else if (ended == 0) {
       emit(response);
     }
+  }
+
+  /** Counts a large response to a read, or postpones the read and returns false. */
+  private boolean keep(Response response) {
+    long size = ResponseSize.payloadBytes(response);
+    if (room == null && produced == 0 && size > PostponedReads.MAX_SMALL_BYTES) {
+      room = connection.backlog().reads.newRead(arrival.request());
+    }
+    if (room instanceof PostponedReads.Read read && !read.tryKeep(size)) {
+      connection.execute(() -> postpone(read));
+      return false;
+    }
+    return true;
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // The handler produces one response at a time.
@@ -156,7 +192,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
   @Override
   public boolean isCancelled() {
     return cancelled
-        || connection.nowNanos() - deadlineNanos >= 0
+        || arrival.context().remainingNanos(connection.nowNanos()) <= 0
         || !connection.ctx().channel().isActive();
   }
 
@@ -170,7 +206,88 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     return nowNanos - arrivedNanos;
   }
 
+  @Override
+  public boolean isSheddable() {
+    return !hasWaited && !connection.backlog().reads.isBackedUp();
+  }
+
   // ---- called on the event loop
+
+  /** Returns whether the call may be dispatched now. If not, it dispatches itself or fails. */
+  boolean reserve() {
+    if (!WriteResults.appliesTo(arrival.request())) {
+      return true;
+    }
+    WriteResults.Reservation reservation = connection.backlog().writes.newReservation();
+    room = reservation;
+    if (reservation.tryAcquire()) {
+      return true;
+    }
+    if (beginWaiting()) {
+      reservation.await(() -> connection.execute(this::resume));
+    }
+    return false;
+  }
+
+  private void postpone(PostponedReads.Read read) {
+    if (beginWaiting()) {
+      read.await(() -> connection.execute(this::resume));
+    }
+  }
+
+  private boolean beginWaiting() {
+    if (cancelled) {
+      failAsCancelled();
+    } else if (connection.backlog().add(this)) {
+      return true;
+    } else {
+      fail(connection.context().overloaded());
+    }
+    return false;
+  }
+
+  private void resume() {
+    if (!connection.backlog().remove(this)) {
+      return;
+    }
+    // The client was slow, not the node, so the wait must not look like overload.
+    hasWaited = true;
+    arrivedNanos = connection.nowNanos();
+    try {
+      connection.context().handler().handle(arrival.context(), arrival.request(), this);
+    } catch (RuntimeException | Error e) {
+      arrival.fail(e);
+    }
+  }
+
+  private void failAsCancelled() {
+    fail(KvException.notApplied(ErrorCode.CANCELLED, "the client cancelled the request"));
+  }
+
+  /** Frees the room of a call that has ended, once the socket has taken its response. */
+  private void releaseRoom(@Nullable Response response) {
+    ResultRoom held = room;
+    if (held == null) {
+      return;
+    }
+    Backlog backlog = connection.backlog();
+    backlog.remove(this);
+    if (response == null) {
+      held.release();
+      return;
+    }
+    if (held instanceof WriteResults.Reservation reservation) {
+      reservation.settle(ResponseSize.payloadBytes(response));
+    } else {
+      backlog.largeResponseWritten();
+    }
+    Channel channel = connection.ctx().channel();
+    if (channel.isActive() && !channel.isWritable()) {
+      backlog.keep(held);
+    } else {
+      held.release();
+    }
+  }
 
   @Override
   protected void deliver() {
@@ -192,6 +309,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
         connection.writeFailure(id, (KvException) result);
       }
     }
+    releaseRoom(!cancelled && result instanceof Response sentLast ? sentLast : null);
     connection.ended(this, cancelled);
   }
 
@@ -213,6 +331,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     if (!connection.write(this, response, false)) {
       ENDED.set(this, 1);
       delivered = true;
+      releaseRoom(null);
       connection.ended(this, false);
     }
   }
@@ -252,6 +371,9 @@ final class NativeResponder extends Mailbox.Task implements Responder {
   void cancel() {
     cancelled = true;
     withheld = null;
+    if (room != null && connection.backlog().remove(this)) {
+      connection.execute(this::failAsCancelled);
+    }
     if (end != null && ended == 1 && !delivered) {
       // The final result was withheld or is still in the mailbox. Delivering twice is harmless.
       connection.execute(this::deliver);

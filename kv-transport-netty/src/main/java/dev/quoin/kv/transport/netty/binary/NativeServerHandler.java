@@ -49,6 +49,7 @@ final class NativeServerHandler extends FrameHandler {
   private final int clientFrameBytes;
   private final boolean wantsHeartbeats;
   private final UploadHeartbeat heartbeat;
+  private final Backlog backlog;
 
   /** The in-flight calls by ID. */
   private final IntObjectHashMap<NativeResponder> calls = new IntObjectHashMap<>(2);
@@ -68,6 +69,7 @@ final class NativeServerHandler extends FrameHandler {
     this.clientFrameBytes = client.maxFrameBytes();
     this.wantsHeartbeats = (client.features() & Hello.HEARTBEATS) != 0;
     this.heartbeat = new UploadHeartbeat(context.clock());
+    this.backlog = new Backlog(context);
   }
 
   @Override
@@ -167,8 +169,8 @@ final class NativeServerHandler extends FrameHandler {
   private void request(FrameReader frame) {
     int id = frame.id();
     int bytes = frame.remaining();
-    long arrived = context.arrivedNanos();
-    RequestContext requestContext = RequestCodec.readContext(frame, arrived);
+    RequestContext requestContext = RequestCodec.readContext(frame, context.arrivedNanos());
+    long arrived = backlog.arrivedNanos();
     boolean isLarge = bytes >= LARGE_REQUEST_BYTES;
     long decodingBegan = isLarge ? context.clock().nanos() : 0;
     Request request;
@@ -190,8 +192,7 @@ final class NativeServerHandler extends FrameHandler {
       throw Frame.malformed("call ID " + id + " is already in use");
     }
     NativeResponder responder =
-        new NativeResponder(
-            this, id, bytes, arrived, requestContext.deadlineNanos(), request.isWrite());
+        new NativeResponder(this, id, bytes, arrived, requestContext, request);
     context.requestStarted(bytes);
     calls.put(id, responder);
     if (context.isDraining()) {
@@ -200,7 +201,10 @@ final class NativeServerHandler extends FrameHandler {
               ErrorCode.UNAVAILABLE, "the node is shutting down; retry on another node"));
       return;
     }
-    arrivals.add(new Arrival(requestContext, request, responder));
+    if (!responder.reserve()) {
+      return;
+    }
+    arrivals.add(responder.arrival());
     if (arrivals.size() == MAX_BATCH) {
       dispatch();
       // The client can process these responses while the node works on the next requests.
@@ -253,6 +257,10 @@ final class NativeServerHandler extends FrameHandler {
     return context;
   }
 
+  Backlog backlog() {
+    return backlog;
+  }
+
   /** Runs a task on the event loop: immediately if called there, or else through the mailbox. */
   void post(Mailbox.Task task) {
     Mailbox box = Objects.requireNonNull(mailbox);
@@ -283,18 +291,23 @@ final class NativeServerHandler extends FrameHandler {
       writeFailure(call.id(), overloaded.toException());
       return false;
     }
-    FrameWriter out = outbox().begin(Frame.ANSWER, last ? Frame.LAST : 0, call.id());
     try {
-      ResponseCodec.write(out, response);
+      ResponseCodec.write(outbox().begin(Frame.ANSWER, last ? Frame.LAST : 0, call.id()), response);
       outbox().end();
       return true;
     } catch (KvException e) {
-      out.discard();
       writeFailure(call.id(), call.isWrite() ? withOutcome(e, Outcome.IN_DOUBT) : e);
     } catch (RuntimeException e) {
-      out.discard();
       LOG.log(Level.WARNING, "cannot encode a response", e);
       writeFailure(call.id(), internal(call, "cannot encode the response: ", e));
+    } catch (OutOfMemoryError e) {
+      LOG.log(Level.WARNING, "out of memory while sending a response", e);
+      writeFailure(
+          call.id(),
+          new KvException(
+              ErrorCode.OVERLOADED,
+              Outcomes.ifUnknown(call.isWrite()),
+              "the node has no memory for the response: " + e));
     }
     return false;
   }
@@ -304,9 +317,13 @@ final class NativeServerHandler extends FrameHandler {
   }
 
   void writeFailure(int id, KvException failure) {
-    FrameWriter out = outbox().begin(Frame.FAILURE, 0, id);
-    ResponseCodec.writeFailure(out, failure);
-    outbox().end();
+    try {
+      ResponseCodec.writeFailure(outbox().begin(Frame.FAILURE, 0, id), failure);
+      outbox().end();
+    } catch (OutOfMemoryError e) {
+      // Otherwise the client would wait for its deadline. Later, because closing ends all calls.
+      execute(() -> ctx().pipeline().fireExceptionCaught(e));
+    }
   }
 
   /** Records that a call's result was written, or that the handler finished a cancelled call. */
@@ -343,6 +360,7 @@ final class NativeServerHandler extends FrameHandler {
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext handlerContext) {
     if (handlerContext.channel().isWritable()) {
+      backlog.drained();
       for (NativeResponder call : calls.values()) {
         call.signal();
       }
@@ -368,6 +386,7 @@ final class NativeServerHandler extends FrameHandler {
       context.requestAbandoned();
     }
     calls.clear();
+    backlog.drained();
     arrivals.clear();
     outbox().release();
   }

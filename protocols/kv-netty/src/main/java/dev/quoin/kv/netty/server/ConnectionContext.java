@@ -2,6 +2,8 @@ package dev.quoin.kv.netty.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.call.PostponedReads;
+import dev.quoin.kv.spi.internal.call.WriteResults;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -257,7 +259,8 @@ public final class ConnectionContext {
   }
 
   /**
-   * Sets the memory reserved for commands that the client has queued in a transaction.
+   * Sets the memory reserved for complete requests that wait: the commands that the client has
+   * queued in a transaction, or the calls whose responses have no room yet.
    *
    * @return false if the budget is exhausted; the reservation is then unchanged, and the caller
    *     must reject the last command with {@link #overloaded}
@@ -278,7 +281,23 @@ public final class ConnectionContext {
     }
   }
 
-  /** Returns the response if it fits in the memory budget, or else a failure to send instead. */
+  /** Returns a bound on the unsent responses to reads, for a protocol with concurrent calls. */
+  public PostponedReads newPostponedReads() {
+    return new PostponedReads(shared.memory().readResponses());
+  }
+
+  /** Returns such a bound on the values that writes return. */
+  public WriteResults newWriteResults() {
+    return new WriteResults(
+        () -> shared.memory().limitBytes() / 2,
+        shared.clock(),
+        WriteResults.timerOf(channel.eventLoop()));
+  }
+
+  /**
+   * Returns the response if it fits in the memory budget or is that of a write, or else a failure
+   * to send instead.
+   */
   public Response admit(Response response) {
     return ResponseBudget.admit(shared.memory(), response, this::overloaded);
   }

@@ -2,6 +2,7 @@ package dev.quoin.kv.netty.server;
 
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.Share;
+import dev.quoin.kv.spi.internal.call.PostponedReads;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -18,8 +19,12 @@ public final class MemoryBudget {
   private final long limitBytes;
   private final AtomicLong held = new AtomicLong();
 
+  /** Less than the half at which slow clients are disconnected. */
+  private final PostponedReads.Limit readResponses;
+
   public MemoryBudget(long limitBytes) {
     this.limitBytes = limitBytes;
+    this.readResponses = new PostponedReads.Limit(limitBytes / 8 * 3);
   }
 
   /**
@@ -42,6 +47,10 @@ public final class MemoryBudget {
 
   long limitBytes() {
     return limitBytes;
+  }
+
+  PostponedReads.Limit readResponses() {
+    return readResponses;
   }
 
   long heldBytes() {

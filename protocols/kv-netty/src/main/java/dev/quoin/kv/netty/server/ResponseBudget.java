@@ -1,7 +1,6 @@
 package dev.quoin.kv.netty.server;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.internal.ResponseSize;
 import dev.quoin.kv.spi.message.Response;
 import java.util.ArrayList;
@@ -9,9 +8,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Replaces responses that do not fit in the memory budget with failures. Only read results can be
- * large, so such a failure never hides a successful write. The exception is a transaction that both
- * reads and writes, whose failure is reported as {@code IN_DOUBT}.
+ * Replaces the results of reads that do not fit in the memory budget with failures. The result of a
+ * transaction that writes is never replaced, because it may hold the only copy of a value.
  */
 final class ResponseBudget {
   private ResponseBudget() {}
@@ -23,23 +21,18 @@ final class ResponseBudget {
     }
     Response.Failed refused = Response.Failed.of(overloaded.get());
     if (!(response instanceof Response.Many many)) {
-      return replace(response, refused);
+      return hasWrites(response) ? response : refused;
     }
     List<Response> parts = new ArrayList<>(many.responses().size());
     long sum = 0;
     for (Response part : many.responses()) {
       long more = ResponseSize.payloadBytes(part);
-      boolean fits = more <= MemoryBudget.SMALL_BYTES || memory.hasRoom(sum + more);
+      boolean fits =
+          more <= MemoryBudget.SMALL_BYTES || memory.hasRoom(sum + more) || hasWrites(part);
       sum += fits ? more : 0;
-      parts.add(fits ? part : replace(part, refused));
+      parts.add(fits ? part : refused);
     }
     return new Response.Many(parts);
-  }
-
-  private static Response replace(Response response, Response.Failed refused) {
-    return hasWrites(response)
-        ? new Response.Failed(refused.code(), Outcome.IN_DOUBT, refused.message())
-        : refused;
   }
 
   private static boolean hasWrites(Response response) {

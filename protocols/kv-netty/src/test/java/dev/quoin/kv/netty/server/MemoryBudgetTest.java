@@ -6,7 +6,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.tck.internal.TestJvm;
@@ -65,28 +64,19 @@ final class MemoryBudgetTest {
         .isEqualTo(new Response.Many(List.of(written, found(9_000), refused, found(10))));
     assertThat(ResponseBudget.admit(memory, transacted(found(10_000)), MemoryBudgetTest::refusal))
         .isEqualTo(refused);
-    assertThat(
-            ResponseBudget.admit(
-                memory,
-                transacted(Response.Done.INSTANCE, found(10_000)),
-                MemoryBudgetTest::refusal))
-        .as("a transaction that also wrote")
-        .isEqualTo(new Response.Failed(ErrorCode.OVERLOADED, Outcome.IN_DOUBT, "over budget"));
   }
 
   @Test
-  void rejectedResponseOfAWriteIsInDoubtWithATokenAndInABatch() {
+  void responseOfAWriteIsKeptOverTheBudgetAlsoWithATokenAndInABatch() {
     MemoryBudget memory = new MemoryBudget(10_000);
     Response wrote = transacted(Response.Done.INSTANCE, found(10_000));
-    Response batch = new Response.Many(List.of(wrote));
-    Response inDoubt = new Response.Failed(ErrorCode.OVERLOADED, Outcome.IN_DOUBT, "over budget");
-    for (Response response : List.of(wrote, batch)) {
+    for (Response response : List.of(wrote, new Response.Many(List.of(wrote)))) {
       Response withToken = new Response.Seen(response, Bytes.utf8("token"));
+      assertThat(ResponseBudget.admit(memory, response, MemoryBudgetTest::refusal))
+          .isEqualTo(response);
       assertThat(ResponseBudget.admit(memory, withToken, MemoryBudgetTest::refusal))
-          .isEqualTo(inDoubt);
+          .isEqualTo(withToken);
     }
-    assertThat(ResponseBudget.admit(memory, batch, MemoryBudgetTest::refusal))
-        .isEqualTo(new Response.Many(List.of(inDoubt)));
   }
 
   @ParameterizedTest
