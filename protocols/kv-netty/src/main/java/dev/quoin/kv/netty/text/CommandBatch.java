@@ -1,6 +1,7 @@
 package dev.quoin.kv.netty.text;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -26,6 +27,7 @@ final class CommandBatch implements Step.Call {
   private final int limit;
   private List<Response> responses = List.of();
   private @Nullable Request request;
+  private boolean hasOwnResponses;
   private int done;
 
   /** Creates a batch with one command, which must satisfy {@link #isBatchable}. */
@@ -72,6 +74,7 @@ final class CommandBatch implements Step.Call {
 
   @Override
   public @Nullable Step onResponse(Response response, ByteBuf out) {
+    hasOwnResponses = response instanceof Response.Many;
     responses =
         response instanceof Response.Many many
             ? many.responses()
@@ -82,6 +85,9 @@ final class CommandBatch implements Step.Call {
   /** Writes the replies in order. A command that needs another step is finished before the next. */
   private @Nullable Step rest(ByteBuf out) {
     while (done < parts.size()) {
+      if (isCrowdedOut(done)) {
+        return new FollowUp(parts.get(done++), this);
+      }
       Step next = parts.get(done).onResponse(responses.get(done), out);
       done++;
       if (next instanceof Step.Call callStep) {
@@ -94,6 +100,17 @@ final class CommandBatch implements Step.Call {
       }
     }
     return null;
+  }
+
+  /**
+   * Returns whether a part is a read whose value did not fit beside the others. It may run again by
+   * itself, because no other part has its key and later commands wait.
+   */
+  private boolean isCrowdedOut(int part) {
+    return hasOwnResponses
+        && !requests.get(part).isWrite()
+        && responses.get(part) instanceof Response.Failed failed
+        && failed.code() == ErrorCode.OVERLOADED;
   }
 
   /** A follow-up call of one command, after which the batch's remaining replies are written. */
