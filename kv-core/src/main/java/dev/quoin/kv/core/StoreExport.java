@@ -22,6 +22,7 @@ import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.runtime.RandomSource;
+import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -57,6 +58,12 @@ public final class StoreExport implements Export, AutoCloseable {
   /** Returns an export of the live store. The first seal turns on the change history. */
   public static StoreExport live(EmbeddedKv kv) {
     return new StoreExport(kv.store(), null);
+  }
+
+  /** Returns whether writes would grow the store's files for as long as an export is frozen. */
+  public static boolean isCostlyToFreeze(EmbeddedKv kv) {
+    StorageEngine engine = kv.store().engine;
+    return !engine.isReadOnly() && engine.capabilities().contains(Capability.COSTLY_SNAPSHOTS);
   }
 
   /** Returns an export of a snapshot, which must be closed. It adds no cost to writes. */

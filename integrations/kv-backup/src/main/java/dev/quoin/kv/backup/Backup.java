@@ -116,6 +116,10 @@ public final class Backup {
       Repository repository = backups.repository();
       Export live = StoreExport.live(embedded);
       Runnable checkOwner = admit(live, repository);
+      if (StoreExport.isCostlyToFreeze(embedded)) {
+        return BackupRun.run(live, repository, rate, full, checkOwner);
+      }
+      // Unlike a scan of the live data, a snapshot leaves the change history off.
       long floor = ChangeCapture.floor(repository, live.layout());
       try (StoreExport frozen =
           ChangeCapture.afterFloor(repository, floor, () -> StoreExport.frozen(embedded, floor))) {

@@ -26,5 +26,10 @@ public enum Capability {
    * loss. Only an embedded or standalone store below {@code SYNC} can use it. This is an optional
    * mode: every engine must also have settings with which it syncs.
    */
-  NO_SYNC
+  NO_SYNC,
+  /**
+   * While a snapshot is open, the engine reuses no space at all, so every write grows its files.
+   * Long readers, such as backups, then read the live data instead.
+   */
+  COSTLY_SNAPSHOTS
 }

@@ -41,9 +41,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LmdbEngine implements StorageEngine, NeighbourReader {
   private static final Set<Capability> CAPABILITIES =
-      Set.of(Capability.EXTERNAL_LOG, Capability.MAPPED_READS);
+      Set.of(Capability.EXTERNAL_LOG, Capability.MAPPED_READS, Capability.COSTLY_SNAPSHOTS);
   private static final Set<Capability> UNSYNCED_CAPABILITIES =
-      Set.of(Capability.EXTERNAL_LOG, Capability.MAPPED_READS, Capability.NO_SYNC);
+      Set.of(
+          Capability.EXTERNAL_LOG,
+          Capability.MAPPED_READS,
+          Capability.COSTLY_SNAPSHOTS,
+          Capability.NO_SYNC);
 
   static final String NAME = "lmdb";
 
