@@ -13,7 +13,7 @@ import java.time.Instant;
 record Plan(int passes, int roundMib, int repetitions, Instant deadline) {
   /** Returns a plan that makes a few calls of every kind. */
   static Plan brief() {
-    return new Plan(1, 2, 0, Instant.now().plus(Duration.ofMinutes(2)));
+    return new Plan(1, 2, 0, Instant.now().plus(Duration.ofMinutes(3)));
   }
 
   /** Returns the plan of a campaign, which spends less time on clusters with few shards. */

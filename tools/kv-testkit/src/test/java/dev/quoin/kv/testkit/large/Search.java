@@ -21,8 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
- * Fills a store, and then runs rounds of random calls that must agree with a model and leave the
- * heap within its budget.
+ * Fills a store, and then runs {@link Bursts} and rounds of random calls, which must agree with a
+ * model and leave the heap within its budget.
  *
  * <p>A <em>pass</em> has one round for each kind of call, and ends with a restart. Two passes make
  * every kind of call from both long-lived and short-lived clients. Rounds are short, so a leak
@@ -66,6 +66,7 @@ final class Search {
     List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
     Collections.shuffle(kinds, new Random(random.nextLong()));
     fill(random.split());
+    runBursts();
     for (int pass = 0; pass < plan.passes() && !isOver(); pass++) {
 
       for (int i = 0; i < kinds.size() && !isOver(); i++) {
@@ -83,6 +84,13 @@ final class Search {
     measure();
     return "%s rounds, %s calls, at most %s MiB live, at the end %s"
         .formatted(rounds, calls, peakBytes / MIB, heaps);
+  }
+
+  private void runBursts() {
+    Bursts bursts = new Bursts(world, deployment.kv(), journal);
+    bursts.read(Collections.max(tables, Comparator.comparingLong(Table::valueBytes)));
+    bursts.write();
+    measure();
   }
 
   private boolean isOver() {
