@@ -62,6 +62,7 @@ final class BulkWrite<V> {
   /** The most rows in one write, which follows the conflicts. */
   private int size = Integer.MAX_VALUE;
 
+  /** Whether a batch was halved, after which the call is no longer atomic. */
   private boolean isSplit;
 
   /** Whether the call has turned out to store a single batch, which is then atomic. */

@@ -27,7 +27,7 @@ class BusyTableTest {
   private final SplittableRandom random = cluster.newRandom();
   private final Table<Long, Order> plain = orders(shop, CUSTOMER);
 
-  /** The rows that another process updates, one during each attempt of the job. */
+  /** The other process updates the rows below this key. */
   private long busyRows = ROWS;
 
   private long slowAttemptMillis;
@@ -51,7 +51,7 @@ class BusyTableTest {
     return application.store.table("orders", Long.class, Order.CODEC, customer, REFERENCE);
   }
 
-  /** Updates a row near the one that the job is probably at, on another thread. */
+  /** Uses another thread, so that the updates are not nested in the job's transaction. */
   private void update() {
     cluster.runOnThread(
         "update",

@@ -393,10 +393,9 @@ class IndexChangeTest {
                 refill.run();
               }
             });
-    var orders = manual(paused).table("orders", Long.class, Order.CODEC, CUSTOMER);
-    RecordStore.of(paused, "shop")
-        .table("orders", Long.class, Order.CODEC, CUSTOMER)
-        .awaitIndexes(MINUTE);
+    var orders = RecordStore.of(paused, "shop").table("orders", Long.class, Order.CODEC, CUSTOMER);
+
+    orders.awaitIndexes(MINUTE);
 
     assertThat(orders.by(CUSTOMER).equalTo("new").count()).isEqualTo(to - from);
     assertThat(orders.verify()).isEmpty();

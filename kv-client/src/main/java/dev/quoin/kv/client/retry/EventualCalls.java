@@ -73,8 +73,7 @@ public final class EventualCalls implements Interceptor {
       return strict.call(context, request, reply);
     }
     Reply observing = reply.onResponse(response -> observeAndAnswer(response, reply));
-    // Only a Raft pool serves a sequential read, so the map may be out of date. A routed call finds
-    // out.
+    // A sequential read suggests that the keyspace has left its pool, as a routed call finds out.
     return request.consistency() == Consistency.QUORUM
             || request.consistency() == Consistency.SEQUENTIAL
         ? strict.call(context, request, observing)
