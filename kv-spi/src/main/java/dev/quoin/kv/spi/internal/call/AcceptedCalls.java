@@ -115,6 +115,8 @@ public final class AcceptedCalls {
             completion.run();
           }
         });
+    // A small result has made room, however long it waits for its continuation.
+    writeResults.admit();
   }
 
   /** Accepts a call and returns null, or returns why not. Follow with {@link #finish(long)}. */

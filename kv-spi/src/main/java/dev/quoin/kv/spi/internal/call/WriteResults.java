@@ -121,6 +121,11 @@ public final class WriteResults {
     return heldBytes + reserved < limitBytes.getAsLong();
   }
 
+  /** Starts the waiting writes that fit. */
+  void admit() {
+    admit.run();
+  }
+
   private void startWaiting() {
     for (Reservation next = grantNext(); next != null; next = grantNext()) {
       next.timeout.cancel();
@@ -239,7 +244,10 @@ public final class WriteResults {
       return true;
     }
 
-    /** Counts the result at its real size. The result of a write is always kept. */
+    /**
+     * Counts the result at its real size. The result of a write is always kept. Waiting writes
+     * start at the next {@link #release}, which a transport calls for many results in a row.
+     */
     public void settle(long resultBytes) {
       synchronized (WriteResults.this) {
         if (!isInFlight) {
@@ -248,7 +256,6 @@ public final class WriteResults {
         expectedBytes = Math.max(resultBytes, expectedBytes - expectedBytes / DECAY_DIVISOR);
         hold(this, resultBytes);
       }
-      admit.run();
     }
 
     @Override

@@ -90,6 +90,7 @@ class WriteResultsTest {
     start(1_000);
     for (int i = 0; i < 1_000; i++) {
       started.get(i).settle(100);
+      results.admit();
     }
     assertThat(started).hasSize(1_000);
   }
@@ -101,6 +102,7 @@ class WriteResultsTest {
 
     for (int i = 0; i < started.size(); i++) {
       started.get(i).settle(BYTES);
+      results.admit();
     }
     assertThat(started).hasSize(8);
   }
