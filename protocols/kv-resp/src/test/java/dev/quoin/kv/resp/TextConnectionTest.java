@@ -14,6 +14,9 @@ import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
+import io.netty.buffer.AbstractByteBufAllocator;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledHeapByteBuf;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +103,22 @@ final class TextConnectionTest {
       finish(client);
       assertThat(client.receive())
           .isEqualTo("$-1\r\n-BUSY injected failure\r\n+OK\r\n-OOM injected failure\r\n");
+    }
+  }
+
+  @Test
+  void replyWhoseBufferCannotGrowClosesTheConnectionAndSendsNoPartOfIt() {
+    try (EmbeddedClient client = resp(node)) {
+      client.send("SET a " + "v".repeat(10_000) + "\r\n");
+      finish(client);
+      assertThat(client.receive()).isEqualTo("+OK\r\n");
+      client.send("GET a\r\n");
+      client.channel().config().setAllocator(new ExhaustedAllocator());
+
+      finish(client);
+
+      assertThat(client.channel().isOpen()).isFalse();
+      assertThat(client.receive()).isEmpty();
     }
   }
 
@@ -222,5 +241,28 @@ final class TextConnectionTest {
       assertThat(client.ask("HSET h f v\r\n")).isEqualTo(":1\r\n");
     }
     assertThat(sheddable).containsOnly(false);
+  }
+
+  /** Allocates buffers that cannot grow. */
+  private static final class ExhaustedAllocator extends AbstractByteBufAllocator {
+    @Override
+    protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {
+      return new UnpooledHeapByteBuf(this, initialCapacity, maxCapacity) {
+        @Override
+        public ByteBuf capacity(int newCapacity) {
+          throw new OutOfMemoryError("injected");
+        }
+      };
+    }
+
+    @Override
+    protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
+      return newHeapBuffer(initialCapacity, maxCapacity);
+    }
+
+    @Override
+    public boolean isDirectBufferPooled() {
+      return false;
+    }
   }
 }
