@@ -1,0 +1,97 @@
+package dev.quoin.kv.client.call;
+
+import static dev.quoin.kv.client.ClientFixture.KEY;
+import static dev.quoin.kv.client.ClientFixture.VALUE;
+import static dev.quoin.kv.client.ClientFixture.assertFailed;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.AsyncKeyspace;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.client.ClientFixture;
+import dev.quoin.kv.client.ScriptedCall;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ReservingWriteTest {
+  /** The number of the largest results that fit in a quarter of the budget. */
+  private static final int FITTING = 4;
+
+  private static final Entry REMOVED =
+      new Entry(KEY, Bytes.copyOf(new byte[256 << 10]), new Version(1, 0));
+
+  private final long budgetBytes = ProcessMemory.limitBytes();
+  private final ClientFixture fixture = new ClientFixture();
+  private final AsyncKeyspace users = fixture.client().keyspace("users").async();
+  private final List<CompletableFuture<Optional<Entry>>> calls = new ArrayList<>();
+
+  @BeforeEach
+  void fillTheRoom() {
+    ProcessMemory.setLimitBytes(4 << 20);
+    for (int i = 0; i < FITTING; i++) {
+      calls.add(users.getAndDelete(KEY));
+    }
+    fixture.advanceMillis(10);
+  }
+
+  @AfterEach
+  void restoreBudget() {
+    ProcessMemory.setLimitBytes(budgetBytes);
+  }
+
+  /** Answers all that is sent, and returns the number of requests. */
+  private int answerAll() {
+    int sent = 0;
+    for (; !fixture.node.calls.isEmpty(); sent++) {
+      List<Response> parts = List.of(new Response.Found(REMOVED), new Response.Counted(1));
+      fixture.node.take().answer(new Response.Transacted(Response.Transacted.SUCCEEDED, parts));
+      fixture.advanceMillis(1);
+    }
+    return sent;
+  }
+
+  @Test
+  void furtherWritesThatReturnValuesAreSentOnceWhenThereIsRoom() {
+    for (int i = 0; i < 20; i++) {
+      calls.add(users.getAndDelete(KEY));
+    }
+    fixture.advanceMillis(10);
+    assertThat(fixture.node.calls).hasSize(FITTING);
+
+    assertThat(answerAll()).isEqualTo(calls.size());
+    assertThat(calls).allMatch(call -> call.getNow(Optional.empty()).equals(Optional.of(REMOVED)));
+  }
+
+  @Test
+  void otherCallsDoNotWait() {
+    ClientFixture.ignore(users.put(KEY, VALUE));
+    ClientFixture.ignore(users.get(KEY));
+    fixture.advanceMillis(10);
+
+    assertThat(fixture.node.calls.stream().map((ScriptedCall call) -> call.request))
+        .hasAtLeastOneElementOfType(Request.Put.class)
+        .hasAtLeastOneElementOfType(Request.Get.class);
+  }
+
+  @Test
+  void writeThatTimesOutOrIsCancelledWhileItWaitsIsNeverSent() {
+    CompletableFuture<?> late = users.withTimeout(Duration.ofMillis(50)).getAndDelete(KEY);
+    users.getAndDelete(KEY).cancel(false);
+    fixture.advanceMillis(60);
+
+    assertFailed(late, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
+    assertThat(answerAll()).isEqualTo(FITTING);
+  }
+}
