@@ -156,7 +156,7 @@ class UniquenessTest {
     kv.inTransaction(
         tx -> {
           tenant.in(tx).insert(11L, order("new"));
-          long key = 20 + runs.incrementAndGet();
+          long key = 20L + runs.incrementAndGet();
           CompletableFuture.runAsync(() -> tenant.insert(key, order("other" + key))).join();
         });
 
