@@ -147,7 +147,7 @@ public final class JsonCodec<T> implements Codec<T> {
     Bytes plain = encode(value);
     try {
       Bytes merged = unknownProperties.merge(stored, before, unknownProperties.outline(value));
-      if (merged.equals(plain) || readsLike(merged, plain)) {
+      if (merged.equals(plain) || readsLike(merged, plain, value)) {
         return merged;
       } else if (!HAS_WARNED.get(type.getRawClass()).getAndSet(true)) {
         LOG.log(
@@ -166,10 +166,11 @@ public final class JsonCodec<T> implements Codec<T> {
   }
 
   /**
-   * Returns whether two encodings decode to the same value. Few classes define equality, so this
-   * compares how the values are written, in any order because of sets.
+   * Returns whether the merged encoding decodes to the value, or to what the plain one does. Few
+   * classes define equality, so this compares how the values are written, in any order because of
+   * sets.
    */
-  private boolean readsLike(Bytes merged, Bytes plain) throws IOException {
+  private boolean readsLike(Bytes merged, Bytes plain, T value) throws IOException {
     T copy;
     try {
       copy = decode(merged);
@@ -177,8 +178,11 @@ public final class JsonCodec<T> implements Codec<T> {
       return false;
     }
     String expected = fingerprint(decode(plain));
+    String actual = fingerprint(copy);
     // If a getter reads the clock, not even the plain encoding reads like itself.
-    return expected.equals(fingerprint(copy)) || !expected.equals(fingerprint(decode(plain)));
+    return actual.equals(expected)
+        || actual.equals(fingerprint(value))
+        || !expected.equals(fingerprint(decode(plain)));
   }
 
   private String fingerprint(T value) throws IOException {

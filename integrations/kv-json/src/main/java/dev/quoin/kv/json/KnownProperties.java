@@ -30,12 +30,16 @@ final class KnownProperties {
   /** Null if the class takes any name, as a map does, or has a deserializer of its own. */
   private final @Nullable BeanDeserializerBase bean;
 
+  /** Whether other parts of a value may refer to an object of this class by an ID. */
+  final boolean hasIdentity;
+
   private final Set<String> declared = new HashSet<>();
   private final List<Unwrapped> unwrapped = new ArrayList<>();
 
   KnownProperties(ObjectMapper mapper, JavaType type) {
     DeserializationConfig config = mapper.getDeserializationConfig();
     JsonDeserializer<?> deserializer = deserializer(mapper, type);
+    this.hasIdentity = deserializer != null && deserializer.getObjectIdReader() != null;
     if (!(deserializer instanceof BeanDeserializerBase properties)) {
       this.bean = null;
       return;

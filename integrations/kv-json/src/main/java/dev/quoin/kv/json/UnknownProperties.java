@@ -27,8 +27,11 @@ import org.jspecify.annotations.Nullable;
  * merge of the stored JSON, the decoded value as it would be written, and the new value.
  */
 final class UnknownProperties {
-  /** A value as it is written, with the class of each of its JSON objects. */
-  record Outline(JsonNode tree, Map<JsonPointer, Class<?>> classes) {}
+  /**
+   * A value as it is written, with the class of each of its JSON objects, and whether any of those
+   * has {@code @JsonIdentityInfo}.
+   */
+  record Outline(JsonNode tree, Map<JsonPointer, Class<?>> classes, boolean hasIdentities) {}
 
   private final ObjectMapper mapper;
   private final ObjectWriter writer;
@@ -60,7 +63,9 @@ final class UnknownProperties {
       writer.writeValue(generator, value);
     }
     return new Outline(
-        JsonTrees.read(mapper.getFactory(), UnsafeBytes.wrap(out.toByteArray())), classes);
+        JsonTrees.read(mapper.getFactory(), UnsafeBytes.wrap(out.toByteArray())),
+        classes,
+        classes.values().stream().anyMatch(type -> propertiesOf(type).hasIdentity));
   }
 
   /**
@@ -110,14 +115,15 @@ final class UnknownProperties {
     if (unknown.isEmpty()) {
       return object.setAll(common);
     }
-    // With @JsonIdentityInfo, a reference must stay after its object, so the order is kept if it
-    // can
-    // be. But an unknown property may be the new name of a lacking one, which a later release reads
-    // as its alias. The lacking one then follows the unknown ones, because Jackson takes the later
-    // value. It must not be last, because Jackson rejects a repeated property once it has all the
-    // arguments of a constructor.
     ObjectNode lacking = lacking(common, object, old);
-    return lacking.isEmpty() ? inStoredOrder : unknown.<ObjectNode>setAll(lacking).setAll(common);
+    if (after.hasIdentities && lacking.isEmpty()) {
+      return inStoredOrder; // a reference must stay after its object
+    }
+    // An unknown property may be the new name of a known one, which a later release reads as its
+    // alias. So the known ones follow, because Jackson takes the later value. A lacking one must
+    // not be last, because Jackson rejects a repeated property once it has all the arguments of a
+    // constructor.
+    return unknown.<ObjectNode>setAll(lacking).setAll(common);
   }
 
   /**

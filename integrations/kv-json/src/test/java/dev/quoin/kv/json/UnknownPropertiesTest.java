@@ -8,9 +8,11 @@ import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -57,9 +59,9 @@ class UnknownPropertiesTest {
 
     assertThat(rewrite(User.class, stored, user -> new User(2, new City("Bern"))))
         .isEqualTo(
-            "{'a':1.10,'logins':2,'city':{'zip':[1e400,{'b':null}],'name':'Bern'},'c':12345678901234567890.0}");
+            "{'a':1.10,'c':12345678901234567890.0,'logins':2,'city':{'zip':[1e400,{'b':null}],'name':'Bern'}}");
     assertThat(rewrite(User.class, stored, user -> new User(2, null)))
-        .isEqualTo("{'a':1.10,'logins':2,'city':null,'c':12345678901234567890.0}");
+        .isEqualTo("{'a':1.10,'c':12345678901234567890.0,'logins':2,'city':null}");
   }
 
   @Test
@@ -81,7 +83,7 @@ class UnknownPropertiesTest {
     String stored = "{'nick':'ann','town':{'name':'Oslo','zip':1},'secret':'s','legacy':1,'new':2}";
 
     assertThat(rewrite(Renamed.class, stored, old -> new Renamed(null, old.city, null)))
-        .isEqualTo("{'city':{'name':'Oslo','zip':1},'new':2}");
+        .isEqualTo("{'new':2,'city':{'zip':1,'name':'Oslo'}}");
     assertThat(
             rewrite(
                 Renamed.class,
@@ -113,7 +115,7 @@ class UnknownPropertiesTest {
                   trip.owner = new Renamed(null, null, null);
                   return trip;
                 }))
-        .isEqualTo("{'stops':[{'name':'Oslo','zip':1}],'days':2,'by_age':3}");
+        .isEqualTo("{'by_age':3,'stops':[{'name':'Oslo','zip':1}],'days':2}");
     assertThat(
             rewrite(
                 Trip.class,
@@ -134,7 +136,7 @@ class UnknownPropertiesTest {
                 Atlas.class,
                 "{'cities':{'a':{'name':'A'},'0/~':{'name':'B','zip':1}},'capital':{'name':'C','zip':2}}",
                 atlas -> new Atlas(Map.of("0/~", new City("b")), Optional.of(new City("c")))))
-        .isEqualTo("{'cities':{'0/~':{'name':'b','zip':1}},'capital':{'name':'c','zip':2}}");
+        .isEqualTo("{'cities':{'0/~':{'zip':1,'name':'b'}},'capital':{'zip':2,'name':'c'}}");
   }
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
@@ -153,10 +155,10 @@ class UnknownPropertiesTest {
     String stored = "{'type':'card','digits':1,'expires':2}";
 
     assertThat(rewrite(Payment.class, stored, card -> new Card(5)))
-        .isEqualTo("{'type':'card','digits':5,'expires':2}");
+        .isEqualTo("{'expires':2,'type':'card','digits':5}");
     assertThat(rewrite(Payment.class, stored, card -> new Cash())).isEqualTo("{'type':'cash'}");
     assertThat(rewrite(Payment.class, "{'type':'cash','tip':1}", cash -> cash))
-        .isEqualTo("{'type':'cash','tip':1}");
+        .isEqualTo("{'tip':1,'type':'cash'}");
   }
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
@@ -171,13 +173,13 @@ class UnknownPropertiesTest {
 
   @Test
   void nameThatAnObjectRepeatsKeepsBothValuesWhetherOrNotTheyAreKnown() {
-    String discount = "'discount':{'type':'voucher','type':'gift','code':7}";
+    String discount = "'discount':{'code':7,'type':'voucher','type':'gift'}";
 
     assertThat(
             rewrite(Sale.class, "{'visits':1," + discount + "}", old -> new Sale(2, old.discount)))
         .isEqualTo("{'visits':2," + discount + "}");
     assertThat(rewrite(City.class, "{'name':'a'," + discount + "}", old -> new City("b")))
-        .isEqualTo("{'name':'b'," + discount + "}");
+        .isEqualTo("{" + discount + ",'name':'b'}");
     assertThat(
             rewrite(Payment.class, "{'type':'card','type':'visa','digits':1}", old -> new Card(2)))
         .isEqualTo("{'type':'card','type':'visa','digits':2}");
@@ -261,6 +263,32 @@ class UnknownPropertiesTest {
               });
       assertThat(rewritten).contains("'new':1", "'z'", "{'number':2}");
     }
+  }
+
+  static class Tagged {
+    public int edits;
+
+    @JsonSetter(nulls = Nulls.AS_EMPTY)
+    public @Nullable List<String> tags;
+  }
+
+  @Test
+  void setterThatReplacesNullIsNoReasonToDropUnknownProperties() {
+    assertThat(
+            rewrite(
+                Tagged.class,
+                "{'edits':1,'new':7}",
+                tagged -> {
+                  tagged.edits++;
+                  return tagged;
+                }))
+        .isEqualTo("{'new':7,'edits':2}");
+  }
+
+  @Test
+  void changedPropertyFollowsAnUnknownOneThatMayBeItsNewName() {
+    assertThat(rewrite(City.class, "{'name':'a','fullName':'a'}", old -> new City("b")))
+        .isEqualTo("{'fullName':'a','name':'b'}");
   }
 
   record Point(int x, float y) {}
@@ -365,7 +393,7 @@ class UnknownPropertiesTest {
     Codec<String> names = JsonCodec.of(City.class).map(City::name, City::new);
 
     assertThat(rewrite(names, "{'name':'a','zip':1}", name -> name + "b"))
-        .isEqualTo("{'name':'ab','zip':1}");
+        .isEqualTo("{'zip':1,'name':'ab'}");
   }
 
   @SuppressWarnings("serial")
