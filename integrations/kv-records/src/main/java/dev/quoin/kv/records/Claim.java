@@ -190,14 +190,12 @@ final class Claim {
     } else if (isFinal(failure)) {
       slotKeys.forEach(draft::delete);
       layout.makeDeadLetter(draft, id, attempt, failure.text(), shortensError);
-    } else if (!failure.isForLackOfSpace()) {
-      reschedule(draft, attempt, layout.millisAfter(endMillis, backoff), false);
+    } else if (attempt < options.maxAttempts) {
+      reschedule(
+          draft, attempt, layout.millisAfter(endMillis, backoff), failure.isForLackOfSpace());
     } else {
-      boolean isLast = attempt >= options.maxAttempts;
-      // A lack of space can be momentary, so the first retries have their usual delays.
-      Duration least = isLast || attempt > 2 ? options.claimTime : Duration.ZERO;
-      long dueMillis = layout.millisAfter(endMillis, Collections.max(List.of(backoff, least)));
-      reschedule(draft, isLast ? attempt - 1 : attempt, dueMillis, true);
+      Duration delay = Collections.max(List.of(backoff, options.claimTime));
+      reschedule(draft, attempt - 1, layout.millisAfter(endMillis, delay), true);
     }
   }
 

@@ -151,11 +151,15 @@ class FullQueueTest {
     }
 
     private Application startWorkers() {
+      return startWorkers(TWICE);
+    }
+
+    private Application startWorkers(WorkerOptions options) {
       Application application = newApplication();
       jobs(application)
           .start(
               8,
-              TWICE,
+              options,
               job -> {
                 mails.merge(job.payload(), 1, Integer::sum);
                 application.kv.keyspace(job.payload()).put(utf8(job.id()), utf8("sent"));
@@ -194,6 +198,16 @@ class FullQueueTest {
       startWorkers();
       cluster.removeQuota("full");
       assertDoneWithin(10, "full", 600);
+    }
+
+    @Test
+    void briefLackOfSpaceDelaysAJobOnlyByItsBackoff() {
+      addTenant("full", 1, true);
+      startWorkers(WorkerOptions.DEFAULT);
+      cluster.until("three attempts", () -> mails.getOrDefault("full", 0) == 3);
+      cluster.run(Duration.ofMillis(200));
+      cluster.removeQuota("full");
+      assertDoneWithin(6, "full", 1);
     }
 
     @Test
