@@ -28,7 +28,8 @@ final class LongRequests {
     if (rejected != null) {
       rejected.caller.fail(
           new RejectedRequestException(
-              ErrorCode.OVERLOADED, "too many scans and counts are waiting for a thread"));
+              ErrorCode.OVERLOADED,
+              "too many scans, counts and transactions are waiting for a thread"));
     }
   }
 
