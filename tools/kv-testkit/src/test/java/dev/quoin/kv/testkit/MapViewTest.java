@@ -114,16 +114,6 @@ final class MapViewTest {
   }
 
   @Test
-  void asynchronousSwapsReturnThePreviousEntry(@TestKv Kv kv) {
-    var pages = kv.keyspace("pages").async();
-    Bytes key = Bytes.utf8("home");
-
-    assertThat(pages.getAndPut(key, Bytes.utf8("a"), Expiry.NEVER).join()).isEmpty();
-    assertThat(pages.getAndDelete(key).join().orElseThrow().value()).isEqualTo(Bytes.utf8("a"));
-    assertThat(pages.get(key).join()).isEmpty();
-  }
-
-  @Test
   void getAndDeleteRefusesAValueThatATransactionCannotRead(@TestKv Kv kv) {
     Keyspace pages = kv.keyspace("pages");
     Bytes key = Bytes.utf8("home");

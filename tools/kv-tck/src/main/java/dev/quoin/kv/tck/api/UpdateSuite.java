@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,40 @@ abstract class UpdateSuite extends KvSuite {
     assertThat(users.putIfAbsent(A, utf8("4"))).isPresent();
     assertThat(value(A)).isEqualTo("4");
     assertThat(users.expiry(A)).isEmpty();
+  }
+
+  @Test
+  void getAndPutAndGetAndDeleteReturnThePreviousEntry() {
+    assumeSupported(() -> assertThat(users.getAndDelete(A)).isEmpty());
+    assertThat(users.getAndPut(A, utf8("1"), Expiry.after(LONG))).isEmpty();
+    Entry first = users.get(A).orElseThrow();
+
+    assertThat(users.getAndPut(A, utf8("2"), Expiry.KEPT)).contains(first);
+    assertThat(users.expiry(A)).isPresent();
+    assertThat(users.async().getAndPut(A, utf8("3"), Expiry.NEVER).join().map(Entry::value))
+        .contains(utf8("2"));
+    assertThat(users.expiry(A)).isEmpty();
+    assertThat(users.async().getAndDelete(A).join().map(Entry::value)).contains(utf8("3"));
+    assertThat(users.get(A)).isEmpty();
+
+    users.put(A, utf8("4"), PutOptions.ALWAYS.expiresAt(Instant.EPOCH));
+    assertThat(users.getAndDelete(A)).isEmpty();
+  }
+
+  @Test
+  void concurrentCallsOfGetAndPutReturnEachValueOnce() {
+    assumeSupported(() -> users.getAndPut(A, utf8("0"), Expiry.NEVER));
+    List<Bytes> written = new ArrayList<>(List.of(utf8("0")));
+    List<CompletableFuture<Optional<Entry>>> calls = new ArrayList<>();
+    for (int i = 1; i <= 20; i++) {
+      written.add(utf8("" + i));
+      calls.add(users.async().getAndPut(A, written.get(i), Expiry.NEVER));
+    }
+
+    List<Bytes> returned = new ArrayList<>();
+    calls.forEach(call -> returned.add(call.join().orElseThrow().value()));
+    returned.add(users.getAndDelete(A).orElseThrow().value());
+    assertThat(returned).containsExactlyInAnyOrderElementsOf(written);
   }
 
   @Test
