@@ -3,10 +3,13 @@ package dev.quoin.kv.testkit.simulation;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
- * Reports every failed call as a violation, except those that the reliability page allows when a
- * node stops or gives up a replica.
+ * Reports every failed call as a violation, except those that the manual allows under a {@link
+ * Cause}, from its beginning to its end.
  */
 final class CallFailures {
   /** What a call depends on. */
@@ -16,7 +19,18 @@ final class CallFailures {
 
     /** A strong write or range delete in an eventual pool, which a client cannot safely resend. */
     UNREPEATABLE_WRITE,
+
+    /** A delete or a drop, which needs no space. */
+    FREES_SPACE,
     OTHER
+  }
+
+  /** What can make a call fail. */
+  enum Cause {
+    /** Nodes stop, or replicas move. */
+    DISTURBANCE,
+    FULL_STORE,
+    DROPPED_KEYSPACE
   }
 
   /** A call that began at {@code beganNanos} and has just failed. */
@@ -24,31 +38,47 @@ final class CallFailures {
 
   private final World world;
 
-  /** A call may be affected if it began before this time. */
-  private long disturbedUntilNanos = Long.MIN_VALUE;
+  /** A call may be affected if it began before its cause's time. */
+  private final Map<Cause, Long> untilNanos = new EnumMap<>(Cause.class);
 
   CallFailures(World world) {
     this.world = world;
   }
 
-  /** Runs a step during which nodes stop or replicas move. */
-  void whileDisturbed(Runnable step) {
-    disturbedUntilNanos = Long.MAX_VALUE;
+  void during(Cause cause, Runnable step) {
+    untilNanos.put(cause, Long.MAX_VALUE);
     step.run();
-    disturbedUntilNanos = world.time().nanos();
+    untilNanos.put(cause, world.time().nanos());
+  }
+
+  /** Returns whether something that began at a time, and ends now, has met a cause. */
+  boolean hasMet(Cause cause, long beganNanos) {
+    return beganNanos < untilNanos.getOrDefault(cause, Long.MIN_VALUE);
+  }
+
+  boolean isAllowed(Failure failure) {
+    return Stream.of(Cause.values())
+        .anyMatch(cause -> hasMet(cause, failure.beganNanos()) && explains(cause, failure));
+  }
+
+  private static boolean explains(Cause cause, Failure failure) {
+    ErrorCode code = failure.cause().code();
+    return switch (cause) {
+      case DISTURBANCE ->
+          switch (failure.kind()) {
+            case SNAPSHOT -> code == ErrorCode.HISTORY_GONE || code == ErrorCode.UNAVAILABLE;
+            case UNREPEATABLE_WRITE -> failure.cause().outcome() != Outcome.NOT_APPLIED;
+            case FREES_SPACE, OTHER -> false;
+          };
+      case FULL_STORE -> code == ErrorCode.NO_SPACE && failure.kind() != Kind.FREES_SPACE;
+      case DROPPED_KEYSPACE -> code == ErrorCode.NOT_FOUND;
+    };
   }
 
   void judge(Failure failure) {
     KvException cause = failure.cause();
-    boolean isAllowed =
-        switch (failure.kind()) {
-          case SNAPSHOT ->
-              cause.code() == ErrorCode.HISTORY_GONE || cause.code() == ErrorCode.UNAVAILABLE;
-          case UNREPEATABLE_WRITE -> cause.outcome() != Outcome.NOT_APPLIED;
-          case OTHER -> false;
-        };
     boolean isAnswer = cause.code() == ErrorCode.CONDITION_FAILED;
-    if (!isAnswer && !(isAllowed && failure.beganNanos() < disturbedUntilNanos)) {
+    if (!isAnswer && !isAllowed(failure)) {
       String what = "%s failed although a majority is up: %s, %s, %s";
       world
           .invariants()

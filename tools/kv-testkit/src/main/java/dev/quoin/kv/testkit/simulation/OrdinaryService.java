@@ -43,7 +43,8 @@ final class OrdinaryService {
     cluster.world().trace().say("%s clients run %s".formatted(clients.size(), mix.activities()));
     CallFailures failures = new CallFailures(cluster.world());
     this.shop = new WebShop(cluster, mix);
-    this.events = new RoutineEvents(cluster, shop, new BulkJobs(cluster, clients.get(0)), failures);
+    this.events =
+        new RoutineEvents(cluster, shop, new BulkJobs(cluster, clients.get(0)), failures, null);
     cluster.world().onFailedCall(failures::judge);
   }
 
@@ -57,8 +58,7 @@ final class OrdinaryService {
   }
 
   private int run() {
-    Event[] all = Event.values();
-    return run(random.ints(EVENTS, 0, all.length).mapToObj(i -> all[i]).toList());
+    return run(random.ints(EVENTS, 0, Event.STEADY.size()).mapToObj(Event.STEADY::get).toList());
   }
 
   /** Returns the number of calls, or throws an {@link AssertionError} for a violation. */

@@ -5,22 +5,27 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.backup.Backup;
 import dev.quoin.kv.backup.Backups;
-import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.LayoutOptions;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Request.Action;
 import dev.quoin.kv.spi.message.Request.NodeChange;
+import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.testkit.simulation.CallFailures.Cause;
+import dev.quoin.kv.testkit.simulation.Testbed.Limit;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** What happens to every cluster sooner or later. Each event ends with a healthy cluster. */
 final class RoutineEvents {
@@ -40,11 +45,32 @@ final class RoutineEvents {
     /** Another program fills the disk of one node for a while, and a job writes large values. */
     FULL_DISK,
     LARGE_DROP,
-    LARGE_VALUES
+    LARGE_VALUES,
+    NEW_POOL,
+
+    /** The tenant's keyspace is dropped while it is in use, and its next write creates it again. */
+    DROP,
+
+    /** The tenant only reads while its keyspace is absent, and meanwhile the shards change. */
+    ABSENT_KEYSPACE,
+
+    /** The tenant's keyspace is dropped, and created with another route or in another pool. */
+    REFILL,
+
+    /** It is refilled a few times in a pool whose shards outnumber the nodes. */
+    SHARED_LEADER,
+    DISK_LIMIT,
+    MEMORY_LIMIT,
+    QUOTA,
+    BUSY_KEY;
+
+    /** The events that keep the live data and the pools as they are, and need no tenant. */
+    static final List<Event> STEADY = List.copyOf(EnumSet.range(RESTART, LARGE_VALUES));
   }
 
   private static final String POOL = ClusterOptions.InitialLayout.NAME;
   private static final int MAX_SHARDS = 4;
+  private static final int MAX_SHARDS_OF_TENANT = 16;
   private static final int MAX_DOWN_MILLIS = 3_000;
   private static final LayoutOptions LAYOUT =
       new LayoutOptions("", Duration.ofSeconds(8), Duration.ofSeconds(2));
@@ -54,6 +80,8 @@ final class RoutineEvents {
   private final BulkJobs jobs;
   private final CallFailures failures;
   private final SplittableRandom random;
+  private final @Nullable OrdinaryTenant tenant;
+  private final List<String> pools = new ArrayList<>(List.of(POOL));
   private final List<String> members = new ArrayList<>();
   private final Deque<String> spares = new ArrayDeque<>();
 
@@ -61,19 +89,40 @@ final class RoutineEvents {
   static VirtualCluster start(SimulationOptions options, long seed) {
     SplittableRandom random = new SplittableRandom(~seed);
     int founders = random.nextInt(3, 5);
-    int shards = random.nextInt(1, 3);
+    return start(options, seed, founders, random.nextInt(1, 3), LAYOUT, random);
+  }
+
+  /** Keeps the parents of a split for longer than a tenant's watch may pause. */
+  static VirtualCluster startForTenant(long seed) {
+    LayoutOptions layout = new LayoutOptions("", LAYOUT.repairDelay(), Duration.ofSeconds(6));
+    return start(SimulationOptions.defaults(), seed, 3, 2, layout, new SplittableRandom(~seed));
+  }
+
+  private static VirtualCluster start(
+      SimulationOptions options,
+      long seed,
+      int founders,
+      int shards,
+      LayoutOptions layout,
+      SplittableRandom random) {
     // With the default interval between snapshots, only its size limits the log.
     NodeLimits limits =
         random.nextBoolean() ? NodeLimits.TIGHT : new NodeLimits(NodeLimits.TIGHT.bytes(), 10_000);
     return VirtualCluster.start(
         options.nodes(founders + 1).shards(shards),
         limits.withShortGrace().withClockSkew(Duration.ofMillis(200)),
-        node -> LAYOUT,
+        node -> layout,
         founders,
         seed);
   }
 
-  RoutineEvents(VirtualCluster cluster, WebShop shop, BulkJobs jobs, CallFailures failures) {
+  RoutineEvents(
+      VirtualCluster cluster,
+      WebShop shop,
+      BulkJobs jobs,
+      CallFailures failures,
+      @Nullable OrdinaryTenant tenant) {
+    this.tenant = tenant;
     this.cluster = cluster;
     this.shop = shop;
     this.jobs = jobs;
@@ -95,13 +144,106 @@ final class RoutineEvents {
       case BACKUP -> backUp();
       case FULL_DISK -> jobs.inNewKeyspaces(keyspaces -> disturb(() -> fillDisk(node, keyspaces)));
       case LARGE_DROP -> jobs.inNewKeyspaces(jobs::loadManyKeys);
-      case LARGE_VALUES ->
-          jobs.inNewKeyspaces(keyspaces -> jobs.overwriteLargeValues(keyspaces, members));
+      case LARGE_VALUES -> writeLargeValues();
+      case NEW_POOL -> createPool();
+      case DROP -> drop();
+      case ABSENT_KEYSPACE -> whileAbsent(this::changeShards);
+      case REFILL -> refill(pools.get(random.nextInt(pools.size())), randomRule());
+      case SHARED_LEADER -> refillUnderSharedLeaders();
+      case DISK_LIMIT -> whileFull(Limit.DISK, node);
+      case MEMORY_LIMIT -> disturb(() -> whileFull(Limit.MEMORY, node));
+      case QUOTA -> whileFull(Limit.QUOTA, node);
+      case BUSY_KEY -> tenant().contend();
     }
   }
 
+  private OrdinaryTenant tenant() {
+    return Objects.requireNonNull(tenant, "this event needs a tenant");
+  }
+
+  /** The bound on the logs holds only for the job's own values. */
+  private void writeLargeValues() {
+    if (tenant == null) {
+      jobs.inNewKeyspaces(keyspaces -> jobs.overwriteLargeValues(keyspaces, members));
+    } else {
+      tenant.writeLargeValues();
+    }
+  }
+
+  /** Its name sorts before or after that of the first pool. */
+  private void createPool() {
+    String name = (random.nextBoolean() ? "a" : "z") + pools.size();
+    command(new Request.CreatePool(name, PoolMode.RAFT, random.nextInt(1, 3), ""));
+    pools.add(name);
+    awaitHealth();
+  }
+
+  private void drop() {
+    failures.during(
+        Cause.DROPPED_KEYSPACE,
+        () -> {
+          cluster.setUp(new Request.DropKeyspace(OrdinaryTenant.KEYSPACE));
+          cluster.run(Duration.ofMillis(100));
+        });
+  }
+
+  private void whileAbsent(Runnable step) {
+    tenant()
+        .whileOnlyReading(
+            () -> {
+              drop();
+              cluster.run(Duration.ofSeconds(2));
+              if (cluster.catalog().keyspaces().containsKey(OrdinaryTenant.KEYSPACE)) {
+                throw new AssertionError("a read has created the dropped keyspace again");
+              }
+              step.run();
+            });
+  }
+
+  private void changeShards() {
+    disturb(this::split);
+    if (random.nextBoolean()) {
+      createPool();
+      create(pools.get(pools.size() - 1), randomRule());
+    }
+  }
+
+  private RouteRule randomRule() {
+    return List.of(RouteRule.single(), RouteRule.tag(), RouteRule.whole()).get(random.nextInt(3));
+  }
+
+  private void create(String pool, RouteRule rule) {
+    cluster.createKeyspace(OrdinaryTenant.KEYSPACE, pool, rule);
+  }
+
+  private void refill(String pool, RouteRule rule) {
+    whileAbsent(() -> create(pool, rule));
+  }
+
+  private void refillUnderSharedLeaders() {
+    while (shards() <= members.size()) {
+      disturb(this::split);
+    }
+    for (int i = 0; i < 3; i++) {
+      tenant().awaitProgress();
+      refill(POOL, RouteRule.single());
+    }
+  }
+
+  private void whileFull(Limit limit, String node) {
+    Testbed limits = new Testbed(cluster);
+    failures.during(
+        Cause.FULL_STORE,
+        () -> {
+          limits.reach(limit, OrdinaryTenant.KEYSPACE, node);
+          tenant().meetFullStore();
+          limits.relieve(limit, OrdinaryTenant.KEYSPACE, node);
+        });
+  }
+
   private void disturb(Runnable event) {
-    failures.whileDisturbed(
+    failures.during(
+        Cause.DISTURBANCE,
         () -> {
           event.run();
           awaitHealth();
@@ -151,10 +293,14 @@ final class RoutineEvents {
     command(new Request.ChangeNode(node, NodeChange.REMOVE, false));
   }
 
+  private int shards() {
+    return Objects.requireNonNull(cluster.catalog().pools().get(POOL)).groups().size();
+  }
+
   private void split() {
-    CatalogState.Pool pool = Objects.requireNonNull(cluster.catalog().pools().get(POOL));
-    if (pool.groups().size() < MAX_SHARDS) {
-      command(new Request.Administer(Action.SPLIT_POOL, POOL, pool.groups().size()));
+    int shards = shards();
+    if (shards < (tenant == null ? MAX_SHARDS : MAX_SHARDS_OF_TENANT)) {
+      command(new Request.Administer(Action.SPLIT_POOL, POOL, shards));
     }
   }
 

@@ -59,6 +59,8 @@ import org.jspecify.annotations.Nullable;
  * platform and network.
  */
 final class SimulatedNode {
+  private static final long DEFAULT_MEMORY_BYTES = 1L << 30;
+
   private static final int KEYSPACE_LIMIT = 100;
   private static final int VALUE_LIMIT_BYTES = 1 << 20;
 
@@ -101,7 +103,7 @@ final class SimulatedNode {
   private @Nullable BackupConfig backup;
 
   /** Not the budget of the process, whose other stores would make the simulation irreproducible. */
-  private long memoryBytes = 1L << 30;
+  private long memoryBytes = DEFAULT_MEMORY_BYTES;
 
   private long diskBytes = Long.MAX_VALUE;
 
@@ -574,6 +576,12 @@ final class SimulatedNode {
   /** Sets the budget for index memory at every later start. */
   void setMemoryAtStart(long bytes) {
     memoryBytes = bytes;
+  }
+
+  /** Undoes {@link #resizeDisk}, and from the next start {@link #setMemoryAtStart}. */
+  void removeLimits() {
+    diskBytes = Long.MAX_VALUE;
+    memoryBytes = DEFAULT_MEMORY_BYTES;
   }
 
   /** Makes the disk so large that this much is free. Unlike {@link #fillDisk}, deleting helps. */

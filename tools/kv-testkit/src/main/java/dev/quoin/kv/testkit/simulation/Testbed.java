@@ -97,7 +97,7 @@ public final class Testbed implements AutoCloseable {
 
   private final VirtualCluster cluster;
 
-  private Testbed(VirtualCluster cluster) {
+  Testbed(VirtualCluster cluster) {
     this.cluster = cluster;
   }
 
@@ -121,7 +121,10 @@ public final class Testbed implements AutoCloseable {
 
   /** Lowers a limit to just below the current use, or the keyspace's quota to a byte. */
   public void reach(Limit limit, String keyspace) {
-    String name = cluster.nodes().get(0);
+    reach(limit, keyspace, cluster.nodes().get(0));
+  }
+
+  void reach(Limit limit, String keyspace, String name) {
     if (limit == Limit.QUOTA) {
       Request quota = new Request.Administer(Request.Action.SET_QUOTA, keyspace, 1);
       cluster.await(cluster.call(quota, UnaryOperator.identity()));
@@ -135,6 +138,17 @@ public final class Testbed implements AutoCloseable {
           requireNonNull(requireNonNull(cluster.node(name).cluster()).fullness().get(name));
       cluster.node(name).setMemoryAtStart(own.memory().usedBytes() * 100 / 101);
       restart(name);
+    }
+    run(Duration.ofSeconds(3));
+  }
+
+  /** Undoes {@link #reach(Limit, String, String)}, and waits until the cluster has noticed. */
+  void relieve(Limit limit, String keyspace, String node) {
+    cluster.node(node).removeLimits();
+    if (limit == Limit.QUOTA) {
+      removeQuota(keyspace);
+    } else if (limit == Limit.MEMORY) {
+      restart(node);
     }
     run(Duration.ofSeconds(3));
   }

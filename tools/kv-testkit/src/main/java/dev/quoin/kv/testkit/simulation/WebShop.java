@@ -57,6 +57,7 @@ final class WebShop implements Workload {
   private int visits;
   private int calls;
   private int inFlight;
+  private boolean hasBegun;
   private boolean hasEnded;
 
   /** Creates the pool and the products. */
@@ -93,6 +94,7 @@ final class WebShop implements Workload {
 
   @Override
   public void begin() {
+    hasBegun = true;
     cluster.run(SPREAD);
     resumeShopping();
     visit();
@@ -113,7 +115,9 @@ final class WebShop implements Workload {
   void whileDiskIsLost(Runnable loss) {
     pauseShopping();
     loss.run();
-    resumeShopping();
+    if (hasBegun) {
+      resumeShopping();
+    }
   }
 
   private void visit() {

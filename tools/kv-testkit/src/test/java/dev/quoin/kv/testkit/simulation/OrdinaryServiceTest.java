@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class OrdinaryServiceTest {
   private static int run(SimulationOptions options, long seed, Event... events) {
@@ -21,8 +21,12 @@ class OrdinaryServiceTest {
         cluster, seed, () -> new OrdinaryService(cluster).run(List.of(events)));
   }
 
+  static List<Event> steadyEvents() {
+    return Event.STEADY;
+  }
+
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("steadyEvents")
   @Tag("integration")
   void noCallFailsAndResourcesLevelOff(Event event) {
     int calls = run(SimulationOptions.defaults(), Seeds.next("an ordinary service"), event);

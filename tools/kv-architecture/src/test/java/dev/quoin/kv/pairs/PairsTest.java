@@ -1,0 +1,57 @@
+package dev.quoin.kv.pairs;
+
+import static java.util.Map.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.tck.internal.search.SeedSearch;
+import dev.quoin.kv.testkit.simulation.Caller;
+import dev.quoin.kv.testkit.simulation.OrdinaryTenant;
+import dev.quoin.kv.testkit.simulation.OrdinaryTenant.Pair;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Keeps the table of pairs true: every kind of call meets every event, or says why it cannot. */
+final class PairsTest {
+  private static final Map<String, Function<OrdinaryTenant, Caller>> CALLS =
+      Map.ofEntries(
+          entry("reads", KeyCallers.Reads::new),
+          entry("swaps", KeyCallers.Swaps::new),
+          entry("transactions", KeyCallers.Transactions::new),
+          entry("snapshots", KeyCallers.Snapshots::new),
+          entry("watches", KeyCallers.Watches::new),
+          entry("locks", KeyCallers.Locks::new),
+          entry("backups", KeyCallers.BackingUp::new),
+          entry("near-caches", CacheCallers.NearCaches::new),
+          entry("jcache", CacheCallers.JCaches::new),
+          entry("tables", RecordCallers.Tables::new),
+          entry("bulk-calls", RecordCallers.BulkCalls::new),
+          entry("index-builds", RecordCallers.IndexBuilds::new),
+          entry("sequences", RecordCallers.Sequences::new),
+          entry("jobs", RecordCallers.Jobs::new),
+          entry("tasks", RecordCallers.Tasks::new));
+
+  private static final Map<Pair, String> EXCLUDED =
+      Map.of(new Pair("tasks", "BUSY_KEY"), "only its own workers write the keys of a task");
+
+  @Test
+  @Tag("integration")
+  void committedSeedReachesEveryPairThatIsNotExcluded() {
+    Set<Pair> met = OrdinaryTenant.run(1, CALLS);
+
+    assertThat(
+            CALLS.keySet().stream()
+                .flatMap(
+                    call -> OrdinaryTenant.events().stream().map(event -> new Pair(call, event)))
+                .filter(pair -> !met.contains(pair)))
+        .as("the pairs that did not run")
+        .containsExactlyInAnyOrderElementsOf(EXCLUDED.keySet());
+  }
+
+  @SeedSearch(seeds = 5)
+  void everyCallSurvivesEveryEvent(long seed) {
+    assertThat(OrdinaryTenant.run(seed, CALLS)).isNotEmpty();
+  }
+}

@@ -1,0 +1,33 @@
+package dev.quoin.kv.testkit.simulation;
+
+import dev.quoin.kv.spi.internal.annotation.Internal;
+
+/**
+ * One kind of call that an {@link OrdinaryTenant} makes, with the checks of its results. It knows
+ * nothing of the events. Its methods run on simulated threads, and throw an {@link AssertionError}
+ * for a wrong result.
+ */
+@Internal
+public interface Caller {
+  /**
+   * Makes some calls and checks them. A round may be cut short, or find the keyspace empty, so it
+   * relies only on what it has written itself. No other round has the same ID.
+   */
+  void round(String id);
+
+  /** Replaces the rounds while the keyspace must stay absent. Stops any background writes. */
+  default void read() {}
+
+  /** Deletes what the last round has left. It must succeed on a full store. */
+  default void freeSpace() {}
+
+  /** Writes a key that the rounds use too. Returns false if this kind has none. */
+  default boolean contend() {
+    return false;
+  }
+
+  /** Returns whether the calls depend on one replica, and so may fail when that stops or moves. */
+  default boolean usesSnapshots() {
+    return false;
+  }
+}

@@ -1,0 +1,279 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.backup.Backups;
+import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.testkit.simulation.CallFailures.Cause;
+import dev.quoin.kv.testkit.simulation.CallFailures.Kind;
+import dev.quoin.kv.testkit.simulation.RoutineEvents.Event;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An application whose {@link Caller}s share one long-lived client and one keyspace, and meet each
+ * {@link RoutineEvents routine event} once, in a random order.
+ *
+ * <p>A call may fail only as {@link CallFailures} allows. After each event, every caller must
+ * complete a new round.
+ */
+@Internal
+public final class OrdinaryTenant {
+  /** It is absent at first. */
+  public static final String KEYSPACE = "tenant";
+
+  private static final int LARGE_VALUE_BYTES = 24 << 10;
+  private static final int MAX_PAUSE_MILLIS = 3_000;
+  private static final int WAIT_SECONDS = 60;
+
+  /** A kind of call, and an event that it has met. */
+  public record Pair(String call, String event) {}
+
+  private final VirtualCluster cluster;
+  private final Testbed.ClientProcess process;
+  private final SplittableRandom random;
+  private final CallFailures failures;
+  private final List<Loop> loops = new ArrayList<>();
+  private final Set<Pair> met = new HashSet<>();
+  private boolean mayWrite = true;
+  private boolean hasLargeValues;
+
+  private OrdinaryTenant(VirtualCluster cluster) {
+    this.cluster = cluster;
+    this.process = new Testbed(cluster).startProcess(transport -> transport);
+    this.random = cluster.world().random().split();
+    this.failures = new CallFailures(cluster.world());
+  }
+
+  /** Returns the names of all events. */
+  public static List<String> events() {
+    return Stream.of(Event.values()).map(Event::name).toList();
+  }
+
+  /**
+   * Runs one seed, and returns the pairs that it has really combined.
+   *
+   * @param callers creates each caller, under the name of its kind
+   * @throws AssertionError for a violation
+   */
+  public static Set<Pair> run(long seed, Map<String, Function<OrdinaryTenant, Caller>> callers) {
+    VirtualCluster cluster = RoutineEvents.startForTenant(seed);
+    OrdinaryTenant tenant = new OrdinaryTenant(cluster);
+    return Simulation.explained(
+        cluster,
+        seed,
+        () -> {
+          try {
+            return tenant.run(callers);
+          } finally {
+            tenant.process.kill();
+          }
+        });
+  }
+
+  private Set<Pair> run(Map<String, Function<OrdinaryTenant, Caller>> callers) {
+    SimulatedKv other = new SimulatedKv(cluster.connect(), cluster);
+    WebShop shop = new WebShop(cluster, Mix.ordinary(random, List.of(other)));
+    RoutineEvents events =
+        new RoutineEvents(cluster, shop, new BulkJobs(cluster, other), failures, this);
+    callers.keySet().stream()
+        .sorted()
+        .forEach(name -> loops.add(new Loop(name, requireNonNull(callers.get(name)).apply(this))));
+    loops.forEach(loop -> startThread(loop::run));
+    awaitProgress();
+
+    List<Event> order = new ArrayList<>(List.of(Event.values()));
+    Collections.shuffle(order, new Random(random.nextLong()));
+    for (Event event : order) {
+      loops.forEach(loop -> loop.hasMetEvent = true);
+      events.execute(event);
+      awaitProgress();
+      loops.stream()
+          .filter(loop -> loop.hasMetEvent)
+          .forEach(loop -> met.add(new Pair(loop.name, event.name())));
+    }
+    return met;
+  }
+
+  private void startThread(Runnable task) {
+    process.executeBlocking(
+        () -> {
+          try {
+            task.run();
+          } catch (AssertionError e) {
+            cluster.world().defect(e);
+          }
+        });
+  }
+
+  public Kv kv() {
+    return process.kv();
+  }
+
+  /** Returns the long-lived client, or now and then one that has made no call yet. */
+  public Kv anyKv() {
+    return random.nextInt(40) == 0 ? cluster.client() : kv();
+  }
+
+  public Platform platform() {
+    return process.platform();
+  }
+
+  public Backups newBackupLocation() {
+    return BackupTaker.newLocation(cluster.world());
+  }
+
+  /** Returns a text that begins with {@code start}, and is large during that event. */
+  public String value(String start) {
+    return hasLargeValues ? start + ".".repeat(LARGE_VALUE_BYTES) : start;
+  }
+
+  public long nanos() {
+    return cluster.world().time().nanos();
+  }
+
+  public boolean wasDroppedSince(long nanos) {
+    return failures.hasMet(Cause.DROPPED_KEYSPACE, nanos);
+  }
+
+  /** Waits for work in the background, which a drop since {@code beganNanos} may have deleted. */
+  public void await(String what, long beganNanos, BooleanSupplier condition) {
+    for (int polls = 0; !condition.getAsBoolean(); polls++) {
+      if (polls == 5 * WAIT_SECONDS || wasDroppedSince(beganNanos)) {
+        throw new AssertionError("timed out waiting for " + what);
+      }
+      cluster.run(Duration.ofMillis(200));
+    }
+  }
+
+  // ---- called by the events
+
+  /** Waits until every caller has completed a round that began after this call. */
+  void awaitProgress() {
+    long now = nanos();
+    for (Loop loop : loops) {
+      cluster.until("a round of " + loop.name, () -> loop.lastSuccessBeganNanos >= now);
+    }
+  }
+
+  void whileOnlyReading(Runnable step) {
+    mayWrite = false;
+    loops.forEach(loop -> loop.isOnlyReading = false);
+    for (Loop loop : loops) {
+      cluster.until(loop.name + " to stop writing", () -> loop.isOnlyReading);
+    }
+    step.run();
+    mayWrite = true;
+  }
+
+  void writeLargeValues() {
+    hasLargeValues = true;
+    awaitProgress();
+    hasLargeValues = false;
+  }
+
+  void contend() {
+    long began = nanos();
+    for (Loop loop : loops) {
+      loop.hasMetEvent = false;
+      startThread(() -> loop.contend(began));
+    }
+    awaitProgress();
+  }
+
+  /** Lets the callers make rounds, and then free space. One that is waiting is left to wait. */
+  void meetFullStore() {
+    try {
+      kv().keyspace(KEYSPACE).put(utf8("probe" + nanos()), utf8("x".repeat(1_000)));
+      loops.forEach(loop -> loop.hasMetEvent = false);
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.NO_SPACE) {
+        throw e;
+      }
+    }
+    loops.forEach(loop -> loop.mustFreeSpace = true);
+    cluster.run(Duration.ofMillis(2 * MAX_PAUSE_MILLIS));
+    loops.forEach(loop -> loop.mustFreeSpace = false);
+  }
+
+  /** The thread of one caller. */
+  private final class Loop {
+    final String name;
+    final Caller caller;
+    long lastSuccessBeganNanos = Long.MIN_VALUE;
+    boolean isOnlyReading;
+    boolean mustFreeSpace;
+
+    /** False if the current event did not take effect, or does not apply to this caller. */
+    boolean hasMetEvent;
+
+    Loop(String name, Caller caller) {
+      this.name = name;
+      this.caller = caller;
+    }
+
+    void run() {
+      Kind kind = caller.usesSnapshots() ? Kind.SNAPSHOT : Kind.OTHER;
+      for (int round = 1; ; round++) {
+        long began = nanos();
+        String id = name + "-" + round;
+        if (!mayWrite) {
+          isOnlyReading = attempt(id, kind, caller::read);
+        } else if (mustFreeSpace) {
+          mustFreeSpace = !attempt(id, Kind.FREES_SPACE, caller::freeSpace);
+        } else if (attempt(id, kind, () -> caller.round(id))) {
+          lastSuccessBeganNanos = began;
+        }
+        cluster.run(Duration.ofMillis(random.nextInt(1, MAX_PAUSE_MILLIS)));
+      }
+    }
+
+    void contend(long beganNanos) {
+      do {
+        boolean hasKey = caller.contend();
+        hasMetEvent |= hasKey;
+        cluster.run(Duration.ofMillis(random.nextInt(1, 20)));
+      } while (hasMetEvent && lastSuccessBeganNanos < beganNanos);
+    }
+
+    /** Returns whether a step has succeeded, and throws unless its failure is allowed. */
+    private boolean attempt(String id, Kind kind, Runnable step) {
+      long began = nanos();
+      try {
+        step.run();
+        return true;
+      } catch (RuntimeException | AssertionError e) {
+        KvException cause = storeFailure(e);
+        // Nothing that a round has written outlasts a drop, so its checks say nothing.
+        if (cause == null
+            ? !wasDroppedSince(began)
+            : !failures.isAllowed(new CallFailures.Failure(id, kind, began, cause))) {
+          throw new AssertionError(id + " failed: " + e, e);
+        }
+        return false;
+      }
+    }
+  }
+
+  private static @Nullable KvException storeFailure(@Nullable Throwable thrown) {
+    return thrown == null || thrown instanceof KvException
+        ? (KvException) thrown
+        : storeFailure(thrown.getCause());
+  }
+}
