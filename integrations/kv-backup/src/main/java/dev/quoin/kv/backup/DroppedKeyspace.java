@@ -17,11 +17,10 @@ record DroppedKeyspace(Repository repository, String name) {
    * keyspace again after a mistaken drop, so the message also names the drop before the last.
    */
   String describeDrops(long before) {
-    Timelines timelines = Timelines.of(repository);
-    Optional<Instant> last = lastMoment(timelines, before);
+    Optional<Instant> last = lastMoment(before);
     return last.map(moment -> "; the last moment before it was dropped is " + moment).orElse("")
-        + last.flatMap(moment -> creation(timelines, moment.toEpochMilli()))
-            .flatMap(createdMillis -> lastMoment(timelines, createdMillis))
+        + last.flatMap(moment -> creation(moment.toEpochMilli()))
+            .flatMap(this::lastMoment)
             .map(
                 moment ->
                     "; it had been created again after an earlier drop, and the last moment before that drop is "
@@ -30,8 +29,8 @@ record DroppedKeyspace(Repository repository, String name) {
   }
 
   /** Returns when the keyspace that existed at a moment was created, if the archive covers that. */
-  private Optional<Long> creation(Timelines timelines, long millis) {
-    return timelines.runs().stream()
+  private Optional<Long> creation(long millis) {
+    return Timelines.of(repository).runs().stream()
         .flatMap(run -> run.segments().stream())
         .filter(segment -> segment.from() <= millis && millis <= segment.until())
         .flatMap(this::lifetimes)
@@ -40,7 +39,8 @@ record DroppedKeyspace(Repository repository, String name) {
         .findFirst();
   }
 
-  private Optional<Instant> lastMoment(Timelines timelines, long before) {
+  Optional<Instant> lastMoment(long before) {
+    Timelines timelines = Timelines.of(repository);
     return timelines.backups().stream()
         .filter(backup -> backup.until() < before)
         .sorted(ManifestName.BY_END.reversed())
