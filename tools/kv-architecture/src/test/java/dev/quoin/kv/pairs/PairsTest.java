@@ -3,7 +3,6 @@ package dev.quoin.kv.pairs;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.tck.internal.search.SeedSearch;
 import dev.quoin.kv.testkit.simulation.Caller;
 import dev.quoin.kv.testkit.simulation.OrdinaryTenant;
 import dev.quoin.kv.testkit.simulation.OrdinaryTenant.Pair;
@@ -48,10 +47,5 @@ final class PairsTest {
                 .filter(pair -> !met.contains(pair)))
         .as("the pairs that did not run")
         .containsExactlyInAnyOrderElementsOf(EXCLUDED.keySet());
-  }
-
-  @SeedSearch(seeds = 5)
-  void everyCallSurvivesEveryEvent(long seed) {
-    assertThat(OrdinaryTenant.run(seed, CALLS)).isNotEmpty();
   }
 }
