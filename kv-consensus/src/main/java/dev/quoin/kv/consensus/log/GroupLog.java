@@ -357,12 +357,14 @@ public final class GroupLog {
     return 0;
   }
 
-  /** Returns the approximate size of the live records before position {@code cut}. */
+  /** Returns the estimated space of the live records before position {@code cut}. */
   synchronized long bytesBefore(long cut) {
     boolean includesState = !forgotten && statePosition != 0 && statePosition < cut;
-    long bytes = includesState ? LogRecord.state(group, state).remaining() : 0;
+    long bytes =
+        includesState ? SizeEstimator.spaceOf(LogRecord.state(group, state).remaining()) : 0;
     for (long index = entryIndex.first(); index < entryIndex.next(); index++) {
-      bytes += entryIndex.position(index) < cut ? entryIndex.bytes(index) : 0;
+      bytes +=
+          entryIndex.position(index) < cut ? SizeEstimator.spaceOf(entryIndex.bytes(index)) : 0;
     }
     return bytes;
   }

@@ -27,12 +27,20 @@ final class SizeEstimator {
     this.spacing = spacing;
   }
 
+  /**
+   * Returns the bytes that a record takes in the log. Live records must be measured like the whole
+   * log, or the overhead of tiny ones looks like space that copying them would free.
+   */
+  static long spaceOf(int recordBytes) {
+    return (long) recordBytes + OVERHEAD_BYTES;
+  }
+
   synchronized void appended(long position, int bytes) {
     Sample last = samples.peekLast();
     if (last == null || (appended - last.before >= spacing && position > last.position)) {
       samples.add(new Sample(position, appended));
     }
-    appended += bytes + OVERHEAD_BYTES;
+    appended += spaceOf(bytes);
   }
 
   /** Returns the estimated size of the log in bytes. */

@@ -4,6 +4,7 @@ import static dev.quoin.kv.Bytes.utf8;
 import static dev.quoin.kv.consensus.FailureAssertions.assertThrown;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.consensus.log.TestLog.Contents;
 import dev.quoin.kv.spi.consensus.LoggedEntry;
@@ -63,6 +64,17 @@ class CarryForwardTest extends SharedLogFixture {
     Map<Long, Contents> contents = store.contents();
     reopen();
     assertThat(store.contents()).isEqualTo(contents);
+  }
+
+  @Test
+  void logOfTinyLiveEntriesIsNotCopied() {
+    for (long index = 1; store.log.bytes() < 2 * TestLog.TARGET_BYTES; index++) {
+      group(1).append(index, 1, 1, Bytes.EMPTY);
+    }
+    long end = store.physical.endPosition();
+
+    assertThat(store.log.compact()).as("more to do").isFalse();
+    assertThat(store.physical.endPosition()).isEqualTo(end);
   }
 
   @Test
