@@ -37,9 +37,6 @@ final class SearchCoverageTest {
           entry("a codec does not reach a store; TypedSuite tests them", "Codec\\..*"),
           entry(
               "a codec does not reach a store; TupleCodecTest tests it", "Tuple(Codec|Field)\\..*"),
-          entry(
-              "a transaction of a get and a write; UpdateSuite tests it",
-              "(Async)?Keyspace\\.getAnd(Put|Delete)\\(.*"),
           entry("only applies a codec", "TypedKeyspace\\.(decode|encodeKey)\\(.*"),
           entry("called by TypedReadView", "ReadView\\..*|Transaction\\.page\\(.*"),
           entry("called by the streams that the search reads", "ScanIterator\\.forEachRemaining.*"),

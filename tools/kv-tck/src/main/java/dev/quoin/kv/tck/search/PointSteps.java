@@ -8,6 +8,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Generates the calls on single keys, through every {@link View}. */
@@ -288,5 +289,40 @@ final class PointSteps {
             run.check(
                 draft -> draft.append(id, value),
                 () -> untyped.call(run, k -> k.append(key, value), k -> k.append(key, value))));
+  }
+
+  Step getAndPut() {
+    View untyped = view.untyped();
+    Argument<Expiry> lifetime = inputs.expiry();
+    return new Step(
+        untyped.text("getAndPut", key, value, lifetime),
+        run -> {
+          Expiry expiry = lifetime.in(run);
+          run.check(
+              draft -> {
+                Optional<Expected> previous = draft.get(id);
+                var unused = draft.put(id, value, expiry);
+                return previous;
+              },
+              () ->
+                  untyped.call(
+                      run,
+                      k -> k.getAndPut(key, value, expiry),
+                      k -> k.getAndPut(key, value, expiry)));
+        });
+  }
+
+  Step getAndDelete() {
+    View untyped = view.untyped();
+    return new Step(
+        untyped.text("getAndDelete", key),
+        run ->
+            run.check(
+                draft -> {
+                  Optional<Expected> previous = draft.get(id);
+                  var unused = draft.delete(id);
+                  return previous;
+                },
+                () -> untyped.call(run, k -> k.getAndDelete(key), k -> k.getAndDelete(key))));
   }
 }

@@ -35,6 +35,8 @@ public final class Programs {
           kind(4, in -> new PointSteps(in).expire(), UPDATES),
           kind(4, in -> new PointSteps(in).increment(), UPDATES),
           kind(2, in -> new PointSteps(in).append(), UPDATES),
+          kind(3, in -> new PointSteps(in).getAndPut(), TRANSACTIONS, UPDATES),
+          kind(2, in -> new PointSteps(in).getAndDelete(), TRANSACTIONS, UPDATES),
           kind(4, in -> new RangeSteps(in).getAll()),
           kind(3, in -> new RangeSteps(in).count()),
           kind(1, in -> new RangeSteps(in).countTyped()),
