@@ -77,7 +77,8 @@ final class LogCompactor {
 
   @GuardedBy("this")
   private boolean copyStep() {
-    long quota = STEP_BYTES;
+    // On a full disk, a small log has made sure of room for only its target size.
+    long quota = Math.min(STEP_BYTES, targetBytes / 2);
     for (GroupLog group : groups) {
       quota -= group.copyForward(cut, quota);
       if (quota <= 0) {

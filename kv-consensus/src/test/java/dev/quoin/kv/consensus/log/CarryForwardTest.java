@@ -67,6 +67,18 @@ class CarryForwardTest extends SharedLogFixture {
   }
 
   @Test
+  void stepOfASmallLogCopiesLessThanItsTargetSize() {
+    append(group(1), 1, 1, 600);
+    append(group(2), 1, 1, 2_000);
+    group(2).saveSnapshotMetadata(snapshot(2_000, 1));
+    group(2).appliedDurably(2_000);
+    long before = store.log.bytes();
+
+    assertThat(store.log.compact()).as("more to do").isTrue();
+    assertThat(store.log.bytes() - before).isBetween(1L, TestLog.TARGET_BYTES);
+  }
+
+  @Test
   void logOfTinyLiveEntriesIsNotCopied() {
     for (long index = 1; store.log.bytes() < 2 * TestLog.TARGET_BYTES; index++) {
       group(1).append(index, 1, 1, Bytes.EMPTY);
