@@ -39,7 +39,7 @@ final class Attempt {
   /** Completes when the handler has returned, or will never start. */
   final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
-  private final StoreContext storage;
+  private final StoreContext context;
   private final WorkerOptions options;
   private final AttemptListeners listeners;
   private final Runnable onChange;
@@ -69,16 +69,16 @@ final class Attempt {
 
   Attempt(
       Claim claim,
-      StoreContext storage,
+      StoreContext context,
       WorkerOptions options,
       AttemptListeners listeners,
       Runnable onChange) {
     this.listeners = listeners;
     this.claim = claim;
-    this.storage = storage;
+    this.context = context;
     this.options = options;
     this.onChange = onChange;
-    this.claimedNanos = storage.nanos();
+    this.claimedNanos = context.nanos();
   }
 
   void run(Work work) {
@@ -87,15 +87,15 @@ final class Attempt {
         return;
       }
       thread = Thread.currentThread();
-      startNanos = storage.nanos();
-      startMillis = storage.wallMillis();
+      startNanos = context.nanos();
+      startMillis = context.wallMillis();
     }
     Scheduler.Cancellable timer = null;
     Throwable thrown = null;
     try {
       Duration limit = options.timeLimit;
       if (limit != null) {
-        timer = storage.platform().scheduler().schedule(() -> timeOut(limit), limit);
+        timer = context.platform().scheduler().schedule(() -> timeOut(limit), limit);
       }
       work.run(claim);
       if (Thread.currentThread().isInterrupted()) {
@@ -112,7 +112,7 @@ final class Attempt {
 
   private void timeOut(Duration limit) {
     decide(Result.FAILED, new TimeoutException("the handler exceeded its time limit of " + limit));
-    var unused = storage.platform().scheduler().schedule(this::giveUpOnThread, GRACE);
+    var unused = context.platform().scheduler().schedule(this::giveUpOnThread, GRACE);
   }
 
   private void giveUpOnThread() {
@@ -151,7 +151,7 @@ final class Attempt {
       if (isFirst) {
         result = thrown == null ? Result.COMPLETED : Result.FAILED;
         failure = thrown;
-        endMillis = storage.wallMillis();
+        endMillis = context.wallMillis();
       }
     }
     announce(isFirst, isFirst ? thrown : null, true);
@@ -166,7 +166,7 @@ final class Attempt {
       }
       result = decided;
       failure = cause;
-      endMillis = storage.wallMillis();
+      endMillis = context.wallMillis();
       isUnstarted = thread == null;
       if (thread != null) {
         wasInterrupted = true;
@@ -199,7 +199,7 @@ final class Attempt {
         claim.attempt,
         consequence(),
         Duration.ofMillis(Math.max(0, startMillis - claim.dueMillis)),
-        Duration.ofNanos(storage.nanos() - startNanos),
+        Duration.ofNanos(context.nanos() - startNanos),
         Optional.ofNullable(cause));
   }
 
@@ -225,7 +225,7 @@ final class Attempt {
 
   /** Releases the job if its handler has not started within the given time. */
   synchronized void releaseIfUnstarted(Duration time) {
-    if (thread == null && storage.nanos() - claimedNanos >= time.toNanos()) {
+    if (thread == null && context.nanos() - claimedNanos >= time.toNanos()) {
       decide(Result.RELEASED, null);
     }
   }

@@ -40,7 +40,7 @@ final class AttemptListeners {
     }
     List<Observer> observers;
     synchronized (OBSERVERS) {
-      observers = List.copyOf(OBSERVERS.getOrDefault(layout.storage.kv(), List.of()));
+      observers = List.copyOf(OBSERVERS.getOrDefault(layout.context.kv(), List.of()));
     }
     observers.forEach(observer -> listeners.add(observer.workersStarted(layout, series)));
   }

@@ -52,7 +52,7 @@ final class BulkWrite<V> {
     int apply(RowChanges<V> changes, List<StoredRow<V>> rows);
   }
 
-  private final TableLayout<?, V> schema;
+  private final TableLayout<?, V> layout;
   private final @Nullable Transaction tx;
   private final Kind kind;
   private final Step<V> step;
@@ -69,13 +69,13 @@ final class BulkWrite<V> {
   private boolean isAtomic;
 
   BulkWrite(
-      TableLayout<?, V> schema,
+      TableLayout<?, V> layout,
       @Nullable Transaction tx,
       Kind kind,
       Step<V> step,
       Iterator<StoredRow<V>> rows) {
     this.rows = rows;
-    this.schema = schema;
+    this.layout = layout;
     this.tx = tx;
     this.kind = kind;
     this.step = step;
@@ -93,7 +93,7 @@ final class BulkWrite<V> {
     } catch (RuntimeException e) {
       if (done > 0) {
         e.addSuppressed(
-            new KvException(ErrorCode.CANCELLED, Outcome.PARTIAL, schema + ": " + progress()));
+            new KvException(ErrorCode.CANCELLED, Outcome.PARTIAL, layout + ": " + progress()));
       }
       throw e;
     }
@@ -132,7 +132,7 @@ final class BulkWrite<V> {
     AtomicInteger attempts = new AtomicInteger();
     try {
       done +=
-          new RowWrite<>(schema, tx)
+          new RowWrite<>(layout, tx)
               .run(
                   batch.get(0).id,
                   changes -> {
@@ -167,7 +167,7 @@ final class BulkWrite<V> {
         failure.outcome(),
         "%s: the batch of %s rows that begins here was %s whole or not at all: %s"
             .formatted(
-                schema.describe(null, batch.get(0).id),
+                layout.describe(null, batch.get(0).id),
                 batch.size(),
                 kind.participle,
                 failure.getMessage()),

@@ -84,7 +84,7 @@ final class Claim {
   }
 
   private long nextExtension() {
-    return layout.storage.nanos() + options.claimTime.toNanos() / 3;
+    return layout.context.nanos() + options.claimTime.toNanos() / 3;
   }
 
   /**
@@ -96,7 +96,7 @@ final class Claim {
   }
 
   long nanosUntilExtension() {
-    return extendAtNanos - layout.storage.nanos();
+    return extendAtNanos - layout.context.nanos();
   }
 
   /** Returns whether the handler has called {@link #complete}, which explains a missing job. */
@@ -106,7 +106,7 @@ final class Claim {
 
   void complete(Transaction tx) {
     var unused =
-        layout.storage.write(
+        layout.context.write(
             tx,
             this::toString,
             draft -> {
@@ -152,7 +152,7 @@ final class Claim {
     long nextNanos = nextExtension();
     Bytes moved =
         layout.slotKey(
-            new Slot(layout.storage.wallMillis() + options.claimTime.toMillis(), id, token));
+            new Slot(layout.context.wallMillis() + options.claimTime.toMillis(), id, token));
     draft.put(moved, Bytes.EMPTY);
     keys.add(moved);
     slotKeys = keys;
@@ -176,7 +176,7 @@ final class Claim {
 
   /** Returns the job to the queue without counting this attempt. */
   void release(Draft draft) {
-    reschedule(draft, attempt - 1, layout.storage.wallMillis(), false);
+    reschedule(draft, attempt - 1, layout.context.wallMillis(), false);
   }
 
   /** The delay before a retry counts from {@code endMillis}, however late the result is stored. */

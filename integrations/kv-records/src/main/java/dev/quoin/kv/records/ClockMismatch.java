@@ -23,16 +23,16 @@ final class ClockMismatch {
 
   private ClockMismatch() {}
 
-  static void warnOnce(StoreContext storage) {
+  static void warnOnce(StoreContext context) {
     Clock system = Platform.system().clock();
-    if (storage.platform().clock().equals(system)
-        && storage.keyspace() instanceof PlatformKeyspace keyspace
+    if (context.platform().clock().equals(system)
+        && context.keyspace() instanceof PlatformKeyspace keyspace
         && !keyspace.platform().clock().equals(system)
-        && WARNED.add(storage.kv())) {
+        && WARNED.add(context.kv())) {
       LOG.log(
           Level.WARNING,
           "The store has its own clock, but the jobs and tasks of record store %s follow the system's. To use that clock for them, call RecordStore.withPlatform."
-              .formatted(storage.name()));
+              .formatted(context.name()));
     }
   }
 }

@@ -25,33 +25,35 @@ import org.jspecify.annotations.Nullable;
 final class Draft {
   private final Kv kv;
   private final String keyspace;
-  private final RecordReads source;
+  private final RecordReads reads;
   private final boolean guesses;
   private final Set<Bytes> unread = new LinkedHashSet<>();
-  private final Map<Bytes, @Nullable Entry> reads = new LinkedHashMap<>();
+
+  /** The entries that were read or guessed, on which the commit depends. Null means absent. */
+  private final Map<Bytes, @Nullable Entry> known = new LinkedHashMap<>();
 
   /** Null stands for a delete. */
   private final Map<Bytes, @Nullable Bytes> writes = new LinkedHashMap<>();
 
   private boolean hasGuessedEntry;
 
-  private Draft(StoreContext storage, RecordReads source, boolean guesses) {
-    this.kv = storage.kv();
-    this.keyspace = storage.keyspace().name();
-    this.source = source;
+  private Draft(StoreContext context, RecordReads reads, boolean guesses) {
+    this.kv = context.kv();
+    this.keyspace = context.keyspace().name();
+    this.reads = reads;
     this.guesses = guesses;
   }
 
-  static Draft guessing(StoreContext storage) {
-    return new Draft(storage, storage.source(), true);
+  static Draft guessing(StoreContext context) {
+    return new Draft(context, context.reads(), true);
   }
 
-  static Draft reading(StoreContext storage, RecordReads source) {
-    return new Draft(storage, source, false);
+  static Draft reading(StoreContext context, RecordReads reads) {
+    return new Draft(context, reads, false);
   }
 
-  RecordReads source() {
-    return source;
+  RecordReads reads() {
+    return reads;
   }
 
   /** Returns whether the draft has taken an entry for stored without reading it. */
@@ -61,15 +63,15 @@ final class Draft {
 
   /** Includes a key in the next read. */
   void prefetch(Bytes key) {
-    if (!reads.containsKey(key)) {
+    if (!known.containsKey(key)) {
       unread.add(key);
     }
   }
 
   /** Says which entry a key probably has; null means none. */
   void expect(Bytes key, @Nullable Entry entry) {
-    if (guesses && !reads.containsKey(key) && !unread.contains(key)) {
-      reads.put(key, entry);
+    if (guesses && !known.containsKey(key) && !unread.contains(key)) {
+      known.put(key, entry);
       hasGuessedEntry |= entry != null;
     } else {
       prefetch(key);
@@ -78,13 +80,13 @@ final class Draft {
 
   /** Returns an entry as it was before this draft's writes. */
   @Nullable Entry stored(Bytes key) {
-    if (!reads.containsKey(key)) {
+    if (!known.containsKey(key)) {
       unread.add(key);
-      Map<Bytes, Entry> found = source.getAll(List.copyOf(unread));
-      unread.forEach(each -> reads.put(each, found.get(each)));
+      Map<Bytes, Entry> found = reads.getAll(List.copyOf(unread));
+      unread.forEach(each -> known.put(each, found.get(each)));
       unread.clear();
     }
-    return reads.get(key);
+    return known.get(key);
   }
 
   /** Returns a value as this draft leaves it. */
@@ -98,12 +100,12 @@ final class Draft {
 
   /** Removes a read on which no write depends, so that it cannot conflict. */
   void forget(Bytes key) {
-    reads.remove(key);
+    known.remove(key);
   }
 
   /** Adds a read that the caller has made; null means that the key was absent. */
   void know(Bytes key, @Nullable Entry entry) {
-    reads.put(key, entry);
+    known.put(key, entry);
   }
 
   void put(Bytes key, Bytes value) {
@@ -124,7 +126,7 @@ final class Draft {
       return true;
     }
     TransactionRequest.Builder request = TransactionRequest.builder();
-    reads.forEach(
+    known.forEach(
         (key, entry) -> {
           if (entry == null) {
             request.ifAbsent(keyspace, key);
@@ -148,8 +150,8 @@ final class Draft {
    */
   boolean addTo(Transaction tx) {
     synchronized (tx) {
-      for (Bytes key : reads.keySet()) {
-        if (!Objects.equals(reads.get(key), tx.get(keyspace, key).orElse(null))) {
+      for (Bytes key : known.keySet()) {
+        if (!Objects.equals(known.get(key), tx.get(keyspace, key).orElse(null))) {
           return false;
         }
       }

@@ -59,7 +59,7 @@ final class DueJobs implements AutoCloseable {
   final Leftovers leftovers;
   final SpaceProbes probes;
   private final QueueLayout layout;
-  private final StoreContext storage;
+  private final StoreContext context;
   private final ScheduleWatch watch;
   private final Deque<Slot> fetched = new ArrayDeque<>();
 
@@ -90,18 +90,18 @@ final class DueJobs implements AutoCloseable {
 
   DueJobs(QueueLayout layout, Duration claimTime, Runnable onNewJob) {
     this.probes = new SpaceProbes(layout, claimTime);
-    this.leftovers = new Leftovers(layout.storage, claimTime);
+    this.leftovers = new Leftovers(layout.context, claimTime);
     this.layout = layout;
-    this.storage = layout.storage;
+    this.context = layout.context;
     this.watch = new ScheduleWatch(layout, POLL, onNewJob);
     this.position = layout.schedule;
-    this.polledNanos = storage.nanos();
+    this.polledNanos = context.nanos();
     this.fullScanNanos = polledNanos;
   }
 
   /** Removes and returns up to {@code count} jobs that were due when they were scanned. */
   List<Slot> take(int count) {
-    if (storage.nanos() - polledNanos >= POLL.toNanos()) {
+    if (context.nanos() - polledNanos >= POLL.toNanos()) {
       poll();
     }
     if (fetched.isEmpty()) {
@@ -109,7 +109,7 @@ final class DueJobs implements AutoCloseable {
       if (reported != null) {
         moveBack(layout.slotKey(reported), reported.dueMillis());
       }
-      if (storage.wallMillis() >= nextDueMillis && !hesitates()) {
+      if (context.wallMillis() >= nextDueMillis && !hesitates()) {
         scan();
       }
     }
@@ -117,7 +117,7 @@ final class DueJobs implements AutoCloseable {
     while (taken.size() < count && !fetched.isEmpty()) {
       taken.add(fetched.remove());
     }
-    long now = storage.wallMillis();
+    long now = context.wallMillis();
     if (taken.stream().anyMatch(slot -> slot.dueMillis() > now)) {
       // The clock was set back.
       giveBack(taken);
@@ -131,9 +131,9 @@ final class DueJobs implements AutoCloseable {
       return false;
     } else if (scanAtNanos == null) {
       scanAtNanos =
-          storage.nanos() + hesitationNanos - Math.floorMod(layout.random(), hesitationNanos / 2);
+          context.nanos() + hesitationNanos - Math.floorMod(layout.random(), hesitationNanos / 2);
     }
-    return scanAtNanos - storage.nanos() > 0;
+    return scanAtNanos - context.nanos() > 0;
   }
 
   /** Returns whether claiming these jobs needs no read. */
@@ -209,7 +209,7 @@ final class DueJobs implements AutoCloseable {
    * Returns how long workers without a job may wait. The watch ends the wait early for a new one.
    */
   long idleNanos() {
-    long untilDue = nextDueMillis - storage.wallMillis();
+    long untilDue = nextDueMillis - context.wallMillis();
     long untilProbe = probes.idleNanos();
     if (!fetched.isEmpty()
         || untilProbe <= 0
@@ -225,14 +225,14 @@ final class DueJobs implements AutoCloseable {
     }
     long untilScan =
         untilDue <= 0 && scanAtNanos != null
-            ? scanAtNanos - storage.nanos()
+            ? scanAtNanos - context.nanos()
             : TimeUnit.MILLISECONDS.toNanos(untilDue);
     return Math.min(
-        Math.min(untilScan, untilProbe), polledNanos + POLL.toNanos() - storage.nanos());
+        Math.min(untilScan, untilProbe), polledNanos + POLL.toNanos() - context.nanos());
   }
 
   private void poll() {
-    long now = storage.nanos();
+    long now = context.nanos();
     spread >>= (int) Math.min(Integer.SIZE - 1, (now - polledNanos) / POLL.toNanos());
     polledNanos = now;
     if (hesitationNanos > 0) {
@@ -253,7 +253,7 @@ final class DueJobs implements AutoCloseable {
   }
 
   private void rescan(Duration window) {
-    moveBack(layout.scheduleAt(storage.wallMillis() - window.toMillis()), 0);
+    moveBack(layout.scheduleAt(context.wallMillis() - window.toMillis()), 0);
   }
 
   private void moveBack(Bytes key, long dueMillis) {
@@ -265,10 +265,10 @@ final class DueJobs implements AutoCloseable {
    * Scans only up to the next poll, because later times hold the deleted entries of recent claims.
    */
   private void scan() {
-    long now = storage.wallMillis();
+    long now = context.wallMillis();
     int limit = Math.max(RecordReads.BATCH, spread);
     KeyRange range = KeyRange.of(position, layout.scheduleAt(now + POLL.toMillis() + 1));
-    List<Entry> entries = storage.source().list(Scan.range(range).limit(limit));
+    List<Entry> entries = context.reads().list(Scan.range(range).limit(limit));
     List<Slot> due = new ArrayList<>();
     nextDueMillis = entries.size() < limit ? Long.MAX_VALUE : now;
     for (Entry entry : entries) {

@@ -11,7 +11,7 @@ import java.util.Set;
  * Deletes the entries of rows without the function of their index. Each entry holds its row's key,
  * so this scans the whole index. It is only for a store that has no room for notes.
  */
-record EntrySearch(TableLayout<?, ?> schema) {
+record EntrySearch(TableLayout<?, ?> layout) {
   /**
    * Adds the deletes for rows that the draft has read.
    *
@@ -19,17 +19,17 @@ record EntrySearch(TableLayout<?, ?> schema) {
    * build's progress. The draft reads those before the scan, so the scan need not be validated.
    */
   void deleteEntries(Draft draft, IndexId index, Set<Bytes> ids) {
-    List<Bytes> notes = ids.stream().map(schema.notes(index)::concat).toList();
+    List<Bytes> notes = ids.stream().map(layout.notes(index)::concat).toList();
     notes.forEach(draft::prefetch);
-    var unused = draft.stored(schema.progressKey(index));
+    var unused = draft.stored(layout.progressKey(index));
     notes.stream().filter(note -> draft.get(note) != null).forEach(draft::delete);
 
     List<Bytes> found = new ArrayList<>();
-    schema
-        .storage
-        .source()
+    layout
+        .context
+        .reads()
         .forEachBatch(
-            Scan.range(Keys.under(schema.entries(index))),
+            Scan.range(Keys.under(layout.entries(index))),
             batch ->
                 batch.stream()
                     .filter(entry -> ids.contains(entry.value()))

@@ -18,17 +18,17 @@ final class IndexCheck<V> {
   private static final int MAX_PROBLEMS = 100;
 
   private final Indexer<V> indexer;
-  private final TableLayout<?, V> schema;
-  private final RecordReads source;
+  private final TableLayout<?, V> layout;
+  private final RecordReads reads;
   private final IndexList list;
   private final State state;
   private final List<String> problems = new ArrayList<>();
 
-  IndexCheck(Indexer<V> indexer, RecordReads source) {
+  IndexCheck(Indexer<V> indexer, RecordReads reads) {
     this.indexer = indexer;
-    this.schema = indexer.schema;
-    this.source = source;
-    this.list = schema.read(source);
+    this.layout = indexer.layout;
+    this.reads = reads;
+    this.list = layout.read(reads);
     this.state = list.state(indexer.index.id);
   }
 
@@ -36,22 +36,22 @@ final class IndexCheck<V> {
     if (state == State.BUILDING) {
       report(indexer + " is not built yet; wait with Table.awaitIndexes");
     } else if (state == State.DROPPED) {
-      schema.lostConstraint(indexer, list).ifPresent(this::report);
+      layout.lostConstraint(indexer, list).ifPresent(this::report);
     } else {
-      source.forEachBatch(Scan.range(Keys.under(schema.rows)), this::checkRows);
-      source.forEachBatch(Scan.range(Keys.under(indexer.entries)), this::checkEntries);
+      reads.forEachBatch(Scan.range(Keys.under(layout.rows)), this::checkRows);
+      reads.forEachBatch(Scan.range(Keys.under(indexer.entries)), this::checkEntries);
     }
     return problems;
   }
 
   private void checkRows(List<Entry> batch) {
-    Draft reads = Draft.reading(schema.storage, source);
+    Draft draft = Draft.reading(layout.context, reads);
     Map<StoredRow<V>, Set<Bytes>> expected = new LinkedHashMap<>();
     for (Entry entry : batch) {
-      StoredRow<V> row = schema.stored(entry);
+      StoredRow<V> row = layout.stored(entry);
       try {
         Set<Bytes> keys = indexer.entriesOf(row);
-        keys.stream().filter(Indexer::fits).forEach(reads::prefetch);
+        keys.stream().filter(Indexer::fits).forEach(draft::prefetch);
         expected.put(row, keys);
       } catch (KvException e) {
         report(String.valueOf(e.getMessage()));
@@ -60,10 +60,10 @@ final class IndexCheck<V> {
     expected.forEach(
         (row, keys) -> {
           for (Bytes key : keys) {
-            KvException obstacle = indexer.obstacle(reads, key, row);
+            KvException obstacle = indexer.obstacle(draft, key, row);
             if (obstacle != null) {
               report(String.valueOf(obstacle.getMessage()));
-            } else if (!row.id.equals(reads.get(key)) && !isNoted(row)) {
+            } else if (!row.id.equals(draft.get(key)) && !isNoted(row)) {
               report(indexer.describe(row) + ": an index entry is missing");
             }
           }
@@ -71,11 +71,11 @@ final class IndexCheck<V> {
   }
 
   private void checkEntries(List<Entry> batch) {
-    source.forEachValue(
+    reads.forEachValue(
         batch,
-        entry -> schema.rowKey(entry.value()),
+        entry -> layout.rowKey(entry.value()),
         (entry, value) -> {
-          StoredRow<V> row = schema.stored(entry.value(), value);
+          StoredRow<V> row = layout.stored(entry.value(), value);
           if (!indexer.entriesOrNone(row).contains(entry.key()) && !isNoted(row)) {
             report(indexer.describe(row) + ": an index entry does not match the row");
           }
@@ -83,7 +83,7 @@ final class IndexCheck<V> {
   }
 
   private boolean isNoted(StoredRow<V> row) {
-    return state == State.NOTED && source.get(indexer.notes.concat(row.id)) != null;
+    return state == State.NOTED && reads.get(indexer.notes.concat(row.id)) != null;
   }
 
   private void report(String problem) {

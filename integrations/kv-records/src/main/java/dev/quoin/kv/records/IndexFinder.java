@@ -10,20 +10,20 @@ import java.util.OptionalLong;
  *
  * @param isOneValue whether the ranges have a single value, which no row has twice
  */
-record IndexFinder<V>(Indexer<V> indexer, RecordReads source, boolean isOneValue)
+record IndexFinder<V>(Indexer<V> indexer, RecordReads reads, boolean isOneValue)
     implements Selection.Finder<V> {
-  IndexFinder(Indexer<V> indexer, RecordReads source) {
-    this(indexer, source, false);
+  IndexFinder(Indexer<V> indexer, RecordReads reads) {
+    this(indexer, reads, false);
   }
 
   @Override
   public IndexFinder<V> forOneValue() {
-    return new IndexFinder<>(indexer, source, true);
+    return new IndexFinder<>(indexer, reads, true);
   }
 
   @Override
   public Selection.Found<V> find(ScanWindow window, long count, long maxBytes) {
-    return new IndexSearch<>(indexer, source, window, count, maxBytes).run();
+    return new IndexSearch<>(indexer, reads, window, count, maxBytes).run();
   }
 
   /** As for an {@link IndexSearch}, a list that stays ready proves that no row had a note. */
@@ -32,12 +32,12 @@ record IndexFinder<V>(Indexer<V> indexer, RecordReads source, boolean isOneValue
     if (indexer.index.isMulti && !isOneValue) {
       return OptionalLong.empty();
     }
-    TableLayout<?, V> schema = indexer.schema;
-    OptionalLong count = countWhileReady(schema.lastSeen(), range);
+    TableLayout<?, V> layout = indexer.layout;
+    OptionalLong count = countWhileReady(layout.lastSeen(), range);
     if (count.isPresent()) {
       return count;
     }
-    IndexList list = schema.observe(schema.read(source));
+    IndexList list = layout.observe(layout.read(reads));
     return list.isNewTable() ? OptionalLong.of(0) : countWhileReady(list, range);
   }
 
@@ -45,8 +45,8 @@ record IndexFinder<V>(Indexer<V> indexer, RecordReads source, boolean isOneValue
     if (list.state(indexer.index.id) != State.READY) {
       return OptionalLong.empty();
     }
-    long count = source.count(range);
-    return Objects.equals(source.get(indexer.schema.listKey), list.entry())
+    long count = reads.count(range);
+    return Objects.equals(reads.get(indexer.layout.listKey), list.entry())
         ? OptionalLong.of(count)
         : OptionalLong.empty();
   }

@@ -44,13 +44,13 @@ final class IndexMaintenance {
   IndexMaintenance(Indexer<?> indexer) {
     this.indexer = indexer;
     this.sweeps = new NoteSweeps<>(indexer, indexer.notes, IndexSearch.MAX_NOTES);
-    this.rowSweeps = new NoteSweeps<>(indexer, indexer.schema.rows, IndexSearch.MAX_UNINDEXED_ROWS);
+    this.rowSweeps = new NoteSweeps<>(indexer, indexer.layout.rows, IndexSearch.MAX_UNINDEXED_ROWS);
     this.pass = new IndexPass<>(indexer);
-    this.dueNanos = indexer.schema.storage.nanos();
+    this.dueNanos = indexer.layout.context.nanos();
   }
 
   boolean isDue() {
-    return indexer.schema.storage.nanos() - dueNanos >= 0;
+    return indexer.layout.context.nanos() - dueNanos >= 0;
   }
 
   boolean isOver() {
@@ -90,7 +90,7 @@ final class IndexMaintenance {
       LOG.log(Level.WARNING, pass.lag().get());
     }
     pass = pass.next();
-    dueNanos = indexer.schema.storage.nanos() + pause.toNanos();
+    dueNanos = indexer.layout.context.nanos() + pause.toNanos();
     pause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
   }
 }

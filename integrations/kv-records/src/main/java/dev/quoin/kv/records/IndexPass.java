@@ -44,9 +44,9 @@ final class IndexPass<V> {
   private static final Duration YIELD = Duration.ofMillis(200);
 
   private final Indexer<V> indexer;
-  private final TableLayout<?, V> schema;
+  private final TableLayout<?, V> layout;
   private final IndexId index;
-  private final RecordReads source;
+  private final RecordReads reads;
   private final List<String> problems = new ArrayList<>();
   private final NotedValues stuck = new NotedValues(null);
   private long problemCount;
@@ -71,9 +71,9 @@ final class IndexPass<V> {
 
   IndexPass(Indexer<V> indexer) {
     this.indexer = indexer;
-    this.schema = indexer.schema;
+    this.layout = indexer.layout;
     this.index = indexer.index.id;
-    this.source = schema.storage.source();
+    this.reads = layout.context.reads();
     this.nextNote = indexer.notes;
   }
 
@@ -90,29 +90,29 @@ final class IndexPass<V> {
    * failure.
    */
   boolean step() throws InterruptedException {
-    Draft draft = Draft.reading(schema.storage, source);
-    Bytes progressKey = schema.progressKey(index);
+    Draft draft = Draft.reading(layout.context, reads);
+    Bytes progressKey = layout.progressKey(index);
     draft.prefetch(progressKey);
-    IndexList list = schema.read(draft);
+    IndexList list = layout.read(draft);
     if (!list.needsWork(index)) {
       isFinal = true;
       return false;
     } else if (list.state(index) == State.NOTED) {
       return resolveNotes(list);
     } else if (!list.items().containsKey(index)) {
-      draft.put(schema.listKey, list.including(indexer.index).encode());
+      draft.put(layout.listKey, list.including(indexer.index).encode());
     } else {
       Bytes from = draft.get(progressKey);
       Bytes end = endOfRows(list);
       if (end == null) {
         return true;
       }
-      List<Entry> rows = next(from == null ? schema.rows : from, end);
+      List<Entry> rows = next(from == null ? layout.rows : from, end);
       if (rows.isEmpty()) {
         draft.delete(progressKey);
-        draft.put(schema.listKey, list.with(index, State.NOTED).encode());
-      } else if (index(list, ids(schema.rows, rows), from) == null) {
-        schema.storage.sleep(YIELD);
+        draft.put(layout.listKey, list.with(index, State.NOTED).encode());
+      } else if (index(list, ids(layout.rows, rows), from) == null) {
+        layout.context.sleep(YIELD);
       }
     }
     // After a conflict, the next step starts from what is stored then.
@@ -133,7 +133,7 @@ final class IndexPass<V> {
     if (last == null) {
       return true;
     } else if (notes.size() >= RecordReads.BATCH && resolvedNotes + problemCount == handled) {
-      schema.storage.sleep(YIELD);
+      layout.context.sleep(YIELD);
     }
     nextNote = KeyRange.after(indexer.notes.concat(last));
     return nextNote.compareTo(endOfNotes) < 0;
@@ -149,23 +149,23 @@ final class IndexPass<V> {
   private @Nullable Bytes endOfRows(IndexList list) {
     EndOfRows end = endOfRows;
     if (end == null || !(Objects.equals(end.list, list.entry()) || isUnchanged(end.row))) {
-      end = new EndOfRows(list.entry(), last(schema.rows));
-      if (!Objects.equals(source.get(schema.listKey), list.entry())) {
+      end = new EndOfRows(list.entry(), last(layout.rows));
+      if (!Objects.equals(reads.get(layout.listKey), list.entry())) {
         return null;
       }
     }
     endOfRows = new EndOfRows(list.entry(), end.row);
-    return after(schema.rows, end.row);
+    return after(layout.rows, end.row);
   }
 
   private boolean isUnchanged(@Nullable Entry row) {
-    Entry now = row == null ? null : source.get(row.key());
+    Entry now = row == null ? null : reads.get(row.key());
     return row != null && now != null && now.version().equals(row.version());
   }
 
   /** Returns the last entry that is stored under a prefix now, without its value. */
   private @Nullable Entry last(Bytes prefix) {
-    List<Entry> last = source.list(Scan.range(Keys.under(prefix)).reversed().keysOnly().limit(1));
+    List<Entry> last = reads.list(Scan.range(Keys.under(prefix)).reversed().keysOnly().limit(1));
     return last.isEmpty() ? null : last.get(0);
   }
 
@@ -174,7 +174,7 @@ final class IndexPass<V> {
   }
 
   private List<Entry> next(Bytes from, Bytes end) {
-    return source.list(Scan.range(KeyRange.of(from, end)).keysOnly().limit(size));
+    return reads.list(Scan.range(KeyRange.of(from, end)).keysOnly().limit(size));
   }
 
   private static List<Bytes> ids(Bytes prefix, List<Entry> entries) {
@@ -188,16 +188,16 @@ final class IndexPass<V> {
    * @return the last ID that is done, or null if the batch is out of date
    */
   private @Nullable Bytes index(IndexList list, List<Bytes> ids, @Nullable Bytes progress) {
-    Bytes progressKey = schema.progressKey(index);
+    Bytes progressKey = layout.progressKey(index);
     Map<Bytes, Optional<Version>> firstRead = new HashMap<>();
     for (boolean isRetry = false; ; isRetry = true) {
-      Draft draft = Draft.reading(schema.storage, source);
+      Draft draft = Draft.reading(layout.context, reads);
       List<Bytes> batch = ids.subList(0, Math.min(size, ids.size()));
       Read<V> read = readUnchanged(draft, batch, firstRead, list.state(index) == State.NOTED);
-      State state = schema.parse(draft.stored(schema.listKey)).state(index);
+      State state = layout.parse(draft.stored(layout.listKey)).state(index);
       // The rows that a build has chosen may be those of a table that was dropped since.
       boolean isSameTable =
-          state != State.BUILDING || Objects.equals(list.entry(), draft.stored(schema.listKey));
+          state != State.BUILDING || Objects.equals(list.entry(), draft.stored(layout.listKey));
       if (state != list.state(index)
           || !isSameTable
           || !Objects.equals(progress, draft.get(progressKey))) {
@@ -213,7 +213,7 @@ final class IndexPass<V> {
         }
       }
       if (state == State.BUILDING) {
-        draft.put(progressKey, KeyRange.after(schema.rowKey(last)));
+        draft.put(progressKey, KeyRange.after(layout.rowKey(last)));
       }
       if (draft.commit()) {
         // The build leaves notes for its problems, so they are counted with the notes.
@@ -239,12 +239,12 @@ final class IndexPass<V> {
   /** Reads the list, the progress, and the first rows with their notes, normally in one request. */
   private Read<V> readUnchanged(
       Draft draft, List<Bytes> ids, Map<Bytes, Optional<Version>> firstRead, boolean needsNote) {
-    List<Bytes> keys = new ArrayList<>(List.of(schema.listKey, schema.progressKey(index)));
+    List<Bytes> keys = new ArrayList<>(List.of(layout.listKey, layout.progressKey(index)));
     for (Bytes id : ids) {
-      keys.add(schema.rowKey(id));
+      keys.add(layout.rowKey(id));
       keys.add(indexer.notes.concat(id));
     }
-    List<@Nullable Entry> entries = source.getFirst(keys, 4);
+    List<@Nullable Entry> entries = reads.getFirst(keys, 4);
     draft.know(keys.get(0), entries.get(0));
     draft.know(keys.get(1), entries.get(1));
     int count = entries.size() / 2 - 1;
@@ -256,7 +256,7 @@ final class IndexPass<V> {
           && !(needsNote && entries.get(at + 1) == null)) {
         draft.know(keys.get(at), entries.get(at));
         draft.know(keys.get(at + 1), entries.get(at + 1));
-        StoredRow<V> row = schema.stored(ids.get(i), draft.get(keys.get(at)));
+        StoredRow<V> row = layout.stored(ids.get(i), draft.get(keys.get(at)));
         indexer.forEachUniqueEntry(row, draft::prefetch);
         rows.add(row);
       }
@@ -283,22 +283,22 @@ final class IndexPass<V> {
       return;
     }
     isFinal =
-        schema
-            .storage
+        layout
+            .context
             .kv()
             .transact(
                 tx -> {
-                  RecordReads reads = schema.storage.source(tx);
-                  IndexList list = schema.parse(reads.get(schema.listKey));
+                  RecordReads txReads = layout.context.reads(tx);
+                  IndexList list = layout.parse(txReads.get(layout.listKey));
                   if (list.state(index) != State.NOTED
-                      || !reads
+                      || !txReads
                           .list(Scan.range(Keys.under(indexer.notes)).keysOnly().limit(1))
                           .isEmpty()) {
                     return false;
                   }
                   tx.put(
-                      schema.storage.keyspace().name(),
-                      schema.listKey,
+                      layout.context.keyspace().name(),
+                      layout.listKey,
                       list.with(index, State.READY).encode());
                   return true;
                 });

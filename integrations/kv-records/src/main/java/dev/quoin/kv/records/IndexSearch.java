@@ -39,9 +39,9 @@ final class IndexSearch<V> {
   private static final int MAX_RESTARTS = 2;
 
   private final Indexer<V> indexer;
-  private final TableLayout<?, V> schema;
+  private final TableLayout<?, V> layout;
   private final IndexId index;
-  private final RecordReads source;
+  private final RecordReads reads;
   private final ScanWindow window;
   private final long count;
   private final long maxBytes;
@@ -51,12 +51,11 @@ final class IndexSearch<V> {
   /** The first position that was left out because of {@link #maxBytes}. */
   private @Nullable Position cut;
 
-  IndexSearch(
-      Indexer<V> indexer, RecordReads source, ScanWindow window, long count, long maxBytes) {
+  IndexSearch(Indexer<V> indexer, RecordReads reads, ScanWindow window, long count, long maxBytes) {
     this.indexer = indexer;
-    this.schema = indexer.schema;
+    this.layout = indexer.layout;
     this.index = indexer.index.id;
-    this.source = source;
+    this.reads = reads;
     this.window = window;
     this.count = count;
     this.maxBytes = maxBytes;
@@ -65,25 +64,25 @@ final class IndexSearch<V> {
 
   /** Returns whether a lookup need not wait, if it reads up to {@code maxNotes} noted rows. */
   static boolean isAvailable(Indexer<?> indexer, int maxNotes) {
-    TableLayout<?, ?> schema = indexer.schema;
-    RecordReads source = schema.storage.source();
-    return switch (schema.read(source).state(indexer.index.id)) {
-      case BUILDING -> source.idsUnder(schema.rows, schema.rows, MAX_UNINDEXED_ROWS).isPresent();
-      case NOTED -> source.idsUnder(indexer.notes, indexer.notes, maxNotes).isPresent();
+    TableLayout<?, ?> layout = indexer.layout;
+    RecordReads reads = layout.context.reads();
+    return switch (layout.read(reads).state(indexer.index.id)) {
+      case BUILDING -> reads.idsUnder(layout.rows, layout.rows, MAX_UNINDEXED_ROWS).isPresent();
+      case NOTED -> reads.idsUnder(indexer.notes, indexer.notes, maxNotes).isPresent();
       case READY, DROPPED -> true;
     };
   }
 
   Selection.Found<V> run() {
-    IndexList list = schema.lastSeen();
+    IndexList list = layout.lastSeen();
     if (list.entry() == null || list.state(index) != State.READY) {
-      list = schema.observe(schema.read(source));
+      list = layout.observe(layout.read(reads));
     }
     for (int restarts = 0; !search(list, restarts >= MAX_RESTARTS); restarts++) {
       found.clear();
       bytes = 0;
       cut = null;
-      list = schema.observe(schema.read(source));
+      list = layout.observe(layout.read(reads));
     }
     return new Selection.Found<>(List.copyOf(found.values()), cut != null || found.size() == count);
   }
@@ -99,21 +98,21 @@ final class IndexSearch<V> {
           indexer
               + " was dropped, or its table is being dropped; to build a dropped index again, raise its version");
     } else if (state == State.BUILDING) {
-      readRowsListedUnder(schema.rows, MAX_UNINDEXED_ROWS, "is still being built");
+      readRowsListedUnder(layout.rows, MAX_UNINDEXED_ROWS, "is still being built");
       return true;
     } else if (state == State.NOTED || alwaysReadsNotes) {
       readRowsListedUnder(
           indexer.notes,
           MAX_NOTES,
           "is behind by more than " + MAX_NOTES + " rows, or cannot index them");
-      return scanEntries(now -> schema.parse(now).state(index) != State.DROPPED);
+      return scanEntries(now -> layout.parse(now).state(index) != State.DROPPED);
     }
     return scanEntries(now -> Objects.equals(now, list.entry()));
   }
 
   private void readRowsListedUnder(Bytes prefix, int max, String otherwise) {
     List<Bytes> ids =
-        source
+        reads
             .idsUnder(prefix, prefix, max)
             .orElseThrow(
                 () ->
@@ -121,11 +120,11 @@ final class IndexSearch<V> {
                         ErrorCode.UNAVAILABLE,
                         "%s %s; Table.awaitIndexes waits for it, and reports any obstacle"
                             .formatted(indexer, otherwise)));
-    source.forEachValue(
+    reads.forEachValue(
         ids,
-        schema::rowKey,
+        layout::rowKey,
         (id, value) -> {
-          StoredRow<V> row = schema.stored(id, value);
+          StoredRow<V> row = layout.stored(id, value);
           Bytes key = firstMatch(indexer.entriesOrNone(row));
           if (key != null) {
             add(key, row);
@@ -137,11 +136,11 @@ final class IndexSearch<V> {
     long missing = count;
     Scan scan = window.scan(Math.min(count, RecordReads.BATCH));
     while (true) {
-      List<Entry> entries = source.list(scan);
+      List<Entry> entries = reads.list(scan);
       List<Bytes> keys = new ArrayList<>(entries.size() + 1);
-      keys.add(schema.listKey);
-      entries.forEach(entry -> keys.add(schema.rowKey(entry.value())));
-      List<@Nullable Entry> listAndRows = source.getFirst(keys, 2);
+      keys.add(layout.listKey);
+      entries.forEach(entry -> keys.add(layout.rowKey(entry.value())));
+      List<@Nullable Entry> listAndRows = reads.getFirst(keys, 2);
       if (!isListValid.test(listAndRows.get(0))) {
         return false;
       }
@@ -149,7 +148,7 @@ final class IndexSearch<V> {
       for (int i = 0; i < read; i++) {
         Entry entry = entries.get(i);
         Entry row = listAndRows.get(i + 1);
-        if (row != null && addIfCurrent(entry.key(), schema.stored(row))) {
+        if (row != null && addIfCurrent(entry.key(), layout.stored(row))) {
           missing--;
         }
         if (missing == 0 || isCutOff(new Position(entry.key(), entry.value()))) {

@@ -31,7 +31,7 @@ public record IndexStatus(
   }
 
   static IndexStatus of(
-      TableLayout<?, ?> schema, RecordReads source, IndexId id, IndexList.Item item) {
+      TableLayout<?, ?> layout, RecordReads reads, IndexId id, IndexList.Item item) {
     State state =
         switch (item.state()) {
           case BUILDING -> State.BUILDING;
@@ -45,17 +45,17 @@ public record IndexStatus(
         id.version(),
         item.isUnique(),
         state,
-        state == State.BUILDING ? progress(schema, source, id) : 1,
-        hasNotes ? source.count(Keys.under(schema.notes(id))) : 0);
+        state == State.BUILDING ? progress(layout, reads, id) : 1,
+        hasNotes ? reads.count(Keys.under(layout.notes(id))) : 0);
   }
 
-  private static double progress(TableLayout<?, ?> schema, RecordReads source, IndexId id) {
-    Entry next = source.get(schema.progressKey(id));
+  private static double progress(TableLayout<?, ?> layout, RecordReads reads, IndexId id) {
+    Entry next = reads.get(layout.progressKey(id));
     if (next == null) {
       return 0;
     }
-    long passed = source.count(KeyRange.of(schema.rows, next.value()));
-    long ahead = source.count(KeyRange.of(next.value(), Keys.end(schema.rows)));
+    long passed = reads.count(KeyRange.of(layout.rows, next.value()));
+    long ahead = reads.count(KeyRange.of(next.value(), Keys.end(layout.rows)));
     return ahead == 0 ? 1 : (double) passed / (passed + ahead);
   }
 }

@@ -22,7 +22,7 @@ final class IndexWait {
   private static final int MAX_BACKLOG = IndexSearch.MAX_NOTES / 2;
 
   private final Indexer<?> indexer;
-  private final StoreContext storage;
+  private final StoreContext context;
   private IndexPass<?> pass;
   private boolean mayWrite = true;
   private boolean hasCompletedPass;
@@ -30,7 +30,7 @@ final class IndexWait {
 
   IndexWait(Indexer<?> indexer) {
     this.indexer = indexer;
-    this.storage = indexer.schema.storage;
+    this.context = indexer.layout.context;
     this.pass = new IndexPass<>(indexer);
   }
 
@@ -68,7 +68,7 @@ final class IndexWait {
   }
 
   private void await(Duration timeout) throws InterruptedException {
-    long beganNanos = storage.nanos();
+    long beganNanos = context.nanos();
     while (true) {
       KvException failure = null;
       try {
@@ -83,9 +83,9 @@ final class IndexWait {
           throw e;
         }
         failure = e;
-        storage.sleep(IndexMaintenance.MIN_PAUSE);
+        context.sleep(IndexMaintenance.MIN_PAUSE);
       }
-      if (Duration.ofNanos(storage.nanos() - beganNanos).compareTo(timeout) > 0) {
+      if (Duration.ofNanos(context.nanos() - beganNanos).compareTo(timeout) > 0) {
         timeOut(failure);
         return;
       }
@@ -122,7 +122,7 @@ final class IndexWait {
       isOver = true;
       return true;
     }
-    storage.sleep(READER_PAUSE);
+    context.sleep(READER_PAUSE);
     return false;
   }
 
@@ -145,7 +145,7 @@ final class IndexWait {
           " is not complete yet, and this process may not write; start one that declares the index and may";
     }
     if (mayWrite) {
-      indexer.schema.indexers.values().forEach(MaintenanceLoop::add);
+      indexer.layout.indexers.values().forEach(MaintenanceLoop::add);
     }
     throw new KvException(ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED, indexer + why, failure);
   }

@@ -37,16 +37,16 @@ final class Indexer<V> {
   /** The keys of a row's entries, or none and the reason why they cannot be computed. */
   private record Computed(NavigableSet<Bytes> keys, @Nullable KvException failure) {}
 
-  final TableLayout<?, V> schema;
+  final TableLayout<?, V> layout;
   final Index<V, ?> index;
   final Bytes entries;
   final Bytes notes;
 
-  Indexer(TableLayout<?, V> schema, Index<V, ?> index) {
-    this.schema = schema;
+  Indexer(TableLayout<?, V> layout, Index<V, ?> index) {
+    this.layout = layout;
     this.index = index;
-    this.entries = schema.entries(index.id);
-    this.notes = schema.notes(index.id);
+    this.entries = layout.entries(index.id);
+    this.notes = layout.notes(index.id);
   }
 
   /** Records a write for an index that this process does not declare. */
@@ -142,7 +142,7 @@ final class Indexer<V> {
 
     Bytes noteKey = notes.concat(after.id);
     Bytes note = draft.get(noteKey);
-    Set<Bytes> stale = entriesOrNone(schema.stored(after.id, NO_ROW.equals(note) ? null : note));
+    Set<Bytes> stale = entriesOrNone(layout.stored(after.id, NO_ROW.equals(note) ? null : note));
     stale.addAll(old.keys);
     stale.removeAll(wanted.keys);
     deleteOwned(draft, stale, after.id);
@@ -194,11 +194,11 @@ final class Indexer<V> {
       Draft draft, Bytes key, StoredRow<V> row, List<Bytes> candidates) {
     for (Bytes other : candidates) {
       if (!other.equals(row.id)
-          && hasValue(schema.stored(other, draft.get(schema.rowKey(other))), key)) {
+          && hasValue(layout.stored(other, draft.get(layout.rowKey(other))), key)) {
         return new DuplicateException(
             index.name(),
             "%s: the row with key %s has the same value, which must be unique"
-                .formatted(describe(row), schema.keyText(other)));
+                .formatted(describe(row), layout.keyText(other)));
       }
     }
     return null;
@@ -217,11 +217,11 @@ final class Indexer<V> {
   }
 
   String describe(StoredRow<V> row) {
-    return schema.describe(index.id, row.id);
+    return layout.describe(index.id, row.id);
   }
 
   @Override
   public String toString() {
-    return schema + ", " + index;
+    return layout + ", " + index;
   }
 }

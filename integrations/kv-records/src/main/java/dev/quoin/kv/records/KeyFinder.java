@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /** Finds rows by their keys. */
-record KeyFinder<V>(TableLayout<?, V> schema, RecordReads source) implements Selection.Finder<V> {
+record KeyFinder<V>(TableLayout<?, V> layout, RecordReads reads) implements Selection.Finder<V> {
   @Override
   public Selection.Found<V> find(ScanWindow window, long count, long maxBytes) {
     List<Selection.Hit<V>> hits = new ArrayList<>();
     long bytes = 0;
     Scan rest = window.scan(count);
     while (rest != null && !rest.range().isEmpty() && bytes < maxBytes) {
-      Page page = source.scanner().apply(rest);
+      Page page = reads.scanner().apply(rest);
       for (Entry entry : page.entries()) {
         ScanWindow.Position position = new ScanWindow.Position(entry.key(), Bytes.EMPTY);
         if (window.isAhead(position) && hits.size() < count) {
-          hits.add(new Selection.Hit<>(position, schema.stored(entry)));
+          hits.add(new Selection.Hit<>(position, layout.stored(entry)));
           bytes += entry.value().length();
         }
       }
@@ -32,7 +32,7 @@ record KeyFinder<V>(TableLayout<?, V> schema, RecordReads source) implements Sel
 
   @Override
   public OptionalLong count(KeyRange range) {
-    return OptionalLong.of(source.count(range));
+    return OptionalLong.of(reads.count(range));
   }
 
   @Override

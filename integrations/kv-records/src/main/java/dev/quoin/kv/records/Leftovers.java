@@ -20,7 +20,7 @@ final class Leftovers {
   /** Further entries are remembered once these are gone. */
   private static final int MAX_REMEMBERED = 1_024;
 
-  private final StoreContext storage;
+  private final StoreContext context;
   private final Duration keepTime;
 
   /** When each entry was first found, oldest first. */
@@ -29,8 +29,8 @@ final class Leftovers {
   /** The result of the last call of {@link #takeExpired}. */
   private final List<Slot> expired = new ArrayList<>();
 
-  Leftovers(StoreContext storage, Duration claimTime) {
-    this.storage = storage;
+  Leftovers(StoreContext context, Duration claimTime) {
+    this.context = context;
     this.keepTime = claimTime.multipliedBy(CLAIM_TIMES);
   }
 
@@ -39,7 +39,7 @@ final class Leftovers {
     if (expired.remove(slot)) {
       return true;
     } else if (foundNanos.size() < MAX_REMEMBERED) {
-      foundNanos.putIfAbsent(slot, storage.nanos());
+      foundNanos.putIfAbsent(slot, context.nanos());
     }
     return false;
   }
@@ -48,7 +48,7 @@ final class Leftovers {
   List<Slot> takeExpired() {
     expired.clear();
     for (Map.Entry<Slot, Long> found : foundNanos.entrySet()) {
-      if (Duration.ofNanos(storage.nanos() - found.getValue()).compareTo(keepTime) < 0) {
+      if (Duration.ofNanos(context.nanos() - found.getValue()).compareTo(keepTime) < 0) {
         break;
       }
       expired.add(found.getKey());

@@ -24,36 +24,36 @@ record MaintenanceLoop(Kv kv, Platform platform) {
 
   /** Maintains an index in the background until it is ready, unless that is already happening. */
   static IndexMaintenance add(Indexer<?> indexer) {
-    StoreContext storage = indexer.schema.storage;
-    MaintenanceLoop loop = new MaintenanceLoop(storage.kv(), storage.platform());
+    StoreContext context = indexer.layout.context;
+    MaintenanceLoop loop = new MaintenanceLoop(context.kv(), context.platform());
     synchronized (WORK) {
-      return WORK.computeIfAbsent(loop, absent -> loop.start(storage))
+      return WORK.computeIfAbsent(loop, absent -> loop.start(context))
           .computeIfAbsent(
-              new Target(storage.keyspace().name(), indexer.entries),
+              new Target(context.keyspace().name(), indexer.entries),
               absent -> new IndexMaintenance(indexer));
     }
   }
 
   /** Returns the background work on an index, if there is any. */
   static Optional<IndexMaintenance> find(Indexer<?> indexer) {
-    StoreContext storage = indexer.schema.storage;
+    StoreContext context = indexer.layout.context;
     synchronized (WORK) {
-      return Optional.ofNullable(WORK.get(new MaintenanceLoop(storage.kv(), storage.platform())))
-          .map(work -> work.get(new Target(storage.keyspace().name(), indexer.entries)));
+      return Optional.ofNullable(WORK.get(new MaintenanceLoop(context.kv(), context.platform())))
+          .map(work -> work.get(new Target(context.keyspace().name(), indexer.entries)));
     }
   }
 
-  private Map<Target, IndexMaintenance> start(StoreContext storage) {
+  private Map<Target, IndexMaintenance> start(StoreContext context) {
     Map<Target, IndexMaintenance> work = new LinkedHashMap<>();
-    platform.scheduler().executeBlocking(() -> run(storage, work.values()));
+    platform.scheduler().executeBlocking(() -> run(context, work.values()));
     return work;
   }
 
-  private void run(StoreContext storage, Collection<IndexMaintenance> work) {
+  private void run(StoreContext context, Collection<IndexMaintenance> work) {
     try {
       for (List<IndexMaintenance> due = due(work); due != null; due = due(work)) {
         if (due.isEmpty()) {
-          storage.sleep(IndexMaintenance.MIN_PAUSE);
+          context.sleep(IndexMaintenance.MIN_PAUSE);
         }
         for (IndexMaintenance each : due) {
           each.step();

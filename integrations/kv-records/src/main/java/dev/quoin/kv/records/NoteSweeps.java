@@ -134,7 +134,7 @@ final class NoteSweeps<V> {
   private void await(CompletableFuture<Result> sweep) {
     try {
       if (!sweep.isDone()) {
-        indexer.schema.storage.platform().scheduler().await(sweep);
+        indexer.layout.context.platform().scheduler().await(sweep);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -147,14 +147,14 @@ final class NoteSweeps<V> {
     Plan now = Objects.requireNonNull(plan.get());
     NotedValues values = new NotedValues(now.known);
     if (now.from != null) {
-      TableLayout<?, V> schema = indexer.schema;
-      RecordReads source = schema.storage.source();
-      Optional<List<Bytes>> ids = source.idsUnder(prefix, now.from, maxRows);
+      TableLayout<?, V> layout = indexer.layout;
+      RecordReads reads = layout.context.reads();
+      Optional<List<Bytes>> ids = reads.idsUnder(prefix, now.from, maxRows);
       if (ids.isEmpty()) {
         plan.compareAndSet(now, new Plan(now.known, null));
       } else {
-        source.forEachValue(
-            ids.get(), schema::rowKey, (id, row) -> values.add(indexer, schema.stored(id, row)));
+        reads.forEachValue(
+            ids.get(), layout::rowKey, (id, row) -> values.add(indexer, layout.stored(id, row)));
       }
     }
     return values;

@@ -71,7 +71,7 @@ final class QueueLayout {
     }
   }
 
-  final StoreContext storage;
+  final StoreContext context;
   final String name;
   final Bytes states;
   final Bytes schedule;
@@ -80,29 +80,29 @@ final class QueueLayout {
   private final boolean isTask;
   private final AtomicInteger generatedIds = new AtomicInteger();
 
-  private QueueLayout(StoreContext storage, String name, boolean isTask) {
-    this.storage = storage;
+  private QueueLayout(StoreContext context, String name, boolean isTask) {
+    this.context = context;
     this.isTask = isTask;
     this.name = Keys.checkName(kind(), name);
     String prefix = name + (isTask ? TASK_INFIX : "#");
-    this.payloads = storage.key(prefix + "payload");
-    this.states = storage.key(prefix + "state");
-    this.schedule = storage.key(prefix + "due");
-    this.dead = storage.key(prefix + "dead");
+    this.payloads = context.key(prefix + "payload");
+    this.states = context.key(prefix + "state");
+    this.schedule = context.key(prefix + "due");
+    this.dead = context.key(prefix + "dead");
   }
 
-  QueueLayout(StoreContext storage, String name) {
-    this(storage, name, false);
+  QueueLayout(StoreContext context, String name) {
+    this(context, name, false);
   }
 
-  static QueueLayout ofTask(StoreContext storage, String name) {
-    return new QueueLayout(storage, name, true);
+  static QueueLayout ofTask(StoreContext context, String name) {
+    return new QueueLayout(context, name, true);
   }
 
   /** Returns a unique ID. Its counter keeps the jobs of one millisecond in order. */
   String newId() {
     HexFormat hex = HexFormat.of();
-    return hex.toHexDigits(storage.wallMillis(), 11)
+    return hex.toHexDigits(context.wallMillis(), 11)
         + hex.toHexDigits(generatedIds.getAndIncrement(), 5)
         + hex.toHexDigits(random());
   }
@@ -117,7 +117,7 @@ final class QueueLayout {
   }
 
   long random() {
-    return storage.platform().random().nextLong();
+    return context.platform().random().nextLong();
   }
 
   Bytes payloadKey(String id) {
@@ -190,7 +190,7 @@ final class QueueLayout {
    * past, where workers would find the job late.
    */
   long millisAfter(long beganMillis, Duration delay) {
-    long now = storage.wallMillis();
+    long now = context.wallMillis();
     return Math.max(now, Math.min(now, beganMillis) + (delay.isZero() ? 0 : delay.toMillis() + 1));
   }
 
@@ -214,7 +214,7 @@ final class QueueLayout {
   void makeDeadLetter(Draft draft, String id, int attempts, String error, boolean isFrugal) {
     draft.put(
         stateKey(id),
-        JobState.encode(QueuedJob.Status.DEAD, attempts, storage.wallMillis(), random()));
+        JobState.encode(QueuedJob.Status.DEAD, attempts, context.wallMillis(), random()));
     // Unlike Bytes.utf8, getBytes accepts a surrogate pair that was cut in half.
     String shortened = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
     byte[] text =
@@ -248,6 +248,6 @@ final class QueueLayout {
 
   @Override
   public String toString() {
-    return kind() + " " + name + " of " + storage.name();
+    return kind() + " " + name + " of " + context.name();
   }
 }

@@ -91,7 +91,7 @@ public final class QueueMetrics implements MeterBinder, AutoCloseable {
   @CanIgnoreReturnValue
   public QueueMetrics watch(WorkQueue<?> queue) {
     var unused = add(queue.layout, null);
-    return watch(queue.layout.storage.kv());
+    return watch(queue.layout.context.kv());
   }
 
   private synchronized Consumer<AttemptReport> add(QueueLayout layout, @Nullable Series series) {

@@ -69,7 +69,7 @@ final class QueueRound {
     this.due = due;
     this.layout = layout;
     this.options = options;
-    this.draft = Draft.guessing(layout.storage);
+    this.draft = Draft.guessing(layout.context);
     for (Attempt attempt : held) {
       if (attempt.claim.isNewSuspect()) {
         addSuspect(attempt.claim.attempt);
@@ -186,7 +186,7 @@ final class QueueRound {
     boolean isSuspect = !wasLast && attempts > 1;
     if (isSuspect && runsSuspect && avoidsOtherSuspects(attempts)) {
       long later =
-          layout.storage.wallMillis()
+          layout.context.wallMillis()
               + 1
               + Math.floorMod(layout.random(), options.claimTime.toMillis() / 3);
       draft.put(layout.slotKey(new Slot(later, slot.id(), slot.token())), Bytes.EMPTY);

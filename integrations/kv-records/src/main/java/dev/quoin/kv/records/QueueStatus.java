@@ -21,9 +21,9 @@ public record QueueStatus(Duration dueAge, long due, long dead) {
   public static final int COUNT_LIMIT = 10_000;
 
   static QueueStatus of(QueueLayout layout) {
-    RecordReads source = layout.storage.source();
-    long now = layout.storage.wallMillis();
-    List<Entry> due = firstKeys(source, KeyRange.of(layout.schedule, layout.scheduleAt(now + 1)));
+    RecordReads reads = layout.context.reads();
+    long now = layout.context.wallMillis();
+    List<Entry> due = firstKeys(reads, KeyRange.of(layout.schedule, layout.scheduleAt(now + 1)));
     long oldestMillis =
         due.stream()
             .map(entry -> layout.slot(entry.key()))
@@ -34,10 +34,10 @@ public record QueueStatus(Duration dueAge, long due, long dead) {
     return new QueueStatus(
         Duration.ofMillis(now - oldestMillis),
         due.size(),
-        firstKeys(source, Keys.under(layout.dead)).size());
+        firstKeys(reads, Keys.under(layout.dead)).size());
   }
 
-  private static List<Entry> firstKeys(RecordReads source, KeyRange range) {
-    return source.list(Scan.range(range).keysOnly().limit(COUNT_LIMIT));
+  private static List<Entry> firstKeys(RecordReads reads, KeyRange range) {
+    return reads.list(Scan.range(range).keysOnly().limit(COUNT_LIMIT));
   }
 }

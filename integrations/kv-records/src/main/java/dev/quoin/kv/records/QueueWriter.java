@@ -126,7 +126,7 @@ public class QueueWriter<T> {
             return false;
           }
           draft.delete(layout.deadKey(id));
-          schedule(draft, id, layout.storage.wallMillis());
+          schedule(draft, id, layout.context.wallMillis());
           return true;
         });
   }
@@ -139,7 +139,7 @@ public class QueueWriter<T> {
   /** Workers look for new jobs near the present, so a past instant would delay the job. */
   private LongSupplier dueMillis(Instant due) {
     return () -> {
-      Instant now = Instant.ofEpochMilli(layout.storage.wallMillis());
+      Instant now = Instant.ofEpochMilli(layout.context.wallMillis());
       return QueueLayout.roundUp(now.plus(WorkerOptions.checkDelay(Duration.between(now, due))));
     };
   }
@@ -156,7 +156,7 @@ public class QueueWriter<T> {
 
   private <R> R write(String id, Function<Draft, R> change) {
     layout.checkId(id);
-    return layout.storage.write(tx, () -> layout.describe(id), change);
+    return layout.context.write(tx, () -> layout.describe(id), change);
   }
 
   @Override

@@ -33,10 +33,10 @@ import java.util.List;
 public final class RecordStore {
   private static final int MAX_NAME_BYTES = 200;
 
-  final StoreContext storage;
+  final StoreContext context;
 
-  private RecordStore(StoreContext storage) {
-    this.storage = storage;
+  private RecordStore(StoreContext context) {
+    this.context = context;
   }
 
   /** Returns the record store with the given name, in the keyspace of the same name. */
@@ -76,9 +76,9 @@ public final class RecordStore {
   public RecordStore withPlatform(Platform platform) {
     return new RecordStore(
         new StoreContext(
-            storage.kv(),
-            storage.keyspace(),
-            storage.name(),
+            context.kv(),
+            context.keyspace(),
+            context.name(),
             requireNonNull(platform, "platform")));
   }
 
@@ -95,7 +95,7 @@ public final class RecordStore {
   @SuppressWarnings("varargs") // The array is only copied.
   public final <K, V> Table<K, V> table(
       String name, Class<K> keyType, Codec<V> codec, Index<V, ?>... indexes) {
-    return new Table<>(new TableLayout<>(storage, name, keyType, codec, List.of(indexes)));
+    return new Table<>(new TableLayout<>(context, name, keyType, codec, List.of(indexes)));
   }
 
   /**
@@ -105,7 +105,7 @@ public final class RecordStore {
    * @throws IllegalArgumentException if the name is invalid
    */
   public <T> WorkQueue<T> queue(String name, Codec<T> codec) {
-    return new WorkQueue<>(new QueueLayout(storage, name), requireNonNull(codec, "codec"));
+    return new WorkQueue<>(new QueueLayout(context, name), requireNonNull(codec, "codec"));
   }
 
   /**
@@ -116,7 +116,7 @@ public final class RecordStore {
    */
   public RecurringTask task(String name, Schedule schedule) {
     return new RecurringTask(
-        QueueLayout.ofTask(storage, name), requireNonNull(schedule, "schedule"));
+        QueueLayout.ofTask(context, name), requireNonNull(schedule, "schedule"));
   }
 
   /**
@@ -126,17 +126,17 @@ public final class RecordStore {
    * @throws IllegalArgumentException if the name is invalid
    */
   public Sequence sequence(String name) {
-    return new Sequence(storage, name, null);
+    return new Sequence(context, name, null);
   }
 
   /** Returns the names of the tables that were written and not dropped, even if they are empty. */
   public List<String> tables() {
-    return StoredNames.withSuffix(StoredNames.ofComponents(storage), TableLayout.LIST_SUFFIX);
+    return StoredNames.withSuffix(StoredNames.ofComponents(context), TableLayout.LIST_SUFFIX);
   }
 
   /** Returns the names of the queues that have jobs or dead letters. */
   public List<String> queues() {
-    return StoredNames.withSuffix(StoredNames.ofComponents(storage), "#state");
+    return StoredNames.withSuffix(StoredNames.ofComponents(context), "#state");
   }
 
   /**
@@ -145,18 +145,18 @@ public final class RecordStore {
    * see {@link Table#drop}.
    */
   public void drop() {
-    List<String> components = StoredNames.ofComponents(storage);
+    List<String> components = StoredNames.ofComponents(context);
     // Without its entry in a schedule, no job starts while its payload is being deleted.
     components.stream()
         .filter(component -> component.endsWith("#due") || component.endsWith("#task-due"))
-        .forEach(schedule -> storage.deleteRange(Keys.under(storage.key(schedule))));
+        .forEach(schedule -> context.deleteRange(Keys.under(context.key(schedule))));
     StoredNames.withSuffix(components, TableLayout.LIST_SUFFIX)
         .forEach(name -> table(name, Bytes.class, Codec.bytes()).drop());
-    storage.deleteRange(KeyRange.prefix(storage.prefix()));
+    context.deleteRange(KeyRange.prefix(context.prefix()));
   }
 
   @Override
   public String toString() {
-    return "RecordStore[" + storage.name() + " in " + storage.keyspace().name() + "]";
+    return "RecordStore[" + context.name() + " in " + context.keyspace().name() + "]";
   }
 }

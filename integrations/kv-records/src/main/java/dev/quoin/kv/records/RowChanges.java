@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class RowChanges<V> {
-  private final TableLayout<?, V> schema;
+  private final TableLayout<?, V> layout;
   private final Draft draft;
   private final @Nullable Transaction tx;
 
@@ -33,33 +33,33 @@ final class RowChanges<V> {
   private boolean hasNotedDelete;
 
   RowChanges(
-      TableLayout<?, V> schema,
+      TableLayout<?, V> layout,
       Draft draft,
       @Nullable Transaction tx,
       @Nullable EntrySearch search) {
     this.search = search;
-    this.schema = schema;
+    this.layout = layout;
     this.draft = draft;
     this.tx = tx;
   }
 
   int insert(List<StoredRow<V>> rows) {
-    Entry list = schema.lastSeen().entry();
+    Entry list = layout.lastSeen().entry();
     if (list != null) {
-      draft.expect(schema.listKey, list);
+      draft.expect(layout.listKey, list);
     }
     for (StoredRow<V> row : rows) {
-      draft.expect(schema.rowKey(row.id), null);
+      draft.expect(layout.rowKey(row.id), null);
       forEachUniqueEntry(row, entry -> draft.expect(entry, null));
     }
     prefetch(rows);
     for (StoredRow<V> row : rows) {
       StoredRow<V> before = read(row.id);
       if (before.bytes != null) {
-        boolean isRepeated = draft.stored(schema.rowKey(row.id)) == null;
+        boolean isRepeated = draft.stored(layout.rowKey(row.id)) == null;
         throw new DuplicateException(
             null,
-            schema.describe(null, row.id)
+            layout.describe(null, row.id)
                 + (isRepeated
                     ? ": the key occurs twice in this call"
                     : ": the row exists; use put or update to replace it"));
@@ -83,7 +83,7 @@ final class RowChanges<V> {
     for (StoredRow<V> row : rows) {
       StoredRow<V> before = read(row.id);
       if (before.bytes != null && stillMatches.test(before)) {
-        replace(before, schema.stored(row.id, null));
+        replace(before, layout.stored(row.id, null));
         deleted.add(row.id);
       }
     }
@@ -104,45 +104,45 @@ final class RowChanges<V> {
 
   private IndexList storedList() {
     if (storedList == null) {
-      storedList = schema.observe(schema.read(draft));
+      storedList = layout.observe(layout.read(draft));
     }
     return storedList;
   }
 
   private boolean isUndeclared(IndexId index) {
-    return !schema.indexers.containsKey(index) && storedList().state(index) != State.DROPPED;
+    return !layout.indexers.containsKey(index) && storedList().state(index) != State.DROPPED;
   }
 
   private void forEachUniqueEntry(StoredRow<V> row, Consumer<Bytes> action) {
-    schema.indexers.values().forEach(indexer -> indexer.forEachUniqueEntry(row, action));
+    layout.indexers.values().forEach(indexer -> indexer.forEachUniqueEntry(row, action));
   }
 
   private void prefetch(List<StoredRow<V>> rows) {
     if (rows.size() > 1) {
       rows.forEach(row -> prefetch(row.id));
       // The stored list may ask for notes that the remembered one did not.
-      var unused = schema.parse(draft.stored(schema.listKey));
+      var unused = layout.parse(draft.stored(layout.listKey));
       rows.forEach(row -> prefetch(row.id));
     }
   }
 
   /** Includes a row in the next read, with what {@link #replace} will probably need. */
   private void prefetch(Bytes id) {
-    draft.prefetch(schema.listKey);
-    IndexList list = schema.lastSeen();
+    draft.prefetch(layout.listKey);
+    IndexList list = layout.lastSeen();
     for (IndexId index : list.items().keySet()) {
       boolean isUndeclared =
-          !schema.indexers.containsKey(index) && list.state(index) == State.READY;
+          !layout.indexers.containsKey(index) && list.state(index) == State.READY;
       if (list.needsWork(index) || isUndeclared) {
-        draft.prefetch(schema.notes(index).concat(id));
+        draft.prefetch(layout.notes(index).concat(id));
       }
     }
-    draft.prefetch(schema.rowKey(id));
+    draft.prefetch(layout.rowKey(id));
   }
 
   StoredRow<V> read(Bytes id) {
     prefetch(id);
-    return schema.stored(id, draft.get(schema.rowKey(id)));
+    return layout.stored(id, draft.get(layout.rowKey(id)));
   }
 
   /** Changes a row that {@link #read} has returned. */
@@ -151,7 +151,7 @@ final class RowChanges<V> {
     IndexList list = stored;
     // A delete needs no index to be listed, and a full store would reject a longer list.
     boolean isDelete = after.bytes == null;
-    for (Indexer<V> indexer : schema.indexers.values()) {
+    for (Indexer<V> indexer : layout.indexers.values()) {
       list = isDelete ? list : list.including(indexer.index);
       State state = list.state(indexer.index.id);
       if (state == State.READY) {
@@ -163,17 +163,17 @@ final class RowChanges<V> {
     for (IndexId index : stored.items().keySet()) {
       if (isUndeclared(index) && !(isDelete && search != null)) {
         hasNotedDelete |= isDelete;
-        Indexer.note(draft, schema.notes(index).concat(after.id), before, after);
+        Indexer.note(draft, layout.notes(index).concat(after.id), before, after);
         list = stored.state(index) == State.READY ? list.with(index, State.NOTED) : list;
       }
     }
     if ((stored.entry() == null && !isDelete) || !list.equals(stored)) {
-      draft.put(schema.listKey, list.encode());
+      draft.put(layout.listKey, list.encode());
     }
     if (after.bytes == null) {
-      draft.delete(schema.rowKey(after.id));
+      draft.delete(layout.rowKey(after.id));
     } else {
-      draft.put(schema.rowKey(after.id), after.bytes);
+      draft.put(layout.rowKey(after.id), after.bytes);
     }
   }
 

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * rejects those, the delete is repeated with an {@link EntrySearch} instead, and puts nothing.
  */
 final class RowWrite<V> {
-  private final TableLayout<?, V> schema;
+  private final TableLayout<?, V> layout;
   private final @Nullable Transaction tx;
   private @Nullable RowChanges<V> last;
 
-  RowWrite(TableLayout<?, V> schema, @Nullable Transaction tx) {
-    this.schema = schema;
+  RowWrite(TableLayout<?, V> layout, @Nullable Transaction tx) {
+    this.layout = layout;
     this.tx = tx;
   }
 
@@ -30,16 +30,16 @@ final class RowWrite<V> {
       if (!StoreContext.isFull(e) || last == null || !last.hasNotedDelete()) {
         throw e;
       }
-      return run(id, change, new EntrySearch(schema));
+      return run(id, change, new EntrySearch(layout));
     }
   }
 
   private <T> T run(Bytes id, Function<RowChanges<V>, T> change, @Nullable EntrySearch search) {
-    return schema.storage.write(
+    return layout.context.write(
         tx,
-        () -> schema.describe(null, id),
+        () -> layout.describe(null, id),
         draft -> {
-          RowChanges<V> changes = new RowChanges<>(schema, draft, tx, search);
+          RowChanges<V> changes = new RowChanges<>(layout, draft, tx, search);
           last = changes;
           return change.apply(changes);
         });

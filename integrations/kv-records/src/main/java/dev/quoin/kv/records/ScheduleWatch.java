@@ -32,14 +32,14 @@ final class ScheduleWatch {
     this.layout = layout;
     this.pollInterval = pollInterval;
     this.onReport = onReport;
-    this.nextOpenNanos = layout.storage.nanos();
+    this.nextOpenNanos = layout.context.nanos();
   }
 
   /**
    * Starts watching if necessary, at most once for each poll. Returns whether a new watch began.
    */
   boolean open() {
-    long now = layout.storage.nanos();
+    long now = layout.context.nanos();
     if ((watch != null && !hasFailed) || now - nextOpenNanos < 0) {
       return false;
     }
@@ -47,7 +47,7 @@ final class ScheduleWatch {
     nextOpenNanos = now + pollInterval.toNanos();
     hasFailed = false;
     try {
-      watch = layout.storage.keyspace().watch(Keys.under(layout.schedule));
+      watch = layout.context.keyspace().watch(Keys.under(layout.schedule));
       watch.subscribe(new Changes());
       return true;
     } catch (KvException e) {

@@ -64,13 +64,13 @@ public final class Selection<K, V> {
   }
 
   private final TableReader<K, V> table;
-  private final TableLayout<K, V> schema;
+  private final TableLayout<K, V> layout;
   private final Finder<V> finder;
   private final ScanWindow window;
 
   Selection(TableReader<K, V> table, Finder<V> finder, ScanWindow window) {
     this.table = table;
-    this.schema = table.schema;
+    this.layout = table.layout;
     this.finder = finder;
     this.window = window;
   }
@@ -111,7 +111,7 @@ public final class Selection<K, V> {
 
   /** Returns a stream that fetches rows as it needs them. It need not be closed. */
   public Stream<Row<K, V>> stream() {
-    return hits().map(hit -> schema.decode(hit.row));
+    return hits().map(hit -> layout.decode(hit.row));
   }
 
   /**
@@ -139,7 +139,7 @@ public final class Selection<K, V> {
   }
 
   private List<Row<K, V>> decode(List<Hit<V>> hits) {
-    return hits.stream().map(hit -> schema.decode(hit.row)).toList();
+    return hits.stream().map(hit -> layout.decode(hit.row)).toList();
   }
 
   private int checkPositive(int count) {
@@ -150,7 +150,7 @@ public final class Selection<K, V> {
   }
 
   private KvException invalid(String why) {
-    return KvException.notApplied(ErrorCode.INVALID_ARGUMENT, schema + ": " + why);
+    return KvException.notApplied(ErrorCode.INVALID_ARGUMENT, layout + ": " + why);
   }
 
   /** Fetches growing batches, of about one page of a scan at most. */

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  * RecordStore#sequence}. Thread-safe.
  */
 public final class Sequence {
-  private final StoreContext storage;
+  private final StoreContext context;
   private final String name;
   private final Bytes key;
   private final @Nullable Transaction tx;
 
-  Sequence(StoreContext storage, String name, @Nullable Transaction tx) {
-    this.storage = storage;
+  Sequence(StoreContext context, String name, @Nullable Transaction tx) {
+    this.context = context;
     this.name = Keys.checkName("sequence", name);
-    this.key = storage.key(name + "#sequence");
+    this.key = context.key(name + "#sequence");
     this.tx = tx;
   }
 
@@ -31,7 +31,7 @@ public final class Sequence {
    * gaps. Transactions that take a number conflict with each other, and commit one at a time.
    */
   public Sequence in(Transaction transaction) {
-    return new Sequence(storage, name, requireNonNull(transaction, "transaction"));
+    return new Sequence(context, name, requireNonNull(transaction, "transaction"));
   }
 
   /**
@@ -41,8 +41,8 @@ public final class Sequence {
    */
   public long next() {
     if (tx == null) {
-      storage.checkNoCapacity();
-      return EscapedWrites.intended(() -> storage.keyspace().increment(key, 1));
+      context.checkNoCapacity();
+      return EscapedWrites.intended(() -> context.keyspace().increment(key, 1));
     }
     return advance(last -> Math.addExact(last, 1));
   }
@@ -53,7 +53,7 @@ public final class Sequence {
   }
 
   private long advance(LongUnaryOperator function) {
-    return storage.write(
+    return context.write(
         tx,
         this::toString,
         draft -> {
@@ -66,6 +66,6 @@ public final class Sequence {
 
   @Override
   public String toString() {
-    return "sequence " + name + " of " + storage.name();
+    return "sequence " + name + " of " + context.name();
   }
 }

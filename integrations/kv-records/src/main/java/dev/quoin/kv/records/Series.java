@@ -54,7 +54,7 @@ final class Series {
   }
 
   private final QueueLayout layout;
-  private final StoreContext storage;
+  private final StoreContext context;
   private final Schedule schedule;
   private final Duration claimTime;
 
@@ -67,11 +67,11 @@ final class Series {
 
   Series(QueueLayout layout, Schedule schedule, Duration claimTime) {
     this.layout = layout;
-    this.storage = layout.storage;
+    this.context = layout.context;
     this.schedule = schedule;
     this.claimTime = claimTime;
-    this.rank = storage.wallMillis();
-    this.checkAtNanos = storage.nanos();
+    this.rank = context.wallMillis();
+    this.checkAtNanos = context.nanos();
     this.warnAtNanos = checkAtNanos;
     var unused = next(rank);
   }
@@ -93,19 +93,19 @@ final class Series {
 
   /** Creates the job or corrects its occurrence, if a check is due. Returns whether one was. */
   boolean declare() {
-    if (storage.nanos() - checkAtNanos < 0) {
+    if (context.nanos() - checkAtNanos < 0) {
       return false;
     }
-    var unused = storage.write(null, layout::toString, this::declare);
+    var unused = context.write(null, layout::toString, this::declare);
     hasRank = true;
-    checkAtNanos = storage.nanos() + claimTime.toNanos();
+    checkAtNanos = context.nanos() + claimTime.toNanos();
     return true;
   }
 
   private boolean declare(Draft draft) {
     draft.prefetch(layout.payloadKey(ID));
     JobState state = layout.state(draft, ID);
-    long now = storage.wallMillis();
+    long now = context.wallMillis();
     if (state == null) {
       // An occurrence may have become due since the worker started.
       moveAfter(draft, hasRank ? now : Math.min(rank, now), layout.random());
@@ -149,7 +149,7 @@ final class Series {
    * @param afterCommit receives what to do if the draft commits, so that only one process warns
    */
   boolean skipMissed(Draft draft, Consumer<Runnable> afterCommit) {
-    long now = storage.wallMillis();
+    long now = context.wallMillis();
     long skipped = position(draft).occurrence;
     long low = skipped;
     if (next(low) > now) {
@@ -171,9 +171,9 @@ final class Series {
   }
 
   private void warnAboutSkip(long skipped, long latest) {
-    boolean isDue = storage.nanos() - warnAtNanos >= 0;
+    boolean isDue = context.nanos() - warnAtNanos >= 0;
     if (isDue) {
-      warnAtNanos = storage.nanos() + SKIP_WARNING_PAUSE.toNanos();
+      warnAtNanos = context.nanos() + SKIP_WARNING_PAUSE.toNanos();
     }
     LOG.log(
         isDue ? Level.WARNING : Level.DEBUG,
@@ -189,7 +189,7 @@ final class Series {
 
   /** Returns when the occurrence after a claimed one is due, which may be now. */
   long nextDueMillis(Bytes payload) {
-    return Math.max(storage.wallMillis(), next(occurrence(payload)));
+    return Math.max(context.wallMillis(), next(occurrence(payload)));
   }
 
   /** Moves the job to the next occurrence. The caller deletes its entry in the schedule. */
@@ -200,7 +200,7 @@ final class Series {
   private void moveAfter(Draft draft, long after, long token) {
     long occurrence = next(after);
     store(draft, after, occurrence);
-    Slot slot = layout.next(ID, token, Math.max(storage.wallMillis(), occurrence));
+    Slot slot = layout.next(ID, token, Math.max(context.wallMillis(), occurrence));
     layout.schedule(draft, slot, Status.WAITING, 0);
   }
 

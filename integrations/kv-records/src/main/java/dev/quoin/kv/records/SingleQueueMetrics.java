@@ -99,8 +99,8 @@ final class SingleQueueMetrics {
   }
 
   static Tags tags(QueueLayout layout) {
-    return Tags.of("keyspace", layout.storage.keyspace().name())
-        .and("store", layout.storage.name())
+    return Tags.of("keyspace", layout.context.keyspace().name())
+        .and("store", layout.context.name())
         .and("queue", layout.name)
         .and("kind", layout.kind());
   }

@@ -36,7 +36,7 @@ final class SpaceProbes {
   private static final int STARTS_PER_SUCCESS = 4;
 
   private final QueueLayout layout;
-  private final StoreContext storage;
+  private final StoreContext context;
   private final long maxPauseNanos;
 
   /** The marked jobs of the last page that have not been taken. */
@@ -59,9 +59,9 @@ final class SpaceProbes {
 
   SpaceProbes(QueueLayout layout, Duration claimTime) {
     this.layout = layout;
-    this.storage = layout.storage;
+    this.context = layout.context;
     this.maxPauseNanos = claimTime.toNanos();
-    this.probeAtNanos = storage.nanos();
+    this.probeAtNanos = context.nanos();
   }
 
   /** Records the key of a marked job that is due. */
@@ -73,7 +73,7 @@ final class SpaceProbes {
 
   /** Removes and returns up to {@code count} marked jobs that may start now. */
   List<Slot> take(int count) {
-    if (starts > 0 && storage.nanos() - startsEndNanos > 0) {
+    if (starts > 0 && context.nanos() - startsEndNanos > 0) {
       starts = 0;
     }
     if (idleNanos() > 0) {
@@ -91,16 +91,16 @@ final class SpaceProbes {
       starts -= taken.size();
     } else if (!taken.isEmpty()) {
       pauseNanos = Math.min(maxPauseNanos, 2 * pauseNanos);
-      probeAtNanos = storage.nanos() + pauseNanos;
+      probeAtNanos = context.nanos() + pauseNanos;
     }
     return taken;
   }
 
   private void scan(Bytes start) {
     Bytes from = Objects.requireNonNullElse(position, start);
-    Bytes end = Collections.max(List.of(from, layout.scheduleAt(storage.wallMillis() + 1)));
+    Bytes end = Collections.max(List.of(from, layout.scheduleAt(context.wallMillis() + 1)));
     List<Entry> entries =
-        storage.source().list(Scan.range(KeyRange.of(from, end)).limit(RecordReads.BATCH));
+        context.reads().list(Scan.range(KeyRange.of(from, end)).limit(RecordReads.BATCH));
     List<Slot> marked = new ArrayList<>();
     for (Entry entry : entries) {
       Slot slot = layout.slot(entry.key());
@@ -123,17 +123,17 @@ final class SpaceProbes {
 
   /** Records that a marked job was claimed. The next probe waits for its result, within limits. */
   void started() {
-    probeAtNanos = storage.nanos() + maxPauseNanos;
+    probeAtNanos = context.nanos() + maxPauseNanos;
   }
 
   /** Records how the attempt of a marked job has ended. */
   void ended(Attempt attempt) {
     if (attempt.hasFoundSpace()) {
       starts += STARTS_PER_SUCCESS;
-      startsEndNanos = storage.nanos() + 2 * maxPauseNanos;
+      startsEndNanos = context.nanos() + 2 * maxPauseNanos;
       pauseNanos = MIN_PAUSE.toNanos();
     }
-    probeAtNanos = storage.nanos() + pauseNanos;
+    probeAtNanos = context.nanos() + pauseNanos;
   }
 
   /** Returns how long no marked job will start, unless an attempt ends. */
@@ -141,6 +141,6 @@ final class SpaceProbes {
     if (first == null) {
       return Long.MAX_VALUE;
     }
-    return starts > 0 ? 0 : probeAtNanos - storage.nanos();
+    return starts > 0 ? 0 : probeAtNanos - context.nanos();
   }
 }

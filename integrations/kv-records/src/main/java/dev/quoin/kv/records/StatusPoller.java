@@ -46,7 +46,7 @@ final class StatusPoller {
   StatusPoller(QueueLayout layout, @Nullable Series series) {
     this.series = series;
     this.layout = layout;
-    this.scheduler = layout.storage.platform().scheduler();
+    this.scheduler = layout.context.platform().scheduler();
     this.last = new Reading(null, null, validUntil(MIN_PAUSE));
   }
 
@@ -76,11 +76,11 @@ final class StatusPoller {
   }
 
   private boolean isStale(Reading reading) {
-    return layout.storage.nanos() - reading.validUntilNanos > 0;
+    return layout.context.nanos() - reading.validUntilNanos > 0;
   }
 
   private long validUntil(Duration pause) {
-    return layout.storage.nanos() + pause.plus(GRACE).toNanos();
+    return layout.context.nanos() + pause.plus(GRACE).toNanos();
   }
 
   static Duration pauseAfter(Duration readTime) {
@@ -92,13 +92,13 @@ final class StatusPoller {
   private void poll() {
     Duration pause = MIN_PAUSE;
     try {
-      long beganNanos = layout.storage.nanos();
+      long beganNanos = layout.context.nanos();
       QueueStatus status = QueueStatus.of(layout);
       Series own = series;
       TaskStatus task = own == null ? null : own.status();
       // The first read also waits for connections and for classes to load.
       if (last.status != null) {
-        pause = pauseAfter(Duration.ofNanos(layout.storage.nanos() - beganNanos));
+        pause = pauseAfter(Duration.ofNanos(layout.context.nanos() - beganNanos));
       }
       last = new Reading(status, task, validUntil(pause));
       hasLoggedFailure = false;

@@ -55,11 +55,11 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform) {
     keyspace.withTimeout(BULK_TIMEOUT).deleteRange(range);
   }
 
-  RecordReads source() {
+  RecordReads reads() {
     return new RecordReads(keyspace::getAll, keyspace::scan, keyspace::count, isEmbedded());
   }
 
-  RecordReads source(Transaction tx) {
+  RecordReads reads(Transaction tx) {
     tx.checkSameStore(keyspace);
     return new RecordReads(
         keys -> tx.getAll(keyspace.name(), keys),
@@ -68,7 +68,7 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform) {
         isEmbedded());
   }
 
-  RecordReads source(ReadView view) {
+  RecordReads reads(ReadView view) {
     view.checkSameStore(keyspace);
     return new RecordReads(
         keys -> view.getAll(keyspace.name(), keys),
@@ -133,7 +133,7 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform) {
 
   private <T> T writeIn(Transaction tx, Function<Draft, T> change) {
     for (int attempt = 0; attempt < MAX_ATTEMPTS_IN_TRANSACTION; attempt++) {
-      Draft draft = Draft.reading(this, source(tx));
+      Draft draft = Draft.reading(this, reads(tx));
       T result = change.apply(draft);
       if (draft.addTo(tx)) {
         return result;

@@ -38,10 +38,10 @@ final class StoredNames {
   }
 
   /** Returns the first components of a record store's keys, such as {@code orders#indexes}. */
-  static List<String> ofComponents(StoreContext storage) {
-    Bytes base = storage.prefix().concat(Bytes.copyOf(new byte[] {TEXT}));
+  static List<String> ofComponents(StoreContext context) {
+    Bytes base = context.prefix().concat(Bytes.copyOf(new byte[] {TEXT}));
     return list(
-        storage.keyspace(),
+        context.keyspace(),
         base,
         key -> {
           int end = indexOf('\0', key, base.length());

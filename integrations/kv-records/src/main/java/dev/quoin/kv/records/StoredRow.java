@@ -22,12 +22,12 @@ final class StoredRow<V> {
   /** Null if the row does not exist. */
   final @Nullable Bytes bytes;
 
-  private final TableLayout<?, V> schema;
+  private final TableLayout<?, V> layout;
   private final Codec<V> codec;
   private @Nullable V value;
 
-  StoredRow(TableLayout<?, V> schema, Codec<V> codec, Bytes id, @Nullable Bytes bytes) {
-    this.schema = schema;
+  StoredRow(TableLayout<?, V> layout, Codec<V> codec, Bytes id, @Nullable Bytes bytes) {
+    this.layout = layout;
     this.codec = codec;
     this.id = id;
     this.bytes = bytes;
@@ -53,7 +53,7 @@ final class StoredRow<V> {
   StoredRow<V> rewrite(UnaryOperator<V> function) {
     AtomicBoolean isDecoded = new AtomicBoolean();
     try {
-      return schema.stored(
+      return layout.stored(
           id,
           codec.rewrite(
               requireNonNull(bytes),
@@ -70,7 +70,7 @@ final class StoredRow<V> {
   private KvException undecodable(@Nullable IndexId index, RuntimeException cause) {
     return KvException.notApplied(
         ErrorCode.INVALID_ARGUMENT,
-        schema.describe(index, id)
+        layout.describe(index, id)
             + ": the codec cannot decode the row; correct the codec, or replace or delete the row",
         cause);
   }

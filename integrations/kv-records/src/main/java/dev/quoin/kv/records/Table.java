@@ -26,8 +26,8 @@ import java.util.function.Supplier;
  * @param <V> the type of rows
  */
 public final class Table<K, V> extends TableWriter<K, V> {
-  Table(TableLayout<K, V> schema) {
-    super(schema, null);
+  Table(TableLayout<K, V> layout) {
+    super(layout, null);
   }
 
   /**
@@ -35,14 +35,14 @@ public final class Table<K, V> extends TableWriter<K, V> {
    * table itself never do, even inside the transaction function.
    */
   public TableWriter<K, V> in(Transaction transaction) {
-    return new TableWriter<>(schema, requireNonNull(transaction, "transaction"));
+    return new TableWriter<>(layout, requireNonNull(transaction, "transaction"));
   }
 
   /**
    * Returns this table in the state of a snapshot that includes its keyspace; see {@link Kv#read}.
    */
   public TableReader<K, V> in(ReadView view) {
-    return new TableReader<>(schema, schema.storage.source(view));
+    return new TableReader<>(layout, layout.context.reads(view));
   }
 
   /**
@@ -59,10 +59,10 @@ public final class Table<K, V> extends TableWriter<K, V> {
    *     continues in the background; or {@link ErrorCode#CANCELLED} if the thread is interrupted
    */
   public void awaitIndexes(Duration timeout) {
-    long beganNanos = schema.storage.nanos();
-    Supplier<Duration> remaining = () -> timeout.minusNanos(schema.storage.nanos() - beganNanos);
+    long beganNanos = layout.context.nanos();
+    Supplier<Duration> remaining = () -> timeout.minusNanos(layout.context.nanos() - beganNanos);
     // Catching up may use all of the time, so every index is built first.
-    List<IndexWait> waits = schema.indexers.values().stream().map(IndexWait::new).toList();
+    List<IndexWait> waits = layout.indexers.values().stream().map(IndexWait::new).toList();
     waits.forEach(wait -> wait.build(remaining.get()));
     List<String> problems = new ArrayList<>();
     waits.forEach(wait -> wait.catchUp(remaining.get()).ifPresent(problems::add));
@@ -79,16 +79,16 @@ public final class Table<K, V> extends TableWriter<K, V> {
    * @return a description of each problem, up to 100 for each index; empty if there is none
    */
   public List<String> verify() {
-    StoreContext storage = schema.storage;
-    return storage
+    StoreContext context = layout.context;
+    return context
         .kv()
         .read(
-            Set.of(storage.keyspace().name()),
+            Set.of(context.keyspace().name()),
             StoreContext.BULK_TIMEOUT,
             view ->
-                schema.indexers.values().stream()
+                layout.indexers.values().stream()
                     .flatMap(
-                        indexer -> new IndexCheck<>(indexer, storage.source(view)).run().stream())
+                        indexer -> new IndexCheck<>(indexer, context.reads(view)).run().stream())
                     .toList());
   }
 
@@ -101,7 +101,7 @@ public final class Table<K, V> extends TableWriter<K, V> {
    * @return false if the table has never had that version, in which case nothing is changed
    */
   public boolean dropIndex(String name, int version) {
-    return new TableDrop(schema).dropIndex(new IndexId(name, version));
+    return new TableDrop(layout).dropIndex(new IndexId(name, version));
   }
 
   /**
@@ -109,9 +109,9 @@ public final class Table<K, V> extends TableWriter<K, V> {
    * an index that is being built, it counts the rows of the table.
    */
   public List<IndexStatus> indexes() {
-    RecordReads source = schema.storage.source();
-    return schema.parseUndeclared(source.get(schema.listKey)).items().entrySet().stream()
-        .map(item -> IndexStatus.of(schema, source, item.getKey(), item.getValue()))
+    RecordReads reads = layout.context.reads();
+    return layout.parseUndeclared(reads.get(layout.listKey)).items().entrySet().stream()
+        .map(item -> IndexStatus.of(layout, reads, item.getKey(), item.getValue()))
         .toList();
   }
 
@@ -124,6 +124,6 @@ public final class Table<K, V> extends TableWriter<K, V> {
    * @throws KvException with {@link ErrorCode#CONFLICT} if other calls keep writing rows
    */
   public void drop() {
-    new TableDrop(schema).dropTable();
+    new TableDrop(layout).dropTable();
   }
 }

@@ -22,67 +22,67 @@ import org.jspecify.annotations.Nullable;
  * deletes the list of indexes last, and only together with a check that nothing else remains,
  * because the next write gives a table without a list and without rows ready indexes.
  */
-record TableDrop(TableLayout<?, ?> schema) {
+record TableDrop(TableLayout<?, ?> layout) {
   private static final int MAX_ROUNDS = 20;
 
   /** A mark adds up to two bytes to the list, and at a quota any key frees more than 32. */
   private static final int MARKS_PER_KEY = 16;
 
   void dropTable() {
-    StoreContext storage = schema.storage;
+    StoreContext context = layout.context;
     // A transaction would create a keyspace that does not exist.
-    if (storage.source().get(schema.listKey) == null && isEmpty(storage.source())) {
+    if (context.reads().get(layout.listKey) == null && isEmpty(context.reads())) {
       return;
     }
     for (int round = 0; round < MAX_ROUNDS; round++) {
       if (mark(index -> true, ranges()) != null) {
-        ranges().forEach(storage::deleteRange);
+        ranges().forEach(context::deleteRange);
       }
-      if (storage.kv().transact(this::deleteListIfEmpty)) {
-        schema.forgetList();
+      if (context.kv().transact(this::deleteListIfEmpty)) {
+        layout.forgetList();
         return;
       }
     }
     throw new KvException(
         ErrorCode.CONFLICT,
         Outcome.PARTIAL,
-        schema + " is still being written; stop its writers, and drop it again");
+        layout + " is still being written; stop its writers, and drop it again");
   }
 
   /** Returns false if the index is not listed. */
   boolean dropIndex(IndexId index) {
-    if (!storedList(schema.storage.source()).items().containsKey(index)) {
+    if (!storedList(layout.context.reads()).items().containsKey(index)) {
       return false;
     }
     List<KeyRange> ranges =
         List.of(
-            Keys.under(schema.entries(index)),
-            Keys.under(schema.notes(index)),
-            KeyRange.single(schema.progressKey(index)));
+            Keys.under(layout.entries(index)),
+            Keys.under(layout.notes(index)),
+            KeyRange.single(layout.progressKey(index)));
     IndexList marked = mark(index::equals, ranges);
     if (marked == null) {
       throw KvException.notApplied(
           ErrorCode.NO_SPACE,
           "%s: the store is full, and dropping %s would free no space; delete rows first"
-              .formatted(schema, index));
+              .formatted(layout, index));
     } else if (!marked.items().containsKey(index)) {
       return false;
     }
-    schema.forgetList();
-    ranges.forEach(schema.storage::deleteRange);
+    layout.forgetList();
+    ranges.forEach(layout.context::deleteRange);
     return true;
   }
 
   private List<KeyRange> ranges() {
-    return List.of(Keys.under(schema.rows), schema.indexKeys());
+    return List.of(Keys.under(layout.rows), layout.indexKeys());
   }
 
-  private boolean isEmpty(RecordReads source) {
-    return ranges().stream().allMatch(range -> source.firstKey(range) == null);
+  private boolean isEmpty(RecordReads reads) {
+    return ranges().stream().allMatch(range -> reads.firstKey(range) == null);
   }
 
-  private IndexList storedList(RecordReads source) {
-    return schema.parseUndeclared(source.get(schema.listKey));
+  private IndexList storedList(RecordReads reads) {
+    return layout.parseUndeclared(reads.get(layout.listKey));
   }
 
   /**
@@ -92,7 +92,7 @@ record TableDrop(TableLayout<?, ?> schema) {
    * @return the new list, or null if the store is full and the ranges are empty
    */
   private @Nullable IndexList mark(Predicate<IndexId> isDropped, List<KeyRange> ranges) {
-    Kv kv = schema.storage.kv();
+    Kv kv = layout.context.kv();
     try {
       return kv.transact(tx -> markIn(tx, isDropped));
     } catch (KvException e) {
@@ -116,11 +116,11 @@ record TableDrop(TableLayout<?, ?> schema) {
 
   /** Takes the last range first, so that a table gives index entries, which are small. */
   private List<Bytes> keysToExchange(List<KeyRange> ranges) {
-    RecordReads source = schema.storage.source();
-    int count = 1 + storedList(source).items().size() / MARKS_PER_KEY;
+    RecordReads reads = layout.context.reads();
+    int count = 1 + storedList(reads).items().size() / MARKS_PER_KEY;
     List<Bytes> keys = new ArrayList<>();
     for (int i = ranges.size() - 1; i >= 0 && keys.size() < count; i--) {
-      source
+      reads
           .list(Scan.range(ranges.get(i)).keysOnly().limit(count - keys.size()))
           .forEach(entry -> keys.add(entry.key()));
     }
@@ -129,29 +129,29 @@ record TableDrop(TableLayout<?, ?> schema) {
 
   /** Returns false if one of the keys is gone. A quota counts only the keys that were read. */
   private boolean deleteIn(Transaction tx, List<Bytes> keys) {
-    boolean areStored = schema.storage.source(tx).getAll(keys).size() == keys.size();
+    boolean areStored = layout.context.reads(tx).getAll(keys).size() == keys.size();
     if (areStored) {
-      keys.forEach(key -> tx.delete(schema.storage.keyspace().name(), key));
+      keys.forEach(key -> tx.delete(layout.context.keyspace().name(), key));
     }
     return areStored;
   }
 
   private IndexList markIn(Transaction tx, Predicate<IndexId> isDropped) {
-    IndexList stored = storedList(schema.storage.source(tx));
+    IndexList stored = storedList(layout.context.reads(tx));
     IndexList list = stored;
     for (IndexId index : stored.items().keySet()) {
       list = isDropped.test(index) ? list.with(index, State.DROPPED) : list;
     }
     if (!list.equals(stored)) {
-      tx.put(schema.storage.keyspace().name(), schema.listKey, list.encode());
+      tx.put(layout.context.keyspace().name(), layout.listKey, list.encode());
     }
     return list;
   }
 
   private boolean deleteListIfEmpty(Transaction tx) {
-    boolean isEmpty = isEmpty(schema.storage.source(tx));
+    boolean isEmpty = isEmpty(layout.context.reads(tx));
     if (isEmpty) {
-      tx.delete(schema.storage.keyspace().name(), schema.listKey);
+      tx.delete(layout.context.keyspace().name(), layout.listKey);
     }
     return isEmpty;
   }

@@ -57,7 +57,7 @@ final class TableLayout<K, V> {
    */
   private static final int NOTE_RESERVE_BYTES = 80;
 
-  final StoreContext storage;
+  final StoreContext context;
   final Class<K> keyType;
   final TupleCodec<K> keys;
   final Bytes rows;
@@ -70,18 +70,18 @@ final class TableLayout<K, V> {
   private volatile @Nullable IndexList lastSeen;
 
   TableLayout(
-      StoreContext storage,
+      StoreContext context,
       String name,
       Class<K> keyType,
       Codec<V> codec,
       List<Index<V, ?>> indexes) {
-    this.storage = storage;
+    this.context = context;
     this.name = Keys.checkName("table", name);
     this.keyType = keyType;
     this.keys = Keys.codec("the key of table " + name, keyType);
     this.codec = requireNonNull(codec, "codec");
-    this.rows = storage.key(name);
-    this.listKey = storage.key(name + LIST_SUFFIX);
+    this.rows = context.key(name);
+    this.listKey = context.key(name + LIST_SUFFIX);
     for (Index<V, ?> index : indexes) {
       if (indexers.put(index.id, new Indexer<>(this, index)) != null) {
         throw new IllegalArgumentException(
@@ -100,7 +100,7 @@ final class TableLayout<K, V> {
 
   /** Returns the range of the entries, notes and progress of all indexes. */
   KeyRange indexKeys() {
-    Bytes slash = storage.key(name + "/");
+    Bytes slash = context.key(name + "/");
     // The last byte of an encoded string marks its end.
     return KeyRange.prefix(slash.slice(0, slash.length() - 1));
   }
@@ -110,7 +110,7 @@ final class TableLayout<K, V> {
   }
 
   private Bytes indexKey(IndexId index, String suffix) {
-    return storage
+    return context
         .key(name + "/" + index.name() + suffix)
         .concat(Keys.NUMBER.encode((long) index.version()));
   }
@@ -161,7 +161,7 @@ final class TableLayout<K, V> {
   IndexList lastSeen() {
     IndexList list = lastSeen;
     if (list == null) {
-      list = parseUndeclared(KnownLists.of(storage.kv()).get(storage.keyspace().name(), listKey));
+      list = parseUndeclared(KnownLists.of(context.kv()).get(context.keyspace().name(), listKey));
       // A guess must not fail a call. The stored list decides.
       list = contradiction(list) == null ? list : IndexList.ABSENT;
       lastSeen = list;
@@ -177,7 +177,7 @@ final class TableLayout<K, V> {
 
   private void remember(IndexList list) {
     lastSeen = list;
-    KnownLists.of(storage.kv()).set(storage.keyspace().name(), listKey, list.entry());
+    KnownLists.of(context.kv()).set(context.keyspace().name(), listKey, list.entry());
   }
 
   /** Parses the list of indexes without regard to the declared ones. */
@@ -216,23 +216,23 @@ final class TableLayout<K, V> {
   }
 
   /** Reads and {@linkplain #parse parses} the list. If there is none, this looks for a row. */
-  IndexList read(RecordReads source) {
-    IndexList list = parse(source.get(listKey));
+  IndexList read(RecordReads reads) {
+    IndexList list = parse(reads.get(listKey));
     if (list.entry() != null) {
       return list;
     }
     // The row may be that of a concurrent first write, which has stored a list too.
-    return mayLackEntries(source) ? parse(source.get(listKey)) : IndexList.OF_NEW_TABLE;
+    return mayLackEntries(reads) ? parse(reads.get(listKey)) : IndexList.OF_NEW_TABLE;
   }
 
   /** Like {@link #read(RecordReads)}, for a draft that is then conditional on the list. */
   IndexList read(Draft draft) {
     IndexList list = parse(draft.stored(listKey));
-    return list.entry() != null || mayLackEntries(draft.source()) ? list : IndexList.OF_NEW_TABLE;
+    return list.entry() != null || mayLackEntries(draft.reads()) ? list : IndexList.OF_NEW_TABLE;
   }
 
-  private boolean mayLackEntries(RecordReads source) {
-    return !indexers.isEmpty() && source.firstKey(Keys.under(rows)) != null;
+  private boolean mayLackEntries(RecordReads reads) {
+    return !indexers.isEmpty() && reads.firstKey(Keys.under(rows)) != null;
   }
 
   private void warnOfLostConstraints(IndexList list) {
@@ -240,8 +240,8 @@ final class TableLayout<K, V> {
       Optional<String> lost = lostConstraint(indexer, list);
       if (lost.isPresent()
           && REPORTED
-              .computeIfAbsent(storage.kv(), first -> ConcurrentHashMap.newKeySet())
-              .add(storage.keyspace().name() + "/" + name + "/" + indexer.index)) {
+              .computeIfAbsent(context.kv(), first -> ConcurrentHashMap.newKeySet())
+              .add(context.keyspace().name() + "/" + name + "/" + indexer.index)) {
         LOG.log(Level.WARNING, lost.get());
       }
     }
@@ -289,6 +289,6 @@ final class TableLayout<K, V> {
 
   @Override
   public String toString() {
-    return "table " + name + " of " + storage.name();
+    return "table " + name + " of " + context.name();
   }
 }

@@ -21,18 +21,18 @@ import java.util.stream.Stream;
  * @param <V> the type of rows
  */
 public class TableReader<K, V> {
-  final TableLayout<K, V> schema;
-  private final RecordReads source;
+  final TableLayout<K, V> layout;
+  private final RecordReads reads;
 
-  TableReader(TableLayout<K, V> schema, RecordReads source) {
-    this.schema = schema;
-    this.source = source;
+  TableReader(TableLayout<K, V> layout, RecordReads reads) {
+    this.layout = layout;
+    this.reads = reads;
   }
 
   /** Returns the row with a key, or empty if there is none. */
   public Optional<V> get(K key) {
-    return Optional.ofNullable(source.get(schema.rowKey(schema.id(key))))
-        .map(entry -> schema.stored(entry).value(null));
+    return Optional.ofNullable(reads.get(layout.rowKey(layout.id(key))))
+        .map(entry -> layout.stored(entry).value(null));
   }
 
   /**
@@ -41,14 +41,14 @@ public class TableReader<K, V> {
    */
   public Map<K, V> getAll(Collection<? extends K> keys) {
     Map<K, Bytes> rowKeys = new LinkedHashMap<>();
-    keys.forEach(key -> rowKeys.put(key, schema.rowKey(schema.id(key))));
-    Map<Bytes, Entry> found = source.getAll(List.copyOf(rowKeys.values()));
+    keys.forEach(key -> rowKeys.put(key, layout.rowKey(layout.id(key))));
+    Map<Bytes, Entry> found = reads.getAll(List.copyOf(rowKeys.values()));
     Map<K, V> rows = new LinkedHashMap<>();
     rowKeys.forEach(
         (key, rowKey) -> {
           Entry entry = found.get(rowKey);
           if (entry != null) {
-            rows.put(key, schema.stored(entry).value(null));
+            rows.put(key, layout.stored(entry).value(null));
           }
         });
     return rows;
@@ -60,19 +60,19 @@ public class TableReader<K, V> {
    * @throws IllegalArgumentException if the table was not declared with this index
    */
   public <I> Lookup<I, K, V> by(Index<V, I> index) {
-    Indexer<V> indexer = schema.indexers.get(index.id);
+    Indexer<V> indexer = layout.indexers.get(index.id);
     if (indexer == null || !indexer.index.type.equals(index.type)) {
       throw new IllegalArgumentException(
-          "%s does not declare %s; pass it to RecordStore.table".formatted(schema, index));
+          "%s does not declare %s; pass it to RecordStore.table".formatted(layout, index));
     }
     return Lookup.of(
-        this, indexer.entries, index.type, index.codec, new IndexFinder<>(indexer, source));
+        this, indexer.entries, index.type, index.codec, new IndexFinder<>(indexer, reads));
   }
 
   /** Returns a lookup of rows by their keys, for pages, prefixes and ranges. */
   public Lookup<K, K, V> byKey() {
     return Lookup.of(
-        this, schema.rows, schema.keyType, schema.keys, new KeyFinder<>(schema, source));
+        this, layout.rows, layout.keyType, layout.keys, new KeyFinder<>(layout, reads));
   }
 
   /** Returns all rows in key order; see {@link Selection#stream}. */
@@ -89,11 +89,11 @@ public class TableReader<K, V> {
   long deleteAll(Iterator<StoredRow<V>> found, Predicate<StoredRow<V>> stillMatches) {
     throw KvException.notApplied(
         ErrorCode.UNSUPPORTED,
-        schema + ": a snapshot cannot delete rows; select them on the table or in a transaction");
+        layout + ": a snapshot cannot delete rows; select them on the table or in a transaction");
   }
 
   @Override
   public String toString() {
-    return schema.toString();
+    return layout.toString();
   }
 }

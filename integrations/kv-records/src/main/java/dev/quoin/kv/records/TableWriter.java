@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 public class TableWriter<K, V> extends TableReader<K, V> {
   private final @Nullable Transaction tx;
 
-  TableWriter(TableLayout<K, V> schema, @Nullable Transaction tx) {
-    super(schema, tx == null ? schema.storage.source() : schema.storage.source(tx));
+  TableWriter(TableLayout<K, V> layout, @Nullable Transaction tx) {
+    super(layout, tx == null ? layout.context.reads() : layout.context.reads(tx));
     this.tx = tx;
   }
 
@@ -45,7 +45,7 @@ public class TableWriter<K, V> extends TableReader<K, V> {
    * @throws DuplicateException if a row with this key exists
    */
   public void insert(K key, V row) {
-    StoredRow<V> after = schema.encode(schema.id(key), row);
+    StoredRow<V> after = layout.encode(layout.id(key), row);
     var unused = write(after.id, change -> change.insert(List.of(after)));
   }
 
@@ -75,7 +75,7 @@ public class TableWriter<K, V> extends TableReader<K, V> {
 
   /** Adds a row, or replaces the whole row with this key, even if that cannot be decoded. */
   public void put(K key, V row) {
-    StoredRow<V> after = schema.encode(schema.id(key), row);
+    StoredRow<V> after = layout.encode(layout.id(key), row);
     checkOverwrite(after.id);
     var unused = write(after.id, change -> change.put(List.of(after)));
   }
@@ -100,7 +100,7 @@ public class TableWriter<K, V> extends TableReader<K, V> {
    * @return the new row, or empty if there is no row with this key
    */
   public Optional<V> update(K key, UnaryOperator<V> function) {
-    Bytes id = schema.id(key);
+    Bytes id = layout.id(key);
     return write(
         id,
         change -> {
@@ -123,20 +123,20 @@ public class TableWriter<K, V> extends TableReader<K, V> {
 
   /** Deletes a row, even if it cannot be decoded, and returns whether it existed. */
   public boolean delete(K key) {
-    Bytes id = schema.id(key);
+    Bytes id = layout.id(key);
     checkOverwrite(id);
-    return write(id, change -> change.delete(List.of(schema.stored(id, null)), row -> true)) > 0;
+    return write(id, change -> change.delete(List.of(layout.stored(id, null)), row -> true)) > 0;
   }
 
   /** Warns if the transaction's function has read this row only outside the transaction. */
   private void checkOverwrite(Bytes id) {
     if (tx instanceof EscapedWrites.Checker checker) {
-      checker.checkOverwrite(schema.storage.keyspace().name(), schema.rowKey(id));
+      checker.checkOverwrite(layout.context.keyspace().name(), layout.rowKey(id));
     }
   }
 
   private <T> T write(Bytes id, Function<RowChanges<V>, T> change) {
-    return new RowWrite<>(schema, tx).run(id, change);
+    return new RowWrite<>(layout, tx).run(id, change);
   }
 
   private Stream<StoredRow<V>> encode(Map<? extends K, ? extends V> rows) {
@@ -150,24 +150,24 @@ public class TableWriter<K, V> extends TableReader<K, V> {
 
   /** Names the row in a codec's failure, because the caller cannot tell which one it was. */
   private StoredRow<V> encode(K key, V row) {
-    Bytes id = schema.id(key);
+    Bytes id = layout.id(key);
     try {
-      return schema.encode(id, row);
+      return layout.encode(id, row);
     } catch (RuntimeException e) {
       throw KvException.notApplied(
           e instanceof KvException known ? known.code() : ErrorCode.INVALID_ARGUMENT,
-          "%s: the codec cannot encode the row (%s)".formatted(schema.describe(null, id), e),
+          "%s: the codec cannot encode the row (%s)".formatted(layout.describe(null, id), e),
           e);
     }
   }
 
   private long writeAll(Stream<StoredRow<V>> rows, BulkWrite.Step<V> step) {
-    return new BulkWrite<>(schema, tx, BulkWrite.Kind.STORE, step, rows.iterator()).run();
+    return new BulkWrite<>(layout, tx, BulkWrite.Kind.STORE, step, rows.iterator()).run();
   }
 
   @Override
   long deleteAll(Iterator<StoredRow<V>> found, Predicate<StoredRow<V>> stillMatches) {
     BulkWrite.Step<V> step = (change, rows) -> change.delete(rows, stillMatches);
-    return new BulkWrite<>(schema, tx, BulkWrite.Kind.DELETE, step, found).run();
+    return new BulkWrite<>(layout, tx, BulkWrite.Kind.DELETE, step, found).run();
   }
 }

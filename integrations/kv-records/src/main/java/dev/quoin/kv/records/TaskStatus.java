@@ -28,21 +28,21 @@ public record TaskStatus(
   /** Returns the names of the tasks that were ever started in a record store. */
   public static List<String> names(RecordStore store) {
     return StoredNames.withSuffix(
-        StoredNames.ofComponents(store.storage), QueueLayout.TASK_INFIX + "state");
+        StoredNames.ofComponents(store.context), QueueLayout.TASK_INFIX + "state");
   }
 
   /** Reads a task whose workers have the default claim time. Returns null if it is not stored. */
   public static @Nullable TaskStatus read(RecordStore store, String name) {
     return read(
-        QueueLayout.ofTask(store.storage, name), WorkerOptions.DEFAULT.claimTime, unknown -> null);
+        QueueLayout.ofTask(store.context, name), WorkerOptions.DEFAULT.claimTime, unknown -> null);
   }
 
   static @Nullable TaskStatus read(
       QueueLayout layout, Duration claimTime, LongFunction<@Nullable Instant> following) {
-    Draft reads = Draft.reading(layout.storage, layout.storage.source());
-    reads.prefetch(layout.payloadKey(Series.ID));
-    JobState state = layout.state(reads, Series.ID);
-    Bytes payload = reads.get(layout.payloadKey(Series.ID));
+    Draft draft = Draft.reading(layout.context, layout.context.reads());
+    draft.prefetch(layout.payloadKey(Series.ID));
+    JobState state = layout.state(draft, Series.ID);
+    Bytes payload = draft.get(layout.payloadKey(Series.ID));
     if (state == null || payload == null) {
       return null;
     }
@@ -58,6 +58,6 @@ public record TaskStatus(
         occurrence,
         following.apply(occurrenceMillis),
         state.attempts() - 1,
-        Duration.ofMillis(Math.max(0, layout.storage.wallMillis() - startMillis)));
+        Duration.ofMillis(Math.max(0, layout.context.wallMillis() - startMillis)));
   }
 }

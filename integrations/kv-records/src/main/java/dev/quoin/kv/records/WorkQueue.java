@@ -74,16 +74,16 @@ public final class WorkQueue<T> extends QueueWriter<T> {
   /** Returns a job, or nothing if it has completed, was deleted or never existed. */
   public Optional<QueuedJob<T>> get(String id) {
     layout.checkId(id);
-    Draft reads = Draft.reading(layout.storage, layout.storage.source());
-    reads.prefetch(layout.payloadKey(id));
-    JobState state = layout.state(reads, id);
+    Draft draft = Draft.reading(layout.context, layout.context.reads());
+    draft.prefetch(layout.payloadKey(id));
+    JobState state = layout.state(draft, id);
     if (state == null) {
       return Optional.empty();
     }
     return Optional.of(
         new QueuedJob<>(
             id,
-            decodeIfPossible(id, reads.get(layout.payloadKey(id))),
+            decodeIfPossible(id, draft.get(layout.payloadKey(id))),
             state.status(),
             state.attempts(),
             state.status() == Status.WAITING
@@ -106,8 +106,8 @@ public final class WorkQueue<T> extends QueueWriter<T> {
   public QueueCounts counts() {
     Map<Status, Long> counts = new EnumMap<>(Status.class);
     layout
-        .storage
-        .source()
+        .context
+        .reads()
         .forEachBatch(
             Scan.range(Keys.under(layout.states)),
             batch -> {
@@ -129,7 +129,7 @@ public final class WorkQueue<T> extends QueueWriter<T> {
    * The stream is lazy.
    */
   public Stream<String> waitingIds() {
-    return layout.storage.keyspace().typed(Codec.bytes(), JobState.CODEC).stream(
+    return layout.context.keyspace().typed(Codec.bytes(), JobState.CODEC).stream(
             Scan.range(Keys.under(layout.states)))
         .filter(entry -> entry.value().status() == Status.WAITING)
         .map(entry -> Keys.TEXT.decode(Keys.withoutPrefix(layout.states, entry.key())));
@@ -141,18 +141,18 @@ public final class WorkQueue<T> extends QueueWriter<T> {
    */
   public ResultPage<DeadLetter<T>> deadLetters(int size, @Nullable String token) {
     ResultPage<Entry> page =
-        layout.storage.keyspace().page(Scan.range(Keys.under(layout.dead)), size, token);
-    Draft reads = Draft.reading(layout.storage, layout.storage.source());
+        layout.context.keyspace().page(Scan.range(Keys.under(layout.dead)), size, token);
+    Draft draft = Draft.reading(layout.context, layout.context.reads());
     for (Entry entry : page.entries()) {
-      reads.prefetch(layout.stateKey(id(layout.dead, entry)));
-      reads.prefetch(layout.payloadKey(id(layout.dead, entry)));
+      draft.prefetch(layout.stateKey(id(layout.dead, entry)));
+      draft.prefetch(layout.payloadKey(id(layout.dead, entry)));
     }
     List<DeadLetter<T>> letters = new ArrayList<>();
     for (Entry entry : page.entries()) {
       String id = id(layout.dead, entry);
-      JobState state = layout.state(reads, id);
+      JobState state = layout.state(draft, id);
       if (state != null && state.status() == Status.DEAD) {
-        Optional<T> payload = decodeIfPossible(id, reads.get(layout.payloadKey(id)));
+        Optional<T> payload = decodeIfPossible(id, draft.get(layout.payloadKey(id)));
         letters.add(
             new DeadLetter<>(
                 id,

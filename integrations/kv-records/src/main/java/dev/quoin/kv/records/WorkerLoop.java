@@ -45,7 +45,7 @@ final class WorkerLoop {
   private static final int FRUGAL_BATCH = 24;
 
   private final QueueLayout layout;
-  private final StoreContext storage;
+  private final StoreContext context;
 
   /** Null unless the queue is that of a recurring task. */
   private final @Nullable Series series;
@@ -85,7 +85,7 @@ final class WorkerLoop {
       Attempt.Work work) {
     this.series = series;
     this.layout = layout;
-    this.storage = layout.storage;
+    this.context = layout.context;
     this.concurrency = concurrency;
     this.options = options;
     this.work = work;
@@ -98,11 +98,11 @@ final class WorkerLoop {
   }
 
   void close() {
-    closedAtNanos.compareAndSet(null, storage.nanos());
+    closedAtNanos.compareAndSet(null, context.nanos());
     wake();
     if (running.stream().noneMatch(Attempt::isOnCurrentThread)) {
       try {
-        storage.platform().scheduler().await(stopped);
+        context.platform().scheduler().await(stopped);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
@@ -110,8 +110,8 @@ final class WorkerLoop {
   }
 
   void startThread() {
-    ClockMismatch.warnOnce(storage);
-    storage.platform().scheduler().executeBlocking(this::run);
+    ClockMismatch.warnOnce(context);
+    context.platform().scheduler().executeBlocking(this::run);
   }
 
   private void run() {
@@ -159,7 +159,7 @@ final class WorkerLoop {
 
   /** See {@link QueueRound}. */
   private boolean isFrugal() {
-    return fullAtNanos != null && storage.nanos() - fullAtNanos < FRUGAL_TIME.toNanos();
+    return fullAtNanos != null && context.nanos() - fullAtNanos < FRUGAL_TIME.toNanos();
   }
 
   private int freeWorkers() {
@@ -243,7 +243,7 @@ final class WorkerLoop {
     Long since = closedAtNanos.get();
     return since == null
         ? Long.MAX_VALUE
-        : options.closeTimeout.toNanos() - (storage.nanos() - since);
+        : options.closeTimeout.toNanos() - (context.nanos() - since);
   }
 
   private List<Attempt> completed() {
@@ -266,7 +266,7 @@ final class WorkerLoop {
       nanos = Math.min(nanos, attempt.claim.nanosUntilExtension());
     }
     if (nanos > 0) {
-      storage.await(event, Duration.ofNanos(nanos));
+      context.await(event, Duration.ofNanos(nanos));
     }
   }
 
@@ -290,7 +290,7 @@ final class WorkerLoop {
       List<Attempt> started = round.claims.stream().map(this::hold).toList();
       round.abandoned.forEach(listeners::report);
       started.forEach(this::start);
-      storage.await(
+      context.await(
           CompletableFuture.allOf(
               started.stream().map(attempt -> attempt.ended).toArray(CompletableFuture<?>[]::new)),
           LINGER);
@@ -308,7 +308,7 @@ final class WorkerLoop {
     if (claim.lackedSpace) {
       due.probes.started();
     }
-    Attempt attempt = new Attempt(claim, storage, options, listeners, this::wake);
+    Attempt attempt = new Attempt(claim, context, options, listeners, this::wake);
     running.add(attempt);
     held.put(claim.token, attempt);
     return attempt;
@@ -320,7 +320,7 @@ final class WorkerLoop {
    */
   private void start(Attempt attempt) {
     Executor executor = Objects.requireNonNullElse(options.executor, Runnable::run);
-    storage
+    context
         .platform()
         .scheduler()
         .executeBlocking(
@@ -356,7 +356,7 @@ final class WorkerLoop {
     }
     if (failure instanceof KvException e && e.code() == ErrorCode.NO_SPACE) {
       boolean wasFrugal = isFrugal();
-      fullAtNanos = storage.nanos();
+      fullAtNanos = context.nanos();
       if (!wasFrugal) {
         return true;
       }
@@ -373,6 +373,6 @@ final class WorkerLoop {
   }
 
   private void pause() throws InterruptedException {
-    storage.sleep(Collections.min(List.of(RETRY_PAUSE, options.claimTime.dividedBy(3))));
+    context.sleep(Collections.min(List.of(RETRY_PAUSE, options.claimTime.dividedBy(3))));
   }
 }

@@ -104,7 +104,7 @@ class FormatTest {
     assertThat(old.by(plain).all().page(1, null).nextToken())
         .contains("AeF15TEAAAASe3Nob3B9AnQvYQAVAQJ5ABUBFQE");
 
-    kv.keyspace("shop").put(old.schema.listKey, utf8("2"));
+    kv.keyspace("shop").put(old.layout.listKey, utf8("2"));
     Checks.assertFails(ErrorCode.FORMAT_TOO_NEW, () -> old.insert(3L, "x"), "table t");
   }
 

@@ -64,9 +64,9 @@ class IndexChangeTest {
     Table<Long, Order> orders = newVersion(kv);
     assertFails(
         ErrorCode.DEADLINE_EXCEEDED, () -> orders.awaitIndexes(Duration.ZERO), "index customer");
-    assertThat(new IndexPass<>(requireNonNull(orders.schema.indexers.get(CUSTOMER.id))).step())
+    assertThat(new IndexPass<>(requireNonNull(orders.layout.indexers.get(CUSTOMER.id))).step())
         .isTrue();
-    Scan built = Scan.range(Keys.under(orders.schema.entries(CUSTOMER.id)));
+    Scan built = Scan.range(Keys.under(orders.layout.entries(CUSTOMER.id)));
     List<Entry> firstStep = kv.keyspace("shop").scan(built).entries();
     assertFails(ErrorCode.UNAVAILABLE, () -> orders.by(CUSTOMER).find("c0"), "awaitIndexes");
 
@@ -88,8 +88,8 @@ class IndexChangeTest {
         "the index to be ready",
         () ->
             orders
-                    .schema
-                    .parse(orders.schema.storage.source().get(orders.schema.listKey))
+                    .layout
+                    .parse(orders.layout.context.reads().get(orders.layout.listKey))
                     .state(CUSTOMER.id)
                 == IndexList.State.READY);
     assertThat(orders.verify()).isEmpty();
@@ -328,7 +328,7 @@ class IndexChangeTest {
   private static void load(Kv kv, int rows) {
     Table<Long, Order> table = oldVersion(kv);
     fill(table, rows);
-    kv.keyspace("shop").delete(table.schema.listKey);
+    kv.keyspace("shop").delete(table.layout.listKey);
   }
 
   @ParameterizedTest
@@ -408,7 +408,7 @@ class IndexChangeTest {
     fill(old, 1_000);
     var orders = manual(kv).table("orders", Long.class, Order.CODEC, CUSTOMER);
     IndexPass<Order> pass =
-        new IndexPass<>(requireNonNull(orders.schema.indexers.get(CUSTOMER.id)));
+        new IndexPass<>(requireNonNull(orders.layout.indexers.get(CUSTOMER.id)));
 
     for (int step = 1; pass.step(); step++) {
       assertThat(step).isLessThan(10);
@@ -429,9 +429,9 @@ class IndexChangeTest {
     Table<Long, Order> orders = newVersion(kv);
     fill(orders, 1);
     // This is the first step of a drop.
-    IndexList list = orders.schema.read(orders.schema.storage.source());
+    IndexList list = orders.layout.read(orders.layout.context.reads());
     kv.keyspace("shop")
-        .put(orders.schema.listKey, list.with(REFERENCE.id, IndexList.State.DROPPED).encode());
+        .put(orders.layout.listKey, list.with(REFERENCE.id, IndexList.State.DROPPED).encode());
     try (LoggedWarnings warnings = new LoggedWarnings()) {
       assertFails(
           ErrorCode.NOT_FOUND, () -> orders.by(REFERENCE).find("r0"), "table is being dropped");

@@ -54,22 +54,22 @@ class LargeRowsTest {
   }
 
   private TableReader<Long, String> counting(Table<Long, String> table) {
-    RecordReads source = table.schema.storage.source();
+    RecordReads reads = table.layout.context.reads();
     return new TableReader<>(
-        table.schema,
+        table.layout,
         new RecordReads(
             keys -> {
-              var found = source.getter().apply(keys);
+              var found = reads.getter().apply(keys);
               count(found.values());
               return found;
             },
             scan -> {
-              Page page = source.scanner().apply(scan);
+              Page page = reads.scanner().apply(scan);
               count(page.entries());
               return page;
             },
-            source.counter(),
-            source.isEmbedded()));
+            reads.counter(),
+            reads.isEmbedded()));
   }
 
   private void assertStreamsInBatches(Selection<Long, String> selection) {
@@ -106,7 +106,7 @@ class LargeRowsTest {
     Index<String, Boolean> counted =
         Index.of("all", Boolean.class, row -> (bytesRead += row.length()) > 0);
     var table = store.table("documents", Long.class, Codec.utf8(), counted);
-    IndexPass<String> pass = new IndexPass<>(requireNonNull(table.schema.indexers.get(ALL.id)));
+    IndexPass<String> pass = new IndexPass<>(requireNonNull(table.layout.indexers.get(ALL.id)));
 
     while (pass.step()) {
       assertThat(bytesRead).isLessThan(3 * RecordReads.BATCH_BYTES);

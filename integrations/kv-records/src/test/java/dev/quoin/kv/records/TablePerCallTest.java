@@ -84,7 +84,7 @@ class TablePerCallTest {
 
   @Test
   void listOfATransactionThatFailsIsNotRemembered() {
-    IndexList before = orders(kv, CUSTOMER).schema.lastSeen();
+    IndexList before = orders(kv, CUSTOMER).layout.lastSeen();
     assertThatThrownBy(
             () ->
                 kv.inTransaction(
@@ -96,7 +96,7 @@ class TablePerCallTest {
         .hasMessage("rolled back");
 
     assertThat(before.items()).containsOnlyKeys(CUSTOMER.id);
-    assertThat(orders(kv, CUSTOMER).schema.lastSeen()).isEqualTo(before);
+    assertThat(orders(kv, CUSTOMER).layout.lastSeen()).isEqualTo(before);
   }
 
   @Test

@@ -220,7 +220,7 @@ class TableTest {
   void undecodableRowIsNamedAndItsStaleEntriesNeitherMatchNorBlock(@TestKv Kv kv) {
     Table<Long, Order> orders = orders(kv);
     orders.put(1L, Order.of("ann", "a"));
-    kv.keyspace("shop").put(orders.schema.rowKey(orders.schema.id(1L)), utf8("junk"));
+    kv.keyspace("shop").put(orders.layout.rowKey(orders.layout.id(1L)), utf8("junk"));
     assertFails(
         ErrorCode.INVALID_ARGUMENT,
         () -> orders.by(CUSTOMER).find("ann"),
@@ -233,7 +233,7 @@ class TableTest {
     assertThat(keys(orders.by(CUSTOMER).equalTo("ann"))).containsExactly(2L);
     assertThat(orders.verify()).singleElement().asString().contains("index customer", "key 1");
 
-    kv.keyspace("shop").deleteRange(Keys.under(orders.schema.entries(CUSTOMER.id)));
+    kv.keyspace("shop").deleteRange(Keys.under(orders.layout.entries(CUSTOMER.id)));
     assertThat(orders.verify()).hasSize(2).allMatch(problem -> problem.contains("missing"));
   }
 
@@ -425,7 +425,7 @@ class TableTest {
     Table<Long, Order> orders =
         RecordStore.of(kv, "shop").table("orders", Long.class, Order.CODEC, CUSTOMER);
     orders.insertAll(Map.of(1L, Order.of("ann", "a"), 2L, Order.of("ann", "b")));
-    kv.keyspace("shop").put(orders.schema.rowKey(orders.schema.id(1L)), utf8("undecodable"));
+    kv.keyspace("shop").put(orders.layout.rowKey(orders.layout.id(1L)), utf8("undecodable"));
 
     orders.delete(1L);
 

@@ -126,7 +126,7 @@ class UniquenessTest {
     RecordStore tenant =
         RecordStore.of(kv, "shop", "tenant")
             .withPlatform(Platform.system().withScheduler(new VirtualTime(1)));
-    Index<Order, ?> reference = orders.schema.indexers.values().iterator().next().index;
+    Index<Order, ?> reference = orders.layout.indexers.values().iterator().next().index;
     Table<Long, Order> declared = tenant.table("orders", Long.class, Order.CODEC, reference);
     declared.awaitIndexes(MINUTE);
     tenant
