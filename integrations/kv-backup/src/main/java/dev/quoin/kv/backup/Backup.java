@@ -145,7 +145,7 @@ public final class Backup {
 
   /** Waits until the store may write, and returns a check that it still may. */
   private Runnable admit(Export source, Repository repository) {
-    Ownership ownership = new Ownership(source, repository, Claim.MAX_RENEWAL);
+    Ownership ownership = new Ownership(source, repository, OwnerClaim.MAX_RENEWAL);
     if (takesOver) {
       ownership.takeOver();
     } else {

@@ -166,7 +166,7 @@ public final class Backups implements AutoCloseable {
    *     dated the latest moment in the future
    */
   public Restore latest() {
-    Optional<Claim> claim = Claim.current(repository);
+    Optional<OwnerClaim> claim = OwnerClaim.current(repository);
     Timelines timelines = Timelines.of(repository);
     Instant latest = timelines.latest();
     claim.flatMap(owner -> owner.lossIn(timelines)).ifPresent(repository.warnings);

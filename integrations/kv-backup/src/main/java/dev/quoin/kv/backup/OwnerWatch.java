@@ -17,9 +17,9 @@ final class OwnerWatch {
   private final Repository repository;
   private final Clock clock;
   private final Duration timeout;
-  private volatile Claim.Report report = Claim.Report.NONE;
+  private volatile OwnerClaim.Report report = OwnerClaim.Report.NONE;
   private @Nullable String timeline;
-  private @Nullable Claim seen;
+  private @Nullable OwnerClaim seen;
   private long dueNanos;
   private boolean isStalled;
 
@@ -31,12 +31,12 @@ final class OwnerWatch {
     this.dueNanos = clock.nanos() + timeout.toNanos();
   }
 
-  Claim.Report report() {
+  OwnerClaim.Report report() {
     return report;
   }
 
   /** Records a status that is current. */
-  void update(Claim.Report current) {
+  void update(OwnerClaim.Report current) {
     report = current;
     isStalled = false;
     dueNanos = clock.nanos() + timeout.toNanos();
@@ -44,8 +44,10 @@ final class OwnerWatch {
 
   /** Reads the owner's status. Throws UNAVAILABLE while no node of this cluster takes backups. */
   void look() {
-    Claim claim =
-        Claim.current(repository).filter(found -> found.timeline().equals(timeline())).orElse(null);
+    OwnerClaim claim =
+        OwnerClaim.current(repository)
+            .filter(found -> found.timeline().equals(timeline()))
+            .orElse(null);
     if (claim != null && !claim.equals(seen)) {
       seen = claim;
       update(claim.report());
@@ -55,7 +57,7 @@ final class OwnerWatch {
       Timelines intact = Coverage.of(repository).intact().only(timeline());
       long before = Math.max(report.backupMillis(), report.archivedMillis());
       update(
-          new Claim.Report(
+          new OwnerClaim.Report(
               intact.newest().map(ManifestName::until).orElse(0L),
               intact.runs().isEmpty() ? 0 : intact.end(),
               Map.of()));

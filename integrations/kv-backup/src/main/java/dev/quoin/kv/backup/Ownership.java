@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A copy of a store, such as one restored for a rehearsal, often has the original's
  * configuration and thus its location. If both wrote there, the newest backup could hold the
- * rehearsal's data. So a location has one owner, which leaves a {@link Claim} and renews it while
- * its schedule runs. A store that finds a claim acts as follows:
+ * rehearsal's data. So a location has one owner, which leaves an {@link OwnerClaim} and renews it
+ * while its schedule runs. A store that finds a claim acts as follows:
  *
  * <ul>
  *   <li>If it continues the owner's history, as the same cluster under another leader does, it may
@@ -71,7 +71,7 @@ final class Ownership {
   private @Nullable String refusedBy;
 
   @GuardedBy("this")
-  private @Nullable Claim written;
+  private @Nullable OwnerClaim written;
 
   @GuardedBy("this")
   private boolean closed;
@@ -100,14 +100,14 @@ final class Ownership {
    * @param inherit receives the status of the previous owner
    * @throws KvException IN_USE while another store owns the location
    */
-  void renew(Supplier<Claim.Report> report, Consumer<Claim.Report> inherit) {
+  void renew(Supplier<OwnerClaim.Report> report, Consumer<OwnerClaim.Report> inherit) {
     Layout layout = repository.retries.callNodes(source::layout);
-    String file = Claim.currentFile(repository);
+    String file = OwnerClaim.currentFile(repository);
     if (isHeld && file.equals(accepted)) {
       write(accepted, claim(layout, report.get()));
       return;
     }
-    Claim current = Claim.read(repository, file).orElse(null);
+    OwnerClaim current = OwnerClaim.read(repository, file).orElse(null);
     boolean isOwn = current != null && descendsFrom(current, layout);
     // Another store's claim has replaced ours. If it was written since we became the owner, that
     // store has taken over, and this one stays refused. An older claim is no takeover: it appears
@@ -144,7 +144,7 @@ final class Ownership {
    * copy also has the log entry that the claim names. So a node that has just started waits for one
    * and a half renewal intervals, in which a running original names an entry that the copy lacks.
    */
-  private boolean mayBeFreshCopy(Claim current, Layout layout) {
+  private boolean mayBeFreshCopy(OwnerClaim current, Layout layout) {
     return layout.isCluster()
         && !current.isReleased()
         && clock.nanos() - startNanos < current.renewal().toNanos() * 3 / 2;
@@ -154,54 +154,54 @@ final class Ownership {
   void awaitAdmission() {
     Layout layout = repository.retries.callNodes(source::layout);
     for (boolean hasWaited = false; ; hasWaited = true) {
-      accepted = Claim.currentFile(repository);
-      Claim current = Claim.read(repository, accepted).orElse(null);
+      accepted = OwnerClaim.currentFile(repository);
+      OwnerClaim current = OwnerClaim.read(repository, accepted).orElse(null);
       if (current != null
           && (isOwnManual(current) || (isLive(current, layout) && descendsFrom(current, layout)))) {
         return;
       } else if ((current != null && descendsFrom(current, layout))
           || isVacant(layout, accepted, current)) {
-        Claim.Report report = current == null ? Claim.Report.NONE : current.report();
-        succeed(accepted, layout, Claim.manual(layout, copyId(), name(layout), report));
+        OwnerClaim.Report report = current == null ? OwnerClaim.Report.NONE : current.report();
+        succeed(accepted, layout, OwnerClaim.manual(layout, copyId(), name(layout), report));
         return;
       } else if (!hasWaited) {
         repository.warnings.accept(
             "waiting to see whether %s still writes to %s"
                 .formatted(Objects.requireNonNull(rival).name(), repository.target));
       }
-      repository.retries.pause(Claim.MIN_RENEWAL);
+      repository.retries.pause(OwnerClaim.MIN_RENEWAL);
     }
   }
 
   /** Makes this store the owner, whether or not another copy of it is writing. */
   void takeOver() {
     Layout layout = repository.retries.callNodes(source::layout);
-    Claim claim = claim(layout, Claim.Report.NONE);
+    OwnerClaim claim = claim(layout, OwnerClaim.Report.NONE);
     // An embedded store gets a new timeline whenever it opens, so it would later wait for this
     // claim as for that of a rival. Its claim is therefore released at once.
     succeed(
-        Claim.currentFile(repository),
+        OwnerClaim.currentFile(repository),
         layout,
         source instanceof RemoteExport ? claim : claim.released(claim.report()));
   }
 
   /** Throws IN_USE if another store has claimed the location since this one was admitted. */
   void check() {
-    String file = Claim.currentFile(repository);
+    String file = OwnerClaim.currentFile(repository);
     if (file.compareTo(accepted) > 0) {
       Layout layout = repository.retries.callNodes(source::layout);
-      Optional<Claim> current = Claim.read(repository, file);
+      Optional<OwnerClaim> current = OwnerClaim.read(repository, file);
       if (current.filter(claim -> isOwnManual(claim) || descendsFrom(claim, layout)).isEmpty()) {
-        throw refusal(current.map(Claim::owner).orElse("another store"), layout);
+        throw refusal(current.map(OwnerClaim::owner).orElse("another store"), layout);
       }
     }
   }
 
-  private boolean isOwnManual(Claim claim) {
+  private boolean isOwnManual(OwnerClaim claim) {
     return claim.isManual() && claim.copy().equals(copyId());
   }
 
-  private boolean isLive(Claim claim, Layout layout) {
+  private boolean isLive(OwnerClaim claim, Layout layout) {
     return !claim.isReleased()
         && Math.min(layout.millis(), clock.wallMillis()) - claim.millis() < EXPIRED_MILLIS;
   }
@@ -210,7 +210,7 @@ final class Ownership {
    * Returns whether this store continues the history of a claim's writer: it has the same timeline
    * and, unless the claim is manual, the log entry that the claim names.
    */
-  private boolean descendsFrom(Claim claim, Layout layout) {
+  private boolean descendsFrom(OwnerClaim claim, Layout layout) {
     return claim.timeline().equals(layout.timeline())
         && (claim.isManual()
             || repository.retries.callNodes(() -> source.contains(claim.group(), claim.seal())));
@@ -220,7 +220,7 @@ final class Ownership {
    * Returns whether no other store writes, or false if it is too early to say. Throws IN_USE if one
    * does.
    */
-  private boolean isVacant(Layout layout, String file, @Nullable Claim current) {
+  private boolean isVacant(Layout layout, String file, @Nullable OwnerClaim current) {
     if (refusedBy != null) {
       throw refusal(refusedBy, layout);
     }
@@ -269,18 +269,18 @@ final class Ownership {
         .map(id -> new RestoredCopy(repository, id));
   }
 
-  private @Nullable Rival findRival(Layout layout, String file, @Nullable Claim current) {
+  private @Nullable Rival findRival(Layout layout, String file, @Nullable OwnerClaim current) {
     // Once this store is waiting for an owner, a release does not end the wait. The owner may only
     // be restarting, and gets its full timeout to return.
-    boolean isWatched = rival != null && rival.folder().equals(Claim.FOLDER);
+    boolean isWatched = rival != null && rival.folder().equals(OwnerClaim.FOLDER);
     if (current != null && (isWatched || isLive(current, layout))) {
       return new Rival(
           current.owner(),
-          Claim.FOLDER,
+          OwnerClaim.FOLDER,
           file + current.seal() + current.millis(),
-          Claim.timeout(current.renewal()));
+          OwnerClaim.timeout(current.renewal()));
     }
-    Duration timeout = Claim.timeout(renewal);
+    Duration timeout = OwnerClaim.timeout(renewal);
     if (current == null && !file.isEmpty()) {
       return new Rival("a store whose claim is damaged", "", "", timeout);
     }
@@ -323,7 +323,7 @@ final class Ownership {
         : "store %s (%s)".formatted(layout.timeline(), writer);
   }
 
-  private Claim claim(Layout layout, Claim.Report report) {
+  private OwnerClaim claim(Layout layout, OwnerClaim.Report report) {
     long group = layout.orderedGroups().get(0);
     // A copy of a cluster's disks keeps its timeline, so the claim also names a recent log entry.
     // Other stores need none, because their timeline changes whenever they open.
@@ -331,7 +331,7 @@ final class Ownership {
         layout.isCluster()
             ? repository.retries.callNodes(() -> source.seal(group, 0)).witness()
             : Witness.NONE;
-    return new Claim(
+    return new OwnerClaim(
         layout.timeline(),
         copyId(),
         name(layout),
@@ -343,27 +343,27 @@ final class Ownership {
         report);
   }
 
-  private void succeed(String file, Layout layout, Claim claim) {
+  private void succeed(String file, Layout layout, OwnerClaim claim) {
     repository.newestOf(layout.store());
-    String next = Claim.fileAfter(file, repository.platform.random());
+    String next = OwnerClaim.fileAfter(file, repository.platform.random());
     copy(layout).ifPresent(RestoredCopy::admit);
     write(next, claim);
     rival = null;
     try {
-      Claim.files(repository).stream()
+      OwnerClaim.files(repository).stream()
           .filter(old -> old.compareTo(next) < 0)
-          .forEach(old -> repository.delete(Claim.FOLDER, old));
+          .forEach(old -> repository.delete(OwnerClaim.FOLDER, old));
     } catch (KvException e) {
       repository.warnings.accept("cannot delete the claims of earlier owners: " + e.getMessage());
     }
   }
 
-  private void write(String file, Claim claim) {
+  private void write(String file, OwnerClaim claim) {
     repository.retries.run(
         () -> {
           synchronized (this) {
             if (!closed) {
-              repository.target.write(Claim.FOLDER, file, claim.encode());
+              repository.target.write(OwnerClaim.FOLDER, file, claim.encode());
               accepted = file;
               written = claim;
             }
@@ -372,23 +372,23 @@ final class Ownership {
   }
 
   /** Gives up the claim, if it is held, so that the next owner need not wait. */
-  void release(Claim.Report report) {
+  void release(OwnerClaim.Report report) {
     rival = null;
     writeRelease(report);
   }
 
   /** Releases the claim permanently. */
-  synchronized void close(Claim.Report report) {
+  synchronized void close(OwnerClaim.Report report) {
     closed = true;
     writeRelease(report);
   }
 
-  private synchronized void writeRelease(Claim.Report report) {
-    Claim last = written;
+  private synchronized void writeRelease(OwnerClaim.Report report) {
+    OwnerClaim last = written;
     written = null;
     isHeld = false;
     if (last != null) {
-      repository.target.write(Claim.FOLDER, accepted, last.released(report).encode());
+      repository.target.write(OwnerClaim.FOLDER, accepted, last.released(report).encode());
     }
   }
 }

@@ -38,7 +38,7 @@ record RestoredCopy(Repository repository, String id) {
    * store is still in use, although it renews no claim, so this copy must not take over the
    * location.
    */
-  Optional<ManifestName> rivalBackup(Export source, Layout layout, @Nullable Claim current) {
+  Optional<ManifestName> rivalBackup(Export source, Layout layout, @Nullable OwnerClaim current) {
     long scheduledUntil =
         current == null || current.isManual()
             ? Long.MIN_VALUE
@@ -66,15 +66,15 @@ record RestoredCopy(Repository repository, String id) {
 
   void admit() {
     if (!has(ADMITTED)) {
-      repository.write(Claim.FOLDER, id + ADMITTED, Bytes.EMPTY);
+      repository.write(OwnerClaim.FOLDER, id + ADMITTED, Bytes.EMPTY);
     }
     if (isRefused()) {
-      repository.delete(Claim.FOLDER, id + REFUSED);
+      repository.delete(OwnerClaim.FOLDER, id + REFUSED);
     }
   }
 
   void refuse() {
-    repository.write(Claim.FOLDER, id + REFUSED, Bytes.EMPTY);
+    repository.write(OwnerClaim.FOLDER, id + REFUSED, Bytes.EMPTY);
   }
 
   boolean isRefused() {
@@ -82,7 +82,7 @@ record RestoredCopy(Repository repository, String id) {
   }
 
   private boolean has(String suffix) {
-    return repository.list(Claim.FOLDER).containsKey(id + suffix);
+    return repository.list(OwnerClaim.FOLDER).containsKey(id + suffix);
   }
 
   private Optional<String> origin() {

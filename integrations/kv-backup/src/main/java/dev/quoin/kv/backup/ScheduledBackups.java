@@ -110,15 +110,15 @@ public final class ScheduledBackups implements AutoCloseable {
     this.schedule = schedule;
     this.isOnDuty = isOnDuty;
     Duration interval = schedule.logInterval();
-    Duration pace = interval == null ? Claim.MAX_RENEWAL : interval;
-    this.renewal = clamp(pace, Claim.MIN_RENEWAL, Claim.MAX_RENEWAL);
+    Duration pace = interval == null ? OwnerClaim.MAX_RENEWAL : interval;
+    this.renewal = clamp(pace, OwnerClaim.MIN_RENEWAL, OwnerClaim.MAX_RENEWAL);
     this.refreshInterval =
         clamp(pace.multipliedBy(INTERVALS_PER_REFRESH), MIN_REFRESH, MAX_REFRESH);
     this.clock = repository.platform.clock();
     this.renewalNanos = clock.nanos();
     this.tasks = new RepeatedTasks(repository);
     this.ownership = new Ownership(source, repository, renewal);
-    this.watch = new OwnerWatch(source, repository, Claim.timeout(renewal).plus(pace));
+    this.watch = new OwnerWatch(source, repository, OwnerClaim.timeout(renewal).plus(pace));
     this.archiver =
         interval == null ? null : new Archiver(source, repository, interval, ownership::check);
     this.lastTrial = Instant.ofEpochMilli(repository.platform.clock().wallMillis());
@@ -185,7 +185,7 @@ public final class ScheduledBackups implements AutoCloseable {
                   () ->
                       ownership.renew(this::ownReport, previous -> inherit(previous, hasTrials))));
     } else if (stepsDown) {
-      Claim.Report last = ownReport();
+      OwnerClaim.Report last = ownReport();
       watch.update(last);
       tasks.attempt(WATCHING, () -> ownership.release(last));
     } else {
@@ -194,12 +194,12 @@ public final class ScheduledBackups implements AutoCloseable {
     }
     renewalNanos =
         began
-            + (stepsDown || (onDuty && ownership.isWaiting()) ? Claim.MIN_RENEWAL : renewal)
+            + (stepsDown || (onDuty && ownership.isWaiting()) ? OwnerClaim.MIN_RENEWAL : renewal)
                 .toNanos();
   }
 
   /** Continues from the claim that this node has just replaced. */
-  private void inherit(Claim.Report previous, boolean hasTrials) {
+  private void inherit(OwnerClaim.Report previous, boolean hasTrials) {
     // A volume that was mounted late lacks the backups of the last listing.
     survey = null;
     // A failed trial is reported until one succeeds, whichever node runs it.
@@ -376,20 +376,20 @@ public final class ScheduledBackups implements AutoCloseable {
   }
 
   /** Returns the status that this node publishes as the owner. */
-  private Claim.Report ownReport() {
+  private OwnerClaim.Report ownReport() {
     Map<String, String> failures = ownFailures();
     failures.remove(CLAIMING);
     Survey known = survey;
     if (known == null) {
-      return new Claim.Report(0, 0, failures);
+      return new OwnerClaim.Report(0, 0, failures);
     }
     ManifestName last = known.newest();
     long backup = last == null ? 0 : last.until();
     Archiver.Span run = archiver == null ? null : archiver.archived();
     if (run == null) {
-      return new Claim.Report(backup, 0, failures);
+      return new OwnerClaim.Report(backup, 0, failures);
     } else if (known.restores(run.from())) {
-      return new Claim.Report(backup, Math.max(backup, run.until()), failures);
+      return new OwnerClaim.Report(backup, Math.max(backup, run.until()), failures);
     } else if (known.hasBackups()) {
       failures.put(
           "restoring",
@@ -397,7 +397,7 @@ public final class ScheduledBackups implements AutoCloseable {
               .formatted(
                   known.end() == 0 ? "" : "after " + Instant.ofEpochMilli(known.end()) + " "));
     }
-    return new Claim.Report(backup, known.end(), failures);
+    return new OwnerClaim.Report(backup, known.end(), failures);
   }
 
   /**
@@ -405,7 +405,7 @@ public final class ScheduledBackups implements AutoCloseable {
    * not block.
    */
   public Status status() {
-    Claim.Report report = isOnDuty.getAsBoolean() ? ownReport() : watch.report();
+    OwnerClaim.Report report = isOnDuty.getAsBoolean() ? ownReport() : watch.report();
     Map<String, String> failures = new TreeMap<>(report.failures());
     failures.putAll(ownFailures());
     return new Status(

@@ -26,7 +26,7 @@ final class Verifier {
   }
 
   Backups.Verified run() {
-    Optional<Claim> claim = Claim.current(repository);
+    Optional<OwnerClaim> claim = OwnerClaim.current(repository);
     Timelines timelines = Timelines.of(repository).nonEmpty();
     claim.flatMap(owner -> owner.lossIn(timelines)).ifPresent(problems::add);
     timelines.backups().forEach(this::backup);

@@ -42,12 +42,12 @@ final class OwnershipTest extends BackupFixture {
     return new Ownership(
         StoreExport.live(store),
         new Repository(backups.repository().target, platform.withClock(claimClock), warnings::add),
-        Claim.MAX_RENEWAL);
+        OwnerClaim.MAX_RENEWAL);
   }
 
   private void renew(Ownership ownership) {
     moment();
-    ownership.renew(() -> Claim.Report.NONE, previous -> {});
+    ownership.renew(() -> OwnerClaim.Report.NONE, previous -> {});
   }
 
   private EmbeddedKv copy() {
@@ -64,7 +64,7 @@ final class OwnershipTest extends BackupFixture {
   private void await(BooleanSupplier condition) throws Exception {
     Awaits.until(
         () -> {
-          clock.advance(Claim.MIN_RENEWAL);
+          clock.advance(OwnerClaim.MIN_RENEWAL);
           return condition.getAsBoolean();
         });
   }
@@ -78,15 +78,15 @@ final class OwnershipTest extends BackupFixture {
       assertFails(ErrorCode.IN_USE, "stays silent", () -> renew(second));
       renew(owner);
       assertFails(ErrorCode.IN_USE, name(kv), () -> renew(second));
-      owner.close(Claim.Report.NONE);
+      owner.close(OwnerClaim.Report.NONE);
       claimClock.advance(Duration.ofDays(1));
       assertFails(ErrorCode.IN_USE, name(copy), () -> renew(second));
       Ownership restarted = ownership(copy);
       assertFails(ErrorCode.IN_USE, "--take-over", () -> renew(restarted));
       Backup.of(copy).takingOver().to(backups);
       renew(restarted);
-      assertThat(Claim.files(backups.repository())).hasSize(1);
-      assertThat(files(Claim.FOLDER)).noneMatch(file -> file.toString().endsWith(".refused"));
+      assertThat(OwnerClaim.files(backups.repository())).hasSize(1);
+      assertThat(files(OwnerClaim.FOLDER)).noneMatch(file -> file.toString().endsWith(".refused"));
     }
   }
 
@@ -262,7 +262,7 @@ final class OwnershipTest extends BackupFixture {
 
   private void backUpFrom(Export source) {
     moment();
-    Ownership ownership = new Ownership(source, backups.repository(), Claim.MAX_RENEWAL);
+    Ownership ownership = new Ownership(source, backups.repository(), OwnerClaim.MAX_RENEWAL);
     ownership.awaitAdmission();
     BackupRun.run(source, backups.repository(), Backup.DEFAULT_RATE, false, ownership::check);
   }
@@ -292,13 +292,13 @@ final class OwnershipTest extends BackupFixture {
       Ownership scheduled = ownership(copy);
       renew(scheduled);
       assertThat(scheduled.isHeld()).isTrue();
-      scheduled.close(Claim.Report.NONE);
+      scheduled.close(OwnerClaim.Report.NONE);
     }
     try (EmbeddedKv copy = reopened(1)) {
       backUpFrom(remote(copy));
     }
     assertThat(backups.list()).hasSize(4);
-    assertThat(Claim.files(backups.repository())).hasSize(1);
+    assertThat(OwnerClaim.files(backups.repository())).hasSize(1);
   }
 
   @Test
@@ -326,7 +326,7 @@ final class OwnershipTest extends BackupFixture {
       try (EmbeddedKv rehearsal = restored(backups.latest())) {
         backUpFrom(remote(rehearsal));
         backUpFrom(remote(production));
-        assertThat(Claim.current(backups.repository()).orElseThrow().timeline())
+        assertThat(OwnerClaim.current(backups.repository()).orElseThrow().timeline())
             .isEqualTo(name(production));
       }
     }
@@ -390,7 +390,7 @@ final class OwnershipTest extends BackupFixture {
     for (int start = 0; start < 2; start++) {
       Ownership earlier = ownership(kv);
       renew(earlier);
-      earlier.close(Claim.Report.NONE);
+      earlier.close(OwnerClaim.Report.NONE);
       kv.close();
       kv = reopened(0);
     }
@@ -404,7 +404,8 @@ final class OwnershipTest extends BackupFixture {
 
     renew(owner);
 
-    assertThat(Claim.current(backups.repository()).orElseThrow().timeline()).isEqualTo(name(kv));
+    assertThat(OwnerClaim.current(backups.repository()).orElseThrow().timeline())
+        .isEqualTo(name(kv));
   }
 
   @Test
@@ -442,7 +443,7 @@ final class OwnershipTest extends BackupFixture {
   void rehearsalCopyIsRefusedWhereAnEarlierReleaseLeftNoClaim() throws IOException {
     try (EmbeddedKv rehearsal = copy()) {
       backUpFrom(remote(kv));
-      Files.delete(files(Claim.FOLDER).get(0));
+      Files.delete(files(OwnerClaim.FOLDER).get(0));
       assertFails(ErrorCode.IN_USE, name(kv), () -> backUpFrom(remote(rehearsal)));
     }
   }
@@ -474,9 +475,9 @@ final class OwnershipTest extends BackupFixture {
                               ErrorCode.NOT_FOUND, "the group was replaced");
                     });
 
-    new Ownership(splitting, backups.repository(), Claim.MAX_RENEWAL).awaitAdmission();
+    new Ownership(splitting, backups.repository(), OwnerClaim.MAX_RENEWAL).awaitAdmission();
 
-    assertThat(Claim.current(backups.repository()).orElseThrow().copy())
+    assertThat(OwnerClaim.current(backups.repository()).orElseThrow().copy())
         .isEqualTo(cluster.timeline());
   }
 }

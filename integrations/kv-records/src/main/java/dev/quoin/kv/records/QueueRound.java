@@ -35,7 +35,7 @@ final class QueueRound {
   final List<Claim> claims = new ArrayList<>();
 
   /** The attempts whose claims need no further write if the round commits. */
-  final List<Attempt> settled = new ArrayList<>();
+  final List<JobAttempt> settled = new ArrayList<>();
 
   /** The attempts of other workers that this round has ended, if it commits. */
   final List<AttemptReport> abandoned = new ArrayList<>();
@@ -62,7 +62,7 @@ final class QueueRound {
       WorkerOptions options,
       DueJobs due,
       @Nullable Series series,
-      Collection<Attempt> held,
+      Collection<JobAttempt> held,
       boolean isFrugal) {
     this.isFrugal = isFrugal;
     this.series = series;
@@ -70,7 +70,7 @@ final class QueueRound {
     this.layout = layout;
     this.options = options;
     this.draft = Draft.guessing(layout.context);
-    for (Attempt attempt : held) {
+    for (JobAttempt attempt : held) {
       if (attempt.claim.isNewSuspect()) {
         addSuspect(attempt.claim.attempt);
       }
@@ -83,8 +83,8 @@ final class QueueRound {
   }
 
   /** Returns false if a concurrent write conflicted, in which case nothing was written. */
-  boolean run(List<Attempt> attempts, List<Slot> candidates) {
-    for (Attempt attempt : attempts) {
+  boolean run(List<JobAttempt> attempts, List<Slot> candidates) {
+    for (JobAttempt attempt : attempts) {
       attempt.claim.prefetch(draft, isFrugal);
       irrelevant.add(layout.stateKey(attempt.claim.id));
     }
@@ -104,12 +104,12 @@ final class QueueRound {
     return hasMetRival;
   }
 
-  private void settle(Attempt attempt) {
+  private void settle(JobAttempt attempt) {
     Claim claim = attempt.claim;
     if (!claim.isHeld(draft)) {
       if (!claim.mayBeComplete()) {
         attempt.decide(
-            Attempt.Result.FAILED,
+            JobAttempt.Result.FAILED,
             new TimeoutException(
                 "the claim ended before it could be extended, and another worker has taken the job"));
       }
@@ -118,13 +118,13 @@ final class QueueRound {
       return;
     }
     irrelevant.remove(layout.stateKey(claim.id));
-    Attempt.Result result = attempt.result();
+    JobAttempt.Result result = attempt.result();
     if (result == null) {
       afterCommit.add(claim.extend(draft));
       return;
-    } else if (result == Attempt.Result.COMPLETED) {
+    } else if (result == JobAttempt.Result.COMPLETED) {
       claim.endAsComplete(draft);
-    } else if (result == Attempt.Result.RELEASED) {
+    } else if (result == JobAttempt.Result.RELEASED) {
       claim.release(draft);
     } else {
       claim.endAsFailed(draft, attempt.failure(), attempt.endMillis(), isFrugal);

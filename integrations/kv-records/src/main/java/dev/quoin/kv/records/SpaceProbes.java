@@ -127,7 +127,7 @@ final class SpaceProbes {
   }
 
   /** Records how the attempt of a marked job has ended. */
-  void ended(Attempt attempt) {
+  void ended(JobAttempt attempt) {
     if (attempt.hasFoundSpace()) {
       starts += STARTS_PER_SUCCESS;
       startsEndNanos = context.nanos() + 2 * maxPauseNanos;

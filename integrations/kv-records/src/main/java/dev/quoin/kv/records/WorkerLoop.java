@@ -2,7 +2,7 @@ package dev.quoin.kv.records;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.records.Attempt.Result;
+import dev.quoin.kv.records.JobAttempt.Result;
 import dev.quoin.kv.records.QueueLayout.Slot;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -52,7 +52,7 @@ final class WorkerLoop {
 
   private final int concurrency;
   private final WorkerOptions options;
-  private final Attempt.Work work;
+  private final JobAttempt.Work work;
   private final DueJobs due;
   private final AttemptListeners listeners;
   private final @Nullable ClassLoader applicationLoader =
@@ -62,10 +62,10 @@ final class WorkerLoop {
   /**
    * The attempts whose handlers have not ended. A handler can outlive its claim, and the reverse.
    */
-  private final Queue<Attempt> running = new ConcurrentLinkedQueue<>();
+  private final Queue<JobAttempt> running = new ConcurrentLinkedQueue<>();
 
   /** The attempts whose claims this process may still hold, by token. Only the loop uses it. */
-  private final Map<Long, Attempt> held = new LinkedHashMap<>();
+  private final Map<Long, JobAttempt> held = new LinkedHashMap<>();
 
   /** Replaced before the loop looks for work, so that it misses no later event. */
   private volatile CompletableFuture<@Nullable Void> event = new CompletableFuture<>();
@@ -82,7 +82,7 @@ final class WorkerLoop {
       @Nullable Series series,
       int concurrency,
       WorkerOptions options,
-      Attempt.Work work) {
+      JobAttempt.Work work) {
     this.series = series;
     this.layout = layout;
     this.context = layout.context;
@@ -100,7 +100,7 @@ final class WorkerLoop {
   void close() {
     closedAtNanos.compareAndSet(null, context.nanos());
     wake();
-    if (running.stream().noneMatch(Attempt::isOnCurrentThread)) {
+    if (running.stream().noneMatch(JobAttempt::isOnCurrentThread)) {
       try {
         context.platform().scheduler().await(stopped);
       } catch (InterruptedException e) {
@@ -164,7 +164,7 @@ final class WorkerLoop {
 
   private int freeWorkers() {
     int stuck =
-        options.timeLimit == null ? 0 : (int) running.stream().filter(Attempt::isStuck).count();
+        options.timeLimit == null ? 0 : (int) running.stream().filter(JobAttempt::isStuck).count();
     return Math.max(0, concurrency - (running.size() - Math.min(stuck, MAX_STUCK)));
   }
 
@@ -186,7 +186,7 @@ final class WorkerLoop {
     // retries do not wait: a job that kills the process would otherwise use up the attempts of
     // the jobs that ran before it.
     boolean needsNoRead = due.isReadAhead(candidates);
-    List<Attempt> attempts = toSettle(attempt -> !needsNoRead || attempt.claim.attempt > 1);
+    List<JobAttempt> attempts = toSettle(attempt -> !needsNoRead || attempt.claim.attempt > 1);
     if (attempts.isEmpty() && candidates.isEmpty()) {
       awaitWork(free > 0);
     } else {
@@ -228,7 +228,7 @@ final class WorkerLoop {
    */
   private boolean releaseOverdue(boolean isClosing) {
     boolean isOverdue = nanosUntilCloseTimeout() <= 0;
-    for (Attempt attempt : running) {
+    for (JobAttempt attempt : running) {
       if (isOverdue) {
         attempt.decide(Result.RELEASED, null);
       } else {
@@ -246,11 +246,11 @@ final class WorkerLoop {
         : options.closeTimeout.toNanos() - (context.nanos() - since);
   }
 
-  private List<Attempt> completed() {
+  private List<JobAttempt> completed() {
     return toSettle(attempt -> attempt.result() == Result.COMPLETED);
   }
 
-  private List<Attempt> toSettle(Predicate<Attempt> filter) {
+  private List<JobAttempt> toSettle(Predicate<JobAttempt> filter) {
     return held.values().stream()
         .filter(attempt -> attempt.result() != null || attempt.claim.nanosUntilExtension() <= 0)
         .filter(filter)
@@ -262,7 +262,7 @@ final class WorkerLoop {
     long nanos =
         Math.min(
             wantsJobs ? due.idleNanos() : options.claimTime.toNanos(), nanosUntilCloseTimeout());
-    for (Attempt attempt : held.values()) {
+    for (JobAttempt attempt : held.values()) {
       nanos = Math.min(nanos, attempt.claim.nanosUntilExtension());
     }
     if (nanos > 0) {
@@ -270,7 +270,8 @@ final class WorkerLoop {
     }
   }
 
-  private void exchange(List<Attempt> attempts, List<Slot> candidates) throws InterruptedException {
+  private void exchange(List<JobAttempt> attempts, List<Slot> candidates)
+      throws InterruptedException {
     QueueRound round = new QueueRound(layout, options, due, series, held.values(), isFrugal());
     try {
       wasLastRoundWritten = round.run(attempts, candidates);
@@ -287,7 +288,7 @@ final class WorkerLoop {
     }
     if (wasLastRoundWritten) {
       round.settled.forEach(this::forget);
-      List<Attempt> started = round.claims.stream().map(this::hold).toList();
+      List<JobAttempt> started = round.claims.stream().map(this::hold).toList();
       round.abandoned.forEach(listeners::report);
       started.forEach(this::start);
       context.await(
@@ -297,18 +298,18 @@ final class WorkerLoop {
     }
   }
 
-  private void forget(Attempt settled) {
+  private void forget(JobAttempt settled) {
     held.remove(settled.claim.token);
     if (settled.claim.lackedSpace) {
       due.probes.ended(settled);
     }
   }
 
-  private Attempt hold(Claim claim) {
+  private JobAttempt hold(Claim claim) {
     if (claim.lackedSpace) {
       due.probes.started();
     }
-    Attempt attempt = new Attempt(claim, context, options, listeners, this::wake);
+    JobAttempt attempt = new JobAttempt(claim, context, options, listeners, this::wake);
     running.add(attempt);
     held.put(claim.token, attempt);
     return attempt;
@@ -318,7 +319,7 @@ final class WorkerLoop {
    * An executor may block or run the task on the caller's thread, so the loop does not call it
    * itself.
    */
-  private void start(Attempt attempt) {
+  private void start(JobAttempt attempt) {
     Executor executor = Objects.requireNonNullElse(options.executor, Runnable::run);
     context
         .platform()

@@ -71,7 +71,7 @@ public final class Catalog {
   }
 
   private CatalogResult execute(CatalogCommand command) {
-    Draft draft = new Draft(state);
+    CatalogDraft draft = new CatalogDraft(state);
     try {
       long number = dispatch(command, draft);
       CatalogState next = draft.finish();
@@ -89,7 +89,7 @@ public final class Catalog {
     }
   }
 
-  private static long dispatch(CatalogCommand command, Draft draft) {
+  private static long dispatch(CatalogCommand command, CatalogDraft draft) {
     if (!draft.before.isBootstrapped() && !(command instanceof Bootstrap)) {
       throw new RefusedException(
           Refusal.NOT_BOOTSTRAPPED, "the cluster has not been bootstrapped yet");

@@ -120,7 +120,7 @@ final class CatalogStateCodec {
   }
 
   private static CatalogState withElastic(BinaryReader in, CatalogState state) {
-    Draft draft = new Draft(state);
+    CatalogDraft draft = new CatalogDraft(state);
     draft.nodes.replaceAll(
         (name, node) ->
             node.withTraits(
@@ -145,7 +145,7 @@ final class CatalogStateCodec {
   }
 
   private static CatalogState withCapacities(BinaryReader in, CatalogState state) {
-    Draft draft = new Draft(state);
+    CatalogDraft draft = new CatalogDraft(state);
     for (int left = CatalogFields.count(in, "capacities"); left > 0; left--) {
       draft.capacities.put(in.number("keyspace", 1, Integer.MAX_VALUE), CatalogFields.capacity(in));
     }

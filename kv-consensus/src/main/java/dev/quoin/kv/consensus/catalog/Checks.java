@@ -62,7 +62,7 @@ final class Checks {
     }
   }
 
-  static void elastic(Draft draft) {
+  static void elastic(CatalogDraft draft) {
     if (draft.featureLevel < Feature.ELASTIC_POOLS.level()) {
       throw new RefusedException(
           Refusal.FEATURE_LEVEL,

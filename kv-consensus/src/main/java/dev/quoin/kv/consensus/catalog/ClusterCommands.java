@@ -38,7 +38,7 @@ final class ClusterCommands {
 
   private ClusterCommands() {}
 
-  static long bootstrap(Bootstrap bootstrap, Draft draft) {
+  static long bootstrap(Bootstrap bootstrap, CatalogDraft draft) {
     if (draft.before.isBootstrapped()) {
       throw new RefusedException(
           Refusal.ALREADY_BOOTSTRAPPED, "cluster " + draft.clusterId + " is already bootstrapped");
@@ -84,11 +84,11 @@ final class ClusterCommands {
     return 0;
   }
 
-  static long createPool(CreatePool create, Draft draft) {
+  static long createPool(CreatePool create, CatalogDraft draft) {
     return pool(create, draft.before.usable(), draft);
   }
 
-  private static long pool(CreatePool create, Collection<String> usable, Draft draft) {
+  private static long pool(CreatePool create, Collection<String> usable, CatalogDraft draft) {
     String name = Checks.name("pool", create.name());
     if (draft.pools.containsKey(name)) {
       throw new RefusedException(Refusal.EXISTS, "pool " + name + " already exists");
@@ -116,7 +116,7 @@ final class ClusterCommands {
     return draft.addPool(create);
   }
 
-  static long createKeyspace(CreateKeyspace create, Draft draft) {
+  static long createKeyspace(CreateKeyspace create, CatalogDraft draft) {
     String name = Checks.name("keyspace", create.name());
     if (draft.keyspaces.containsKey(name)) {
       throw new RefusedException(Refusal.EXISTS, "keyspace " + name + " already exists");
@@ -151,7 +151,7 @@ final class ClusterCommands {
    * Drops a keyspace. The default keyspace is recognized by name, because it need not have the
    * first number in a cluster that was created from a store.
    */
-  static long dropKeyspace(DropKeyspace drop, Draft draft) {
+  static long dropKeyspace(DropKeyspace drop, CatalogDraft draft) {
     KeyspaceRoute dropped = existing(drop.name(), draft);
     if (drop.name().equals(Kv.DEFAULT_KEYSPACE)) {
       throw new RefusedException(
@@ -165,7 +165,7 @@ final class ClusterCommands {
     return dropped.number();
   }
 
-  private static KeyspaceRoute existing(String name, Draft draft) {
+  private static KeyspaceRoute existing(String name, CatalogDraft draft) {
     KeyspaceRoute keyspace = draft.keyspaces.get(name);
     if (keyspace == null) {
       throw new RefusedException(Refusal.NOT_FOUND, "keyspace %s does not exist".formatted(name));
@@ -173,7 +173,7 @@ final class ClusterCommands {
     return keyspace;
   }
 
-  static void setCapacity(SetCapacity set, Draft draft) {
+  static void setCapacity(SetCapacity set, CatalogDraft draft) {
     KeyspaceRoute keyspace = existing(set.keyspace(), draft);
     if (set.capacity().isUnlimited()) {
       draft.capacities.remove(keyspace.number());
@@ -185,7 +185,7 @@ final class ClusterCommands {
     }
   }
 
-  static void setQuota(SetQuota set, Draft draft) {
+  static void setQuota(SetQuota set, CatalogDraft draft) {
     KeyspaceRoute keyspace = existing(set.keyspace(), draft);
     if (set.bytes() < 0) {
       throw new RefusedException(
@@ -201,14 +201,14 @@ final class ClusterCommands {
                     set.bytes(), old != null && old.isExceeded() && set.bytes() <= old.bytes()));
   }
 
-  static void judgeQuota(JudgeQuota judge, Draft draft) {
+  static void judgeQuota(JudgeQuota judge, CatalogDraft draft) {
     draft.quotas.computeIfPresent(
         judge.keyspace(),
         (number, quota) ->
             quota.bytes() == judge.bytes() ? new Quota(quota.bytes(), judge.isExceeded()) : quota);
   }
 
-  static long raise(RaiseFeatureLevel raise, Draft draft) {
+  static long raise(RaiseFeatureLevel raise, CatalogDraft draft) {
     if (raise.level() < draft.featureLevel) {
       throw new RefusedException(
           Refusal.INVALID,

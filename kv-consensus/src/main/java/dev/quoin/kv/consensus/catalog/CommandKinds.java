@@ -57,7 +57,7 @@ final class CommandKinds {
 
   static final KindTable<CatalogCommand, BinaryWriter, BinaryReader> ENCODINGS =
       new KindTable<>(CatalogCommand.class, BinaryWriter::octet);
-  private static final Map<Class<?>, ToLongBiFunction<CatalogCommand, Draft>> EFFECTS =
+  private static final Map<Class<?>, ToLongBiFunction<CatalogCommand, CatalogDraft>> EFFECTS =
       new HashMap<>();
 
   static {
@@ -84,7 +84,7 @@ final class CommandKinds {
   }
 
   /** Applies a command to a draft, and returns the number that the command documents. */
-  static long execute(CatalogCommand command, Draft draft) {
+  static long execute(CatalogCommand command, CatalogDraft draft) {
     return Objects.requireNonNull(EFFECTS.get(command.getClass())).applyAsLong(command, draft);
   }
 
@@ -294,7 +294,7 @@ final class CommandKinds {
       Class<C> type,
       BiConsumer<BinaryWriter, C> writer,
       Function<BinaryReader, C> reader,
-      ToLongBiFunction<C, Draft> effect) {
+      ToLongBiFunction<C, CatalogDraft> effect) {
     ENCODINGS.add(number, type, writer, reader);
     EFFECTS.put(type, (command, draft) -> effect.applyAsLong(type.cast(command), draft));
   }
@@ -309,7 +309,8 @@ final class CommandKinds {
     ENCODINGS.addIf(number, type, when, writer, reader);
   }
 
-  private static <C> ToLongBiFunction<C, Draft> noResult(BiConsumer<C, Draft> effect) {
+  private static <C> ToLongBiFunction<C, CatalogDraft> noResult(
+      BiConsumer<C, CatalogDraft> effect) {
     return (command, draft) -> {
       effect.accept(command, draft);
       return 0;

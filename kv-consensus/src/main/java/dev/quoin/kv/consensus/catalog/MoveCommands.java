@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class MoveCommands {
   private MoveCommands() {}
 
-  static long start(Move move, Draft draft) {
+  static long start(Move move, CatalogDraft draft) {
     Group group = find(move.group(), draft);
     if (!draft.before.isServing(move.group()) || draft.pinned.contains(move.group())) {
       throw new RefusedException(
@@ -66,7 +66,7 @@ final class MoveCommands {
     return move.group();
   }
 
-  static long finishStep(FinishStep finish, Draft draft) {
+  static long finishStep(FinishStep finish, CatalogDraft draft) {
     ActiveMove active = inFlight(finish.group(), finish.stage(), draft);
     Move move = active.move();
     Group group = draft.groups.get(finish.group());
@@ -86,14 +86,14 @@ final class MoveCommands {
     return finish.group();
   }
 
-  static long abandon(AbandonMove abandon, Draft draft) {
+  static long abandon(AbandonMove abandon, CatalogDraft draft) {
     inFlight(abandon.group(), Stage.ADDING, draft);
     draft.moves.remove(abandon.group());
     return abandon.group();
   }
 
   /** Pins a group. Its leader then removes the new replica and abandons the move. */
-  static void cancel(long group, Draft draft) {
+  static void cancel(long group, CatalogDraft draft) {
     ActiveMove active = draft.moves.get(find(group, draft).number());
     if (!draft.pinned.contains(group) && (active == null || active.stage() != Stage.ADDING)) {
       throw new RefusedException(
@@ -107,7 +107,7 @@ final class MoveCommands {
     draft.pinned.add(group);
   }
 
-  static void recover(RecoverGroup recover, Draft draft) {
+  static void recover(RecoverGroup recover, CatalogDraft draft) {
     Group group = find(recover.group(), draft);
     Node survivor = draft.nodes.get(recover.survivor());
     if (group.number() == CatalogState.CATALOG_GROUP
@@ -121,7 +121,7 @@ final class MoveCommands {
     continueOn(survivor, group, recover.lost(), draft);
   }
 
-  static void recreate(RecreateGroup recreate, Draft draft) {
+  static void recreate(RecreateGroup recreate, CatalogDraft draft) {
     Group group = find(recreate.group(), draft);
     Node node = draft.nodes.get(recreate.node());
     if (group.number() == CatalogState.CATALOG_GROUP
@@ -140,7 +140,7 @@ final class MoveCommands {
    * Continues a group on one node. A Raft group gets a new number, so that its other replicas
    * cannot take part if they return.
    */
-  private static void continueOn(Node node, Group group, List<String> lost, Draft draft) {
+  private static void continueOn(Node node, Group group, List<String> lost, CatalogDraft draft) {
     lost.forEach(name -> NodeCommands.setLost(name, true, draft));
     Pool pool = Objects.requireNonNull(draft.pools.get(group.pool()));
     Lineage lineage = draft.before.lineage();
@@ -169,7 +169,7 @@ final class MoveCommands {
     }
   }
 
-  private static Group find(long number, Draft draft) {
+  private static Group find(long number, CatalogDraft draft) {
     Group group = draft.groups.get(number);
     if (group == null) {
       throw new RefusedException(Refusal.NOT_FOUND, "group " + number + " does not exist");
@@ -177,7 +177,7 @@ final class MoveCommands {
     return group;
   }
 
-  private static ActiveMove inFlight(long group, Stage stage, Draft draft) {
+  private static ActiveMove inFlight(long group, Stage stage, CatalogDraft draft) {
     ActiveMove active = draft.moves.get(group);
     if (active == null || active.stage() != stage) {
       throw new RefusedException(

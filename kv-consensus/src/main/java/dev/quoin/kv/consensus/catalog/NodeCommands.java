@@ -20,7 +20,7 @@ final class NodeCommands {
 
   private NodeCommands() {}
 
-  static long register(RegisterNode register, Draft draft) {
+  static long register(RegisterNode register, CatalogDraft draft) {
     String name = Checks.name("node", register.name());
     Checks.endpoints(name, register.endpoints());
     Checks.disk(name, register.disk());
@@ -36,7 +36,7 @@ final class NodeCommands {
     return node.incarnation();
   }
 
-  private static Node registered(RegisterNode register, Draft draft) {
+  private static Node registered(RegisterNode register, CatalogDraft draft) {
     Node known = draft.nodes.get(register.name());
     if (known == null) {
       if (register.incarnation() != 0) {
@@ -84,7 +84,7 @@ final class NodeCommands {
         Traits.NONE);
   }
 
-  static long admit(AdmitNode admit, Draft draft) {
+  static long admit(AdmitNode admit, CatalogDraft draft) {
     Node node = find(admit.name(), draft);
     if (node.state() == NodeState.REMOVED) {
       throw removed(node);
@@ -93,7 +93,7 @@ final class NodeCommands {
     return node.incarnation();
   }
 
-  static long drain(DrainNode drain, Draft draft) {
+  static long drain(DrainNode drain, CatalogDraft draft) {
     Node node = find(drain.name(), draft);
     if (node.state() == NodeState.DRAINING) {
       return node.incarnation();
@@ -113,7 +113,7 @@ final class NodeCommands {
     return node.incarnation();
   }
 
-  static long remove(RemoveNode remove, Draft draft) {
+  static long remove(RemoveNode remove, CatalogDraft draft) {
     Node node = find(remove.name(), draft);
     if (node.state() == NodeState.REMOVED) {
       return node.incarnation();
@@ -141,24 +141,24 @@ final class NodeCommands {
     return node.incarnation();
   }
 
-  static void setZone(SetZone set, Draft draft) {
+  static void setZone(SetZone set, CatalogDraft draft) {
     String zone = set.zone().isEmpty() ? "" : Checks.name("zone", set.zone());
     change(
         set.node(), draft, traits -> new Traits(zone, traits.isLost(), traits.isInMaintenance()));
   }
 
-  static void setLost(String node, boolean isLost, Draft draft) {
+  static void setLost(String node, boolean isLost, CatalogDraft draft) {
     change(node, draft, traits -> traits.lost(isLost));
   }
 
-  static void setMaintenance(SetMaintenance set, Draft draft) {
+  static void setMaintenance(SetMaintenance set, CatalogDraft draft) {
     change(
         set.node(),
         draft,
         traits -> new Traits(traits.zone(), traits.isLost(), set.isInMaintenance()));
   }
 
-  private static void change(String name, Draft draft, UnaryOperator<Traits> change) {
+  private static void change(String name, CatalogDraft draft, UnaryOperator<Traits> change) {
     Node node = find(name, draft);
     if (node.state() == NodeState.REMOVED) {
       throw removed(node);
@@ -166,7 +166,7 @@ final class NodeCommands {
     draft.nodes.put(name, node.withTraits(change.apply(node.traits())));
   }
 
-  private static Node find(String name, Draft draft) {
+  private static Node find(String name, CatalogDraft draft) {
     Node node = draft.nodes.get(name);
     if (node == null) {
       throw new RefusedException(

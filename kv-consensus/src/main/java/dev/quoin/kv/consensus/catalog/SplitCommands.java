@@ -15,7 +15,7 @@ import java.util.Set;
 final class SplitCommands {
   private SplitCommands() {}
 
-  static void start(StartSplit start, Draft draft) {
+  static void start(StartSplit start, CatalogDraft draft) {
     Pool pool = pool(start.pool(), draft);
     if (pool.mode() != PoolMode.RAFT) {
       throw new RefusedException(
@@ -49,12 +49,12 @@ final class SplitCommands {
             Map.of()));
   }
 
-  static long renew(RenewSplit renew, Draft draft) {
+  static long renew(RenewSplit renew, CatalogDraft draft) {
     draft.put(copying(renew.firstChild(), draft).in(Stage.COPYING, draft.nextEpoch()));
     return draft.nextEpoch();
   }
 
-  static void finish(FinishSplit finish, Draft draft) {
+  static void finish(FinishSplit finish, CatalogDraft draft) {
     Split split = copying(finish.firstChild(), draft);
     Map<Long, Long> boundaries = finish.boundaries();
     if (split.attempt() != finish.attempt()) {
@@ -86,7 +86,7 @@ final class SplitCommands {
             boundaries));
   }
 
-  static void cancel(String pool, Draft draft) {
+  static void cancel(String pool, CatalogDraft draft) {
     Split split = draft.before.lineage().pending(pool(pool, draft).name());
     if (split == null) {
       throw new RefusedException(
@@ -99,7 +99,7 @@ final class SplitCommands {
     }
   }
 
-  static void end(EndSplit end, Draft draft) {
+  static void end(EndSplit end, CatalogDraft draft) {
     Split split = draft.splits.get(end.firstChild());
     if (split == null || split.stage() != end.stage()) {
       return;
@@ -115,7 +115,7 @@ final class SplitCommands {
     }
   }
 
-  private static Split copying(long firstChild, Draft draft) {
+  private static Split copying(long firstChild, CatalogDraft draft) {
     Split split = draft.splits.get(firstChild);
     if (split == null || split.stage() != Stage.COPYING) {
       throw new RefusedException(Refusal.WRONG_STATE, "the split has finished or was cancelled");
@@ -123,7 +123,7 @@ final class SplitCommands {
     return split;
   }
 
-  private static Pool pool(String name, Draft draft) {
+  private static Pool pool(String name, CatalogDraft draft) {
     Pool pool = draft.pools.get(name);
     if (pool == null || name.equals(CatalogState.CATALOG_POOL)) {
       throw new RefusedException(

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * @param isReleased whether the owner has stopped
  * @param report the owner's status
  */
-record Claim(
+record OwnerClaim(
     String timeline,
     String copy,
     String owner,
@@ -80,18 +80,18 @@ record Claim(
     return String.format(Locale.ROOT, "%012d_%016x.claim", generation + 1, random.nextLong());
   }
 
-  static Optional<Claim> current(Repository repository) {
+  static Optional<OwnerClaim> current(Repository repository) {
     return read(repository, currentFile(repository));
   }
 
   /** Returns empty if the file is missing or damaged. A live owner soon writes it again. */
-  static Optional<Claim> read(Repository repository, String file) {
+  static Optional<OwnerClaim> read(Repository repository, String file) {
     return file.isEmpty()
         ? Optional.empty()
         : Repository.unlessDamaged(() -> repository.find(FOLDER, file), repository.warnings)
             .flatMap(content -> content)
             .map(Manifest::unseal)
-            .map(Claim::decode);
+            .map(OwnerClaim::decode);
   }
 
   /**
@@ -114,8 +114,8 @@ record Claim(
   }
 
   /** Returns the claim of a manual backup. No store waits for it, so it needs no seal. */
-  static Claim manual(Layout layout, String copy, String owner, Report report) {
-    return new Claim(
+  static OwnerClaim manual(Layout layout, String copy, String owner, Report report) {
+    return new OwnerClaim(
         layout.timeline(),
         copy,
         owner,
@@ -127,8 +127,8 @@ record Claim(
         report);
   }
 
-  Claim released(Report last) {
-    return new Claim(timeline, copy, owner, group, seal, millis, renewal, true, last);
+  OwnerClaim released(Report last) {
+    return new OwnerClaim(timeline, copy, owner, group, seal, millis, renewal, true, last);
   }
 
   Bytes encode() {
@@ -140,10 +140,10 @@ record Claim(
     return Manifest.seal(out.finish());
   }
 
-  private static Claim decode(Bytes fields) {
+  private static OwnerClaim decode(Bytes fields) {
     BinaryReader in = new BinaryReader(fields, "claim");
     in.format(FORMAT);
-    return new Claim(
+    return new OwnerClaim(
         text(in),
         text(in),
         text(in),

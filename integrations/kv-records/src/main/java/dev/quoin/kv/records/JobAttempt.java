@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * result, and the first one counts. So a handler that swallows its interrupt and returns does not
  * complete a job that it has left undone. Thread-safe.
  */
-final class Attempt {
+final class JobAttempt {
   private static final Logger LOG = System.getLogger(Workers.class.getName());
 
   /** How long a handler has to react to the interrupt at its time limit. */
@@ -67,7 +67,7 @@ final class Attempt {
 
   private volatile boolean isStuck;
 
-  Attempt(
+  JobAttempt(
       Claim claim,
       StoreContext context,
       WorkerOptions options,

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** A mutable copy of the catalog state, which one command edits. */
-final class Draft {
+final class CatalogDraft {
   final CatalogState before;
   String clusterId;
   int featureLevel;
@@ -35,7 +35,7 @@ final class Draft {
 
   final Map<Long, Long> recoveries;
 
-  Draft(CatalogState before) {
+  CatalogDraft(CatalogState before) {
     this.before = before;
     this.clusterId = before.clusterId();
     this.featureLevel = before.featureLevel();
