@@ -44,7 +44,7 @@ final class Claim {
   /** The stored state of the job for as long as this claim holds. It contains the token. */
   private final Bytes state;
 
-  /** The job's entry in the schedule. After an extension in doubt, it is either of two. */
+  /** The job's entry in the due list. After an extension in doubt, it is either of two. */
   private volatile List<Bytes> slotKeys;
 
   private volatile boolean mayBeComplete;
@@ -72,7 +72,7 @@ final class Claim {
     this.lackedSpace = due.lacksSpace();
     this.payload = draft.get(layout.payloadKey(id));
     Slot slot = layout.next(id, due.token(), layout.millisAfter(options.claimTime));
-    layout.schedule(draft, slot, Status.RUNNING, attempt);
+    layout.putStateAndSlot(draft, slot, Status.RUNNING, attempt);
     this.token = slot.token();
     this.state = requireNonNull(draft.get(layout.stateKey(id)));
     this.slotKeys = List.of(layout.slotKey(slot));
@@ -213,7 +213,8 @@ final class Claim {
     Slot slot = layout.next(id, token, nextMillis);
     // A task has one job, whose backoff is all the pacing that it needs.
     boolean isMarked = lacksSpace && series == null;
-    layout.schedule(draft, isMarked ? slot.markedAsLackingSpace() : slot, Status.WAITING, attempts);
+    layout.putStateAndSlot(
+        draft, isMarked ? slot.markedAsLackingSpace() : slot, Status.WAITING, attempts);
   }
 
   /**

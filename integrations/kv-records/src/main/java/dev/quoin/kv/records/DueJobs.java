@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds due jobs for the workers of one process. Only the {@link WorkerLoop}'s thread uses it.
  *
- * <p>The beginning of the schedule is full of deleted entries, and a scan on RocksDB has to pass
+ * <p>The beginning of the due list is full of deleted entries, and a scan on RocksDB has to pass
  * each of them. So every scan continues where the last one ended. A job can land behind that
  * position, because its time is chosen before its commit, and by another clock. The watch reports
  * such jobs to idle workers. Besides, the position moves back a little every second, further every
@@ -60,7 +60,7 @@ final class DueJobs implements AutoCloseable {
   final SpaceProbes probes;
   private final QueueLayout layout;
   private final StoreContext context;
-  private final ScheduleWatch watch;
+  private final DueListWatch watch;
   private final Deque<Slot> fetched = new ArrayDeque<>();
 
   /**
@@ -93,8 +93,8 @@ final class DueJobs implements AutoCloseable {
     this.leftovers = new Leftovers(layout.context, claimTime);
     this.layout = layout;
     this.context = layout.context;
-    this.watch = new ScheduleWatch(layout, POLL, onNewJob);
-    this.position = layout.schedule;
+    this.watch = new DueListWatch(layout, POLL, onNewJob);
+    this.position = layout.dueList;
     this.polledNanos = context.nanos();
     this.fullScanNanos = polledNanos;
   }
@@ -181,14 +181,14 @@ final class DueJobs implements AutoCloseable {
     Stream.concat(taken.stream(), fetched.stream())
         .filter(slot -> !slot.lacksSpace())
         .min(Comparator.comparingLong(Slot::dueMillis))
-        .ifPresent(first -> moveBack(layout.scheduleAt(first.dueMillis()), 0));
+        .ifPresent(first -> moveBack(layout.dueListAt(first.dueMillis()), 0));
     fetched.clear();
     readAhead.clear();
   }
 
-  /** Makes the next scan begin at the start of the schedule. */
+  /** Makes the next scan begin at the start of the due list. */
   void startOver() {
-    moveBack(layout.schedule, 0);
+    moveBack(layout.dueList, 0);
   }
 
   /** Like {@link #giveBack}, after another process has claimed some of those jobs. */
@@ -243,7 +243,7 @@ final class DueJobs implements AutoCloseable {
     rescan(++polls % POLLS_PER_LONG_WINDOW == 0 ? LONG_WINDOW : TRAILING_WINDOW);
     if (now - fullScanNanos >= FULL_SCAN.toNanos()) {
       fullScanNanos = now;
-      position = layout.schedule;
+      position = layout.dueList;
     }
     if (!wasIdleSincePoll) {
       // With a backlog, the watch would only deliver every process's claims to every other.
@@ -253,7 +253,7 @@ final class DueJobs implements AutoCloseable {
   }
 
   private void rescan(Duration window) {
-    moveBack(layout.scheduleAt(context.wallMillis() - window.toMillis()), 0);
+    moveBack(layout.dueListAt(context.wallMillis() - window.toMillis()), 0);
   }
 
   private void moveBack(Bytes key, long dueMillis) {
@@ -267,7 +267,7 @@ final class DueJobs implements AutoCloseable {
   private void scan() {
     long now = context.wallMillis();
     int limit = Math.max(RecordReads.BATCH, spread);
-    KeyRange range = KeyRange.of(position, layout.scheduleAt(now + POLL.toMillis() + 1));
+    KeyRange range = KeyRange.of(position, layout.dueListAt(now + POLL.toMillis() + 1));
     List<Entry> entries = context.reads().list(Scan.range(range).limit(limit));
     List<Slot> due = new ArrayList<>();
     nextDueMillis = entries.size() < limit ? Long.MAX_VALUE : now;
@@ -284,7 +284,7 @@ final class DueJobs implements AutoCloseable {
       position = KeyRange.after(entry.key());
     }
     if (entries.isEmpty()) {
-      position = Collections.max(List.of(position, layout.scheduleAt(now)));
+      position = Collections.max(List.of(position, layout.dueListAt(now)));
     } else if (!due.isEmpty()) {
       // While jobs keep arriving, scanning again is quicker than waiting for the watch.
       nextDueMillis = now;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The entries of a schedule that match no job's state. A process that dies can leave one behind.
- * But a restore also writes the schedule long before the states, and a job without its entry would
+ * The entries of a due list that match no job's state. A process that dies can leave one behind.
+ * But a restore also writes the due list long before the states, and a job without its entry would
  * never run. So an entry is deleted only after it has been unmatched for a long time. Only the
  * {@link WorkerLoop}'s thread uses this.
  */

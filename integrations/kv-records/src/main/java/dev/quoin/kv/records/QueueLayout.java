@@ -21,21 +21,21 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * ("mails#payload", id)               the payload, as its codec encodes it
  * ("mails#state", id)                 the {@link JobState}
- * ("mails#due", millis, id, token)    the schedule: when a worker may claim the job; empty
+ * ("mails#due", millis, id, token)    the due list: when a worker may claim the job; empty
  * ("mails#dead", id)                  the last error of a dead letter
  * </pre>
  *
  * <p>A recurring task has the same keys with {@code #task-} in place of {@code #}, so no queue of
  * any release reads them; see {@link Series}.
  *
- * <p>Claiming a job moves its entry in the schedule to the end of the claim, so the job of a dead
+ * <p>Claiming a job moves its entry in the due list to the end of the claim, so the job of a dead
  * worker becomes due again by itself. Every change of a state draws a new random token, and an
- * entry of the schedule counts only while the state has its token. Extending a claim moves that
+ * entry of the due list counts only while the state has its token. Extending a claim moves that
  * entry and leaves the state alone, so it does not conflict with a transaction that completes the
  * job.
  *
  * <p>A full store admits only writes that add no key, and at a quota no bytes. So every change of a
- * job deletes its entry in the schedule, and its token never gets longer.
+ * job deletes its entry in the due list, and its token never gets longer.
  */
 final class QueueLayout {
   static final String TASK_INFIX = "#task-";
@@ -50,7 +50,7 @@ final class QueueLayout {
 
   private static final long MARK_BITS = 0xFFFF;
 
-  /** An entry of the schedule. */
+  /** An entry of the due list. */
   record Slot(long dueMillis, String id, long token) {
     /**
      * Returns whether the job's last attempt failed with {@code NO_SPACE}; see {@link SpaceProbes}.
@@ -74,7 +74,7 @@ final class QueueLayout {
   final StoreContext context;
   final String name;
   final Bytes states;
-  final Bytes schedule;
+  final Bytes dueList;
   final Bytes dead;
   private final Bytes payloads;
   private final boolean isTask;
@@ -87,7 +87,7 @@ final class QueueLayout {
     String prefix = name + (isTask ? TASK_INFIX : "#");
     this.payloads = context.key(prefix + "payload");
     this.states = context.key(prefix + "state");
-    this.schedule = context.key(prefix + "due");
+    this.dueList = context.key(prefix + "due");
     this.dead = context.key(prefix + "dead");
   }
 
@@ -133,18 +133,18 @@ final class QueueLayout {
   }
 
   Bytes slotKey(Slot slot) {
-    return schedule.concat(SLOTS.encode(slot));
+    return dueList.concat(SLOTS.encode(slot));
   }
 
-  /** Returns the position in the schedule before all jobs that are due at a time. */
-  Bytes scheduleAt(long millis) {
-    return schedule.concat(Keys.NUMBER.encode(millis));
+  /** Returns the position in the due list before all jobs that are due at a time. */
+  Bytes dueListAt(long millis) {
+    return dueList.concat(Keys.NUMBER.encode(millis));
   }
 
-  /** Decodes a key of the schedule, or returns null if no queue has written it. */
+  /** Decodes a key of the due list, or returns null if no queue has written it. */
   @Nullable Slot slot(Bytes key) {
     try {
-      return SLOTS.decode(Keys.withoutPrefix(schedule, key));
+      return SLOTS.decode(Keys.withoutPrefix(dueList, key));
     } catch (IllegalArgumentException foreign) {
       return null;
     }
@@ -198,14 +198,14 @@ final class QueueLayout {
     return time.plusNanos(999_999).toEpochMilli();
   }
 
-  /** Returns a job's next entry in the schedule, with a new token of the same encoded length. */
+  /** Returns a job's next entry in the due list, with a new token of the same encoded length. */
   Slot next(String id, long token, long dueMillis) {
     long lowerBits = Math.max(1, Long.highestOneBit(token < 0 ? ~token : token) - 1);
     return new Slot(dueMillis, id, token ^ ((random() | 1) & lowerBits)).unmarked();
   }
 
-  /** Gives a job a new state and entry in the schedule. The caller deletes the previous entry. */
-  void schedule(Draft draft, Slot slot, QueuedJob.Status status, int attempts) {
+  /** Gives a job a new state and entry in the due list. The caller deletes the previous entry. */
+  void putStateAndSlot(Draft draft, Slot slot, QueuedJob.Status status, int attempts) {
     draft.put(stateKey(slot.id), JobState.encode(status, attempts, slot.dueMillis, slot.token));
     draft.put(slotKey(slot), Bytes.EMPTY);
   }

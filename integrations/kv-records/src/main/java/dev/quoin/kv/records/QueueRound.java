@@ -168,7 +168,7 @@ final class QueueRound {
       }
     }
     if (state.status() == QueuedJob.Status.RUNNING) {
-      // The claim has ended, unless its holder extends it first, which changes only the schedule.
+      // The claim has ended, unless its holder extends it first, which changes only the due list.
       irrelevant.remove(slotKey);
     }
     if (series != null && series.skipMissed(draft, afterCommit::add)) {

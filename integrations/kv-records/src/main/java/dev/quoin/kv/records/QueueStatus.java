@@ -23,7 +23,7 @@ public record QueueStatus(Duration dueAge, long due, long dead) {
   static QueueStatus of(QueueLayout layout) {
     RecordReads reads = layout.context.reads();
     long now = layout.context.wallMillis();
-    List<Entry> due = firstKeys(reads, KeyRange.of(layout.schedule, layout.scheduleAt(now + 1)));
+    List<Entry> due = firstKeys(reads, KeyRange.of(layout.dueList, layout.dueListAt(now + 1)));
     long oldestMillis =
         due.stream()
             .map(entry -> layout.slot(entry.key()))

@@ -126,7 +126,7 @@ public class QueueWriter<T> {
             return false;
           }
           draft.delete(layout.deadKey(id));
-          schedule(draft, id, layout.context.wallMillis());
+          enqueue(draft, id, layout.context.wallMillis());
           return true;
         });
   }
@@ -146,12 +146,12 @@ public class QueueWriter<T> {
 
   private void put(Draft draft, String id, T payload, LongSupplier dueMillis) {
     draft.put(layout.payloadKey(id), codec.encode(requireNonNull(payload, "payload")));
-    schedule(draft, id, dueMillis.getAsLong());
+    enqueue(draft, id, dueMillis.getAsLong());
   }
 
-  private void schedule(Draft draft, String id, long dueMillis) {
+  private void enqueue(Draft draft, String id, long dueMillis) {
     QueueLayout.Slot slot = new QueueLayout.Slot(dueMillis, id, layout.random()).unmarked();
-    layout.schedule(draft, slot, Status.WAITING, 0);
+    layout.putStateAndSlot(draft, slot, Status.WAITING, 0);
   }
 
   private <R> R write(String id, Function<Draft, R> change) {

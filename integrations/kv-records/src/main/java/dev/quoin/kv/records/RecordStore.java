@@ -146,10 +146,10 @@ public final class RecordStore {
    */
   public void drop() {
     List<String> components = StoredNames.ofComponents(context);
-    // Without its entry in a schedule, no job starts while its payload is being deleted.
+    // Without its entry in a due list, no job starts while its payload is being deleted.
     components.stream()
         .filter(component -> component.endsWith("#due") || component.endsWith("#task-due"))
-        .forEach(schedule -> context.deleteRange(Keys.under(context.key(schedule))));
+        .forEach(dueList -> context.deleteRange(Keys.under(context.key(dueList))));
     StoredNames.withSuffix(components, TableLayout.LIST_SUFFIX)
         .forEach(name -> table(name, Bytes.class, Codec.bytes()).drop());
     context.deleteRange(KeyRange.prefix(context.prefix()));

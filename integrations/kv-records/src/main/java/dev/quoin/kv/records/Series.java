@@ -192,7 +192,7 @@ final class Series {
     return Math.max(context.wallMillis(), next(occurrence(payload)));
   }
 
-  /** Moves the job to the next occurrence. The caller deletes its entry in the schedule. */
+  /** Moves the job to the next occurrence. The caller deletes its entry in the due list. */
   void endOccurrence(Draft draft, long token) {
     moveAfter(draft, position(draft).occurrence, token);
   }
@@ -201,7 +201,7 @@ final class Series {
     long occurrence = next(after);
     store(draft, after, occurrence);
     Slot slot = layout.next(ID, token, Math.max(context.wallMillis(), occurrence));
-    layout.schedule(draft, slot, Status.WAITING, 0);
+    layout.putStateAndSlot(draft, slot, Status.WAITING, 0);
   }
 
   private void store(Draft draft, long after, long occurrence) {

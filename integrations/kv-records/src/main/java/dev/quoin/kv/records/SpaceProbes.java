@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * start at once. The backlog thus drains quickly once there is room, yet one tenant's successes
  * cause only a bounded number of repeats for another that is still full.
  *
- * <p>Each probe scans one page of the schedule, after that of the last probe, and takes a random
+ * <p>Each probe scans one page of the due list, after that of the last probe, and takes a random
  * job of it. Its cost does not grow with the backlog, and all parts of the backlog get their turn.
  */
 final class SpaceProbes {
@@ -98,7 +98,7 @@ final class SpaceProbes {
 
   private void scan(Bytes start) {
     Bytes from = Objects.requireNonNullElse(position, start);
-    Bytes end = Collections.max(List.of(from, layout.scheduleAt(context.wallMillis() + 1)));
+    Bytes end = Collections.max(List.of(from, layout.dueListAt(context.wallMillis() + 1)));
     List<Entry> entries =
         context.reads().list(Scan.range(KeyRange.of(from, end)).limit(RecordReads.BATCH));
     List<Slot> marked = new ArrayList<>();

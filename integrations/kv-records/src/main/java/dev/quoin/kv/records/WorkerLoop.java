@@ -174,7 +174,7 @@ final class WorkerLoop {
       settleWithoutClaiming();
     } else if (isFrugal() && !completed().isEmpty()) {
       // Alone they only delete, so a cluster need not read their payloads to admit the round.
-      exchange(completed(), List.of());
+      runRound(completed(), List.of());
       return;
     }
     // After an outage, this process's own claims are due. They are extended, not claimed again.
@@ -190,7 +190,7 @@ final class WorkerLoop {
     if (attempts.isEmpty() && candidates.isEmpty()) {
       awaitWork(free > 0);
     } else {
-      exchange(attempts, candidates);
+      runRound(attempts, candidates);
     }
   }
 
@@ -199,8 +199,8 @@ final class WorkerLoop {
    * written first, and the other results and extensions next.
    */
   private void settleWithoutClaiming() throws InterruptedException {
-    exchange(completed(), List.of());
-    exchange(toSettle(attempt -> true), List.of());
+    runRound(completed(), List.of());
+    runRound(toSettle(attempt -> true), List.of());
     wasLastRoundWritten = true;
     wake();
   }
@@ -270,7 +270,7 @@ final class WorkerLoop {
     }
   }
 
-  private void exchange(List<JobAttempt> attempts, List<Slot> candidates)
+  private void runRound(List<JobAttempt> attempts, List<Slot> candidates)
       throws InterruptedException {
     QueueRound round = new QueueRound(layout, options, due, series, held.values(), isFrugal());
     try {

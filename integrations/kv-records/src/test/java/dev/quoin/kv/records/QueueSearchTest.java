@@ -265,11 +265,11 @@ class QueueSearchTest {
 
     private void check(Application checker) {
       WorkQueue<Long> queue = queue(checker);
-      KeyRange schedule =
+      KeyRange dueList =
           KeyRange.prefix(
               utf8("{shop}").concat(TupleCodec.ofComponent(String.class).encode("jobs#due")));
       Keyspace keyspace = checker.kv.keyspace(Application.KEYSPACE);
-      for (int seconds = 0; keyspace.count(schedule) > 0; seconds++) {
+      for (int seconds = 0; keyspace.count(dueList) > 0; seconds++) {
         assertThat(seconds).as("seconds until the queue is empty").isLessThan(150);
         cluster.run(Duration.ofSeconds(1));
       }

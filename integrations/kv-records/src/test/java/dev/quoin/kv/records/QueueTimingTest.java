@@ -225,20 +225,20 @@ class QueueTimingTest {
     awaitStarts(400);
   }
 
-  /** Adds jobs, and deletes all their entries except those of the schedule. Returns the deleted. */
-  private Map<Bytes, Bytes> leaveOnlyTheSchedule(int jobs) {
+  /** Adds jobs, and deletes all their entries except those of the due list. Returns the deleted. */
+  private Map<Bytes, Bytes> leaveOnlyTheDueList(int jobs) {
     for (int i = 0; i < jobs; i++) {
       mails.add("a");
     }
     Map<Bytes, Bytes> deleted = new TreeMap<>(cluster.contents(Application.KEYSPACE));
-    deleted.keySet().removeIf(key -> key.startsWith(mails.layout.schedule));
+    deleted.keySet().removeIf(key -> key.startsWith(mails.layout.dueList));
     deleted.keySet().forEach(first.kv.keyspace(Application.KEYSPACE)::delete);
     return deleted;
   }
 
   @Test
-  void jobsRunIfARestoreWritesTheirStatesLongAfterTheSchedule() {
-    Map<Bytes, Bytes> rest = leaveOnlyTheSchedule(20);
+  void jobsRunIfARestoreWritesTheirStatesLongAfterTheDueList() {
+    Map<Bytes, Bytes> rest = leaveOnlyTheDueList(20);
     mails(first).start(8, taking(0));
     cluster.run(Duration.ofSeconds(70));
     rest.forEach(first.kv.keyspace(Application.KEYSPACE)::put);
@@ -246,8 +246,8 @@ class QueueTimingTest {
   }
 
   @Test
-  void entriesOfTheScheduleWithoutAJobAreDeletedInTheEnd() {
-    leaveOnlyTheSchedule(20);
+  void entriesOfTheDueListWithoutAJobAreDeletedInTheEnd() {
+    leaveOnlyTheDueList(20);
     mails(first).start(8, WorkerOptions.DEFAULT.claimTime(Duration.ofMillis(100)), taking(0));
     cluster.run(Duration.ofSeconds(9));
     assertThat(cluster.contents(Application.KEYSPACE)).hasSize(20);

@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports new entries of a queue's schedule, so that idle workers need not wait for their next
+ * Reports new entries of a queue's due list, so that idle workers need not wait for their next
  * poll. It only saves time: if the watch fails, the polls find the jobs. One thread calls its
  * methods.
  */
-final class ScheduleWatch {
+final class DueListWatch {
   private static final Logger LOG = System.getLogger(Workers.class.getName());
 
   private final QueueLayout layout;
@@ -28,7 +28,7 @@ final class ScheduleWatch {
   private long nextOpenNanos;
   private volatile boolean hasFailed;
 
-  ScheduleWatch(QueueLayout layout, Duration pollInterval, Runnable onReport) {
+  DueListWatch(QueueLayout layout, Duration pollInterval, Runnable onReport) {
     this.layout = layout;
     this.pollInterval = pollInterval;
     this.onReport = onReport;
@@ -47,7 +47,7 @@ final class ScheduleWatch {
     nextOpenNanos = now + pollInterval.toNanos();
     hasFailed = false;
     try {
-      watch = layout.context.keyspace().watch(Keys.under(layout.schedule));
+      watch = layout.context.keyspace().watch(Keys.under(layout.dueList));
       watch.subscribe(new Changes());
       return true;
     } catch (KvException e) {
