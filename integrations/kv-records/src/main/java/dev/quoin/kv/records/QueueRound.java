@@ -104,6 +104,11 @@ final class QueueRound {
     return hasMetRival;
   }
 
+  /** Makes the round's write fail if a key has changed since it was read. */
+  private void dependOn(Bytes key) {
+    irrelevant.remove(key);
+  }
+
   private void settle(JobAttempt attempt) {
     Claim claim = attempt.claim;
     if (!claim.isHeld(draft)) {
@@ -117,7 +122,7 @@ final class QueueRound {
       settled.add(attempt);
       return;
     }
-    irrelevant.remove(layout.stateKey(claim.id));
+    dependOn(layout.stateKey(claim.id));
     JobAttempt.Result result = attempt.result();
     if (result == null) {
       afterCommit.add(claim.extend(draft));
@@ -136,11 +141,27 @@ final class QueueRound {
     // A payload is deleted with its state, so one without a state is being restored.
     boolean isArriving = state == null && draft.get(layout.payloadKey(slot.id())) != null;
     if (!isArriving && due.leftovers.mayDelete(slot)) {
-      irrelevant.remove(layout.stateKey(slot.id()));
+      dependOn(layout.stateKey(slot.id()));
       draft.delete(layout.slotKey(slot));
     }
   }
 
+  /**
+   * Claims the job of a due entry, if that is possible. The first case that applies decides:
+   *
+   * <pre>
+   * Case                                  Action                    The write depends on
+   * The entry is gone                     note a rival              nothing
+   * The state cannot be decoded           warn, and skip the job    nothing
+   * No state has the entry's token        delete a leftover entry   the state, if it deletes
+   * A later occurrence of a task is due   claim that as attempt 1   as in the next two cases
+   * The job is RUNNING                    take it over              the state and the entry
+   * The job is WAITING                    claim its next attempt    the state
+   * </pre>
+   *
+   * <p>A full store admits a write only if it checks what it replaces. In the last three cases, a
+   * frugal round therefore always depends on the entry, and on the payload of a task.
+   */
   private void claim(Slot slot) {
     Bytes slotKey = layout.slotKey(slot);
     if (draft.get(slotKey) == null) {
@@ -160,16 +181,16 @@ final class QueueRound {
     }
     due.leftovers.forget(slot);
     draft.delete(slotKey);
-    irrelevant.remove(layout.stateKey(slot.id()));
+    dependOn(layout.stateKey(slot.id()));
     if (isFrugal) {
-      irrelevant.remove(slotKey);
+      dependOn(slotKey);
       if (series != null) {
-        irrelevant.remove(layout.payloadKey(slot.id()));
+        dependOn(layout.payloadKey(slot.id()));
       }
     }
     if (state.status() == QueuedJob.Status.RUNNING) {
       // The claim has ended, unless its holder extends it first, which changes only the due list.
-      irrelevant.remove(slotKey);
+      dependOn(slotKey);
     }
     if (series != null && series.skipMissed(draft, afterCommit::add)) {
       addClaim(slot, 1, false);
