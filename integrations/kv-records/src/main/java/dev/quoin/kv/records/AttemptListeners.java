@@ -33,7 +33,7 @@ final class AttemptListeners {
   private final List<Consumer<AttemptReport>> listeners = new ArrayList<>();
   private volatile boolean hasLoggedFailure;
 
-  AttemptListeners(QueueLayout layout, @Nullable Series series, WorkerOptions options) {
+  AttemptListeners(QueueLayout layout, JobLifecycle lifecycle, WorkerOptions options) {
     this.layout = layout;
     if (options.listener != null) {
       listeners.add(options.listener);
@@ -42,6 +42,7 @@ final class AttemptListeners {
     synchronized (OBSERVERS) {
       observers = List.copyOf(OBSERVERS.getOrDefault(layout.context.kv(), List.of()));
     }
+    Series series = lifecycle instanceof Series task ? task : null;
     observers.forEach(observer -> listeners.add(observer.workersStarted(layout, series)));
   }
 

@@ -34,7 +34,7 @@ final class Claim {
 
   final @Nullable Bytes payload;
   private final QueueLayout layout;
-  private final @Nullable Series series;
+  private final JobLifecycle lifecycle;
   private final WorkerOptions options;
   private final boolean isSuspect;
 
@@ -54,7 +54,7 @@ final class Claim {
   /** Adds the writes that claim a job to a draft. */
   Claim(
       QueueLayout layout,
-      @Nullable Series series,
+      JobLifecycle lifecycle,
       WorkerOptions options,
       Draft draft,
       Slot due,
@@ -64,7 +64,7 @@ final class Claim {
     this.isFrugal = isFrugal;
     this.isSuspect = isSuspect;
     this.layout = layout;
-    this.series = series;
+    this.lifecycle = lifecycle;
     this.options = options;
     this.id = due.id();
     this.attempt = attempt;
@@ -167,11 +167,7 @@ final class Claim {
 
   void endAsComplete(Draft draft) {
     slotKeys.forEach(draft::delete);
-    if (series == null) {
-      layout.deleteJob(draft, id);
-    } else {
-      series.endOccurrence(draft, token);
-    }
+    lifecycle.complete(draft, id, token);
   }
 
   /** Returns the job to the queue without counting this attempt. */
@@ -185,11 +181,9 @@ final class Claim {
     Duration backoff = options.delayAfter(attempt, layout.random());
     if (requested != null) {
       reschedule(draft, attempt - 1, layout.millisAfter(endMillis, requested), false);
-    } else if (isFinal(failure) && series != null) {
-      endAsComplete(draft);
     } else if (isFinal(failure)) {
       slotKeys.forEach(draft::delete);
-      layout.makeDeadLetter(draft, id, attempt, failure.text(), shortensError);
+      lifecycle.giveUp(draft, id, token, attempt, failure::text, shortensError);
     } else if (attempt < options.maxAttempts) {
       reschedule(
           draft, attempt, layout.millisAfter(endMillis, backoff), failure.isForLackOfSpace());
@@ -206,15 +200,8 @@ final class Claim {
 
   private void reschedule(Draft draft, int attempts, long dueMillis, boolean lacksSpace) {
     slotKeys.forEach(draft::delete);
-    long nextMillis = dueMillis;
-    if (series != null) {
-      nextMillis = Math.min(nextMillis, series.nextDueMillis(requireNonNull(payload)));
-    }
-    Slot slot = layout.next(id, token, nextMillis);
-    // A task has one job, whose backoff is all the pacing that it needs.
-    boolean isMarked = lacksSpace && series == null;
-    layout.putStateAndSlot(
-        draft, isMarked ? slot.markedAsLackingSpace() : slot, Status.WAITING, attempts);
+    Slot slot = lifecycle.retrySlot(id, token, payload, dueMillis, lacksSpace);
+    layout.putStateAndSlot(draft, slot, Status.WAITING, attempts);
   }
 
   /**

@@ -43,7 +43,7 @@ final class QueueRound {
   private final QueueLayout layout;
   private final WorkerOptions options;
   private final DueJobs due;
-  private final @Nullable Series series;
+  private final JobLifecycle lifecycle;
   private final Draft draft;
   private final List<Runnable> afterCommit = new ArrayList<>();
 
@@ -61,11 +61,11 @@ final class QueueRound {
       QueueLayout layout,
       WorkerOptions options,
       DueJobs due,
-      @Nullable Series series,
+      JobLifecycle lifecycle,
       Collection<JobAttempt> held,
       boolean isFrugal) {
     this.isFrugal = isFrugal;
-    this.series = series;
+    this.lifecycle = lifecycle;
     this.due = due;
     this.layout = layout;
     this.options = options;
@@ -184,7 +184,7 @@ final class QueueRound {
     dependOn(layout.stateKey(slot.id()));
     if (isFrugal) {
       dependOn(slotKey);
-      if (series != null) {
+      if (lifecycle.replacesPayload()) {
         dependOn(layout.payloadKey(slot.id()));
       }
     }
@@ -192,7 +192,7 @@ final class QueueRound {
       // The claim has ended, unless its holder extends it first, which changes only the due list.
       dependOn(slotKey);
     }
-    if (series != null && series.skipMissed(draft, afterCommit::add)) {
+    if (lifecycle.skipMissed(draft, afterCommit::add)) {
       addClaim(slot, 1, false);
     } else if (state.status() == QueuedJob.Status.RUNNING) {
       takeOver(slot, state.attempts());
@@ -229,10 +229,8 @@ final class QueueRound {
             Optional.of(new TimeoutException(error))));
     if (!wasLast) {
       addClaim(slot, attempts + 1, isSuspect);
-    } else if (series != null) {
-      series.endOccurrence(draft, slot.token());
     } else {
-      layout.makeDeadLetter(draft, slot.id(), attempts, error, isFrugal);
+      lifecycle.giveUp(draft, slot.id(), slot.token(), attempts, () -> error, isFrugal);
     }
   }
 
@@ -246,6 +244,6 @@ final class QueueRound {
     if (isSuspect) {
       addSuspect(attempt);
     }
-    claims.add(new Claim(layout, series, options, draft, slot, attempt, isSuspect, isFrugal));
+    claims.add(new Claim(layout, lifecycle, options, draft, slot, attempt, isSuspect, isFrugal));
   }
 }

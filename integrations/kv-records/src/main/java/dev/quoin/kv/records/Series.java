@@ -1,5 +1,7 @@
 package dev.quoin.kv.records;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -11,6 +13,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * than the worker that chose it. It keeps checking, because during a rolling deployment an earlier
  * release may still choose the next occurrence.
  *
- * <p>Any thread may call {@link #endOccurrence}. The rest belongs to the {@link WorkerLoop}.
+ * <p>Any thread may call {@link #complete}. The rest belongs to the {@link WorkerLoop}.
  */
-final class Series {
+final class Series implements JobLifecycle {
   static final String ID = "task";
 
   private static final Logger LOG = System.getLogger(Workers.class.getName());
@@ -92,7 +95,8 @@ final class Series {
   }
 
   /** Creates the job or corrects its occurrence, if a check is due. Returns whether one was. */
-  boolean declare() {
+  @Override
+  public boolean declare() {
     if (context.nanos() - checkAtNanos < 0) {
       return false;
     }
@@ -142,13 +146,8 @@ final class Series {
     }
   }
 
-  /**
-   * Moves a job that is about to be claimed to the latest occurrence that is due. Returns whether
-   * that is another one, whose attempts count from zero.
-   *
-   * @param afterCommit receives what to do if the draft commits, so that only one process warns
-   */
-  boolean skipMissed(Draft draft, Consumer<Runnable> afterCommit) {
+  @Override
+  public boolean skipMissed(Draft draft, Consumer<Runnable> afterCommit) {
     long now = context.wallMillis();
     long skipped = position(draft).occurrence;
     long low = skipped;
@@ -187,14 +186,34 @@ final class Series {
     return TaskStatus.read(layout, claimTime, occurrence -> Instant.ofEpochMilli(next(occurrence)));
   }
 
-  /** Returns when the occurrence after a claimed one is due, which may be now. */
-  long nextDueMillis(Bytes payload) {
-    return Math.max(context.wallMillis(), next(occurrence(payload)));
+  @Override
+  public boolean replacesPayload() {
+    return true;
   }
 
-  /** Moves the job to the next occurrence. The caller deletes its entry in the due list. */
-  void endOccurrence(Draft draft, long token) {
+  /** Moves the job to the next occurrence. */
+  @Override
+  public void complete(Draft draft, String id, long token) {
     moveAfter(draft, position(draft).occurrence, token);
+  }
+
+  /** A task has no dead letters, so an occurrence that has failed ends like any other. */
+  @Override
+  public void giveUp(
+      Draft draft, String id, long token, int attempts, Supplier<String> error, boolean isFrugal) {
+    complete(draft, id, token);
+  }
+
+  /**
+   * A retry is due no later than the next occurrence. It is never marked as lacking space, because
+   * a task has one job, whose backoff is all the pacing that it needs.
+   */
+  @Override
+  public Slot retrySlot(
+      String id, long token, @Nullable Bytes payload, long dueMillis, boolean lacksSpace) {
+    long followingMillis =
+        Math.max(context.wallMillis(), next(occurrence(requireNonNull(payload))));
+    return layout.next(id, token, Math.min(dueMillis, followingMillis));
   }
 
   private void moveAfter(Draft draft, long after, long token) {

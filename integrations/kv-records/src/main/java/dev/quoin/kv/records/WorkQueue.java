@@ -63,7 +63,7 @@ public final class WorkQueue<T> extends QueueWriter<T> {
     return Workers.start(
         new WorkerLoop(
             layout,
-            null,
+            new OneTimeJobs(layout),
             concurrency,
             requireNonNull(options, "options"),
             claim ->

@@ -46,10 +46,7 @@ final class WorkerLoop {
 
   private final QueueLayout layout;
   private final StoreContext context;
-
-  /** Null unless the queue is that of a recurring task. */
-  private final @Nullable Series series;
-
+  private final JobLifecycle lifecycle;
   private final int concurrency;
   private final WorkerOptions options;
   private final JobAttempt.Work work;
@@ -79,17 +76,17 @@ final class WorkerLoop {
 
   WorkerLoop(
       QueueLayout layout,
-      @Nullable Series series,
+      JobLifecycle lifecycle,
       int concurrency,
       WorkerOptions options,
       JobAttempt.Work work) {
-    this.series = series;
+    this.lifecycle = lifecycle;
     this.layout = layout;
     this.context = layout.context;
     this.concurrency = concurrency;
     this.options = options;
     this.work = work;
-    this.listeners = new AttemptListeners(layout, series, options);
+    this.listeners = new AttemptListeners(layout, lifecycle, options);
     this.due = new DueJobs(layout, options.claimTime, this::wake);
   }
 
@@ -148,7 +145,7 @@ final class WorkerLoop {
     } else if (isClosing) {
       settleAndClaim(0);
     } else {
-      if (series != null && held.isEmpty() && series.declare()) {
+      if (held.isEmpty() && lifecycle.declare()) {
         due.startOver();
       }
       settleAndClaim(Math.min(freeWorkers(), isFrugal() ? FRUGAL_BATCH : RecordReads.BATCH));
@@ -272,7 +269,7 @@ final class WorkerLoop {
 
   private void runRound(List<JobAttempt> attempts, List<Slot> candidates)
       throws InterruptedException {
-    QueueRound round = new QueueRound(layout, options, due, series, held.values(), isFrugal());
+    QueueRound round = new QueueRound(layout, options, due, lifecycle, held.values(), isFrugal());
     try {
       wasLastRoundWritten = round.run(attempts, candidates);
     } catch (RuntimeException | Error e) {
