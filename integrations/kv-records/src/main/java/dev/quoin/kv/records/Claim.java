@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread may call {@link #complete}. The rest belongs to the {@link WorkerLoop}.
  */
 final class Claim {
+  /** What the claims of one {@link QueueRound} have in common. */
+  record Terms(
+      QueueLayout layout, JobLifecycle lifecycle, WorkerOptions options, boolean isFrugal) {}
+
   final String id;
   final int attempt;
   final long token;
@@ -51,32 +55,41 @@ final class Claim {
   private boolean wasExtended;
   private long extendAtNanos;
 
-  /** Adds the writes that claim a job to a draft. */
-  Claim(
-      QueueLayout layout,
-      JobLifecycle lifecycle,
-      WorkerOptions options,
-      Draft draft,
+  private Claim(
+      Terms terms,
       Slot due,
+      Slot end,
       int attempt,
       boolean isSuspect,
-      boolean isFrugal) {
-    this.isFrugal = isFrugal;
-    this.isSuspect = isSuspect;
-    this.layout = layout;
-    this.lifecycle = lifecycle;
-    this.options = options;
+      @Nullable Bytes payload,
+      Bytes state) {
+    this.layout = terms.layout;
+    this.lifecycle = terms.lifecycle;
+    this.options = terms.options;
+    this.isFrugal = terms.isFrugal;
     this.id = due.id();
-    this.attempt = attempt;
     this.dueMillis = due.dueMillis();
     this.lackedSpace = due.lacksSpace();
-    this.payload = draft.get(layout.payloadKey(id));
-    Slot slot = layout.next(id, due.token(), layout.millisAfter(options.claimTime));
-    layout.putStateAndSlot(draft, slot, Status.RUNNING, attempt);
-    this.token = slot.token();
-    this.state = requireNonNull(draft.get(layout.stateKey(id)));
-    this.slotKeys = List.of(layout.slotKey(slot));
+    this.token = end.token();
+    this.slotKeys = List.of(layout.slotKey(end));
+    this.attempt = attempt;
+    this.isSuspect = isSuspect;
+    this.payload = payload;
+    this.state = state;
     this.extendAtNanos = nextExtension();
+  }
+
+  /**
+   * Adds the writes that claim a job to a draft, and returns the claim, which holds once the draft
+   * has committed. The caller deletes the entry {@code due}.
+   */
+  static Claim acquire(Draft draft, Terms terms, Slot due, int attempt, boolean isSuspect) {
+    QueueLayout layout = terms.layout;
+    Bytes payload = draft.get(layout.payloadKey(due.id()));
+    Slot end = layout.next(due.id(), due.token(), layout.millisAfter(terms.options.claimTime));
+    layout.putStateAndSlot(draft, end, Status.RUNNING, attempt);
+    Bytes state = requireNonNull(draft.get(layout.stateKey(due.id())));
+    return new Claim(terms, due, end, attempt, isSuspect, payload, state);
   }
 
   String visibleId() {

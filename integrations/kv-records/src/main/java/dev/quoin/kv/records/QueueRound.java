@@ -244,6 +244,7 @@ final class QueueRound {
     if (isSuspect) {
       addSuspect(attempt);
     }
-    claims.add(new Claim(layout, lifecycle, options, draft, slot, attempt, isSuspect, isFrugal));
+    Claim.Terms terms = new Claim.Terms(layout, lifecycle, options, isFrugal);
+    claims.add(Claim.acquire(draft, terms, slot, attempt, isSuspect));
   }
 }
