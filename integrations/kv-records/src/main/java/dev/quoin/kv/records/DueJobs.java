@@ -1,7 +1,5 @@
 package dev.quoin.kv.records;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
@@ -13,14 +11,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds due jobs for the workers of one process. Only the {@link WorkerLoop}'s thread uses it.
@@ -31,13 +24,8 @@ import org.jspecify.annotations.Nullable;
  * such jobs to idle workers. Besides, the position moves back a little every second, further every
  * few seconds, and to the beginning every minute.
  *
- * <p>Processes that all claim the first jobs would collide on every request. After a collision,
- * this one continues at a random place among the first {@link #spread} jobs. The spread doubles
- * with each collision and halves every second, so a quiet queue stays in order.
- *
- * <p>Idle processes would all race for each new job. So one that has lost a race <em>hesitates</em>
- * before it scans for the next job, which the winner has usually claimed by then. Winning ends
- * that.
+ * <p>{@link Collisions} delays and reorders the scans of processes that compete for jobs, and
+ * {@link JobReadAhead} saves the reads of the jobs that a scan has found.
  */
 final class DueJobs implements AutoCloseable {
   private static final Duration POLL = Duration.ofSeconds(1);
@@ -48,25 +36,15 @@ final class DueJobs implements AutoCloseable {
 
   private static final int POLLS_PER_LONG_WINDOW = 4;
   private static final Duration FULL_SCAN = Duration.ofMinutes(1);
-  private static final int MAX_SPREAD = 2_048;
-
-  /** Short enough that a job starts promptly if the last winner is busy or gone. */
-  private static final Duration MIN_HESITATION = Duration.ofMillis(32);
-
-  /** How many further rounds one read serves. */
-  private static final int ROUNDS_AHEAD = 3;
 
   final Leftovers leftovers;
   final SpaceProbes probes;
   private final QueueLayout layout;
   private final StoreContext context;
   private final DueListWatch watch;
+  private final Collisions collisions;
+  private final JobReadAhead readAhead;
   private final Deque<Slot> fetched = new ArrayDeque<>();
-
-  /**
-   * The entries of the first fetched jobs. They may be out of date, which makes a claim conflict.
-   */
-  private final Map<Slot, Map<Bytes, Optional<Entry>>> readAhead = new HashMap<>();
 
   /** Where the next scan begins. */
   private Bytes position;
@@ -77,16 +55,7 @@ final class DueJobs implements AutoCloseable {
   private long polledNanos;
   private long fullScanNanos;
   private int polls;
-  private int spread;
-  private boolean hasCollided;
   private boolean wasIdleSincePoll;
-  private boolean wasLastScanEmpty;
-
-  /** The longest hesitation, or 0. It doubles with each lost race, and halves every second. */
-  private long hesitationNanos;
-
-  /** When the current hesitation ends, or null if there is none. */
-  private @Nullable Long scanAtNanos;
 
   DueJobs(QueueLayout layout, Duration claimTime, Runnable onNewJob) {
     this.probes = new SpaceProbes(layout, claimTime);
@@ -94,6 +63,8 @@ final class DueJobs implements AutoCloseable {
     this.layout = layout;
     this.context = layout.context;
     this.watch = new DueListWatch(layout, POLL, onNewJob);
+    this.collisions = new Collisions(layout, POLL);
+    this.readAhead = new JobReadAhead(layout);
     this.position = layout.dueList;
     this.polledNanos = context.nanos();
     this.fullScanNanos = polledNanos;
@@ -109,7 +80,7 @@ final class DueJobs implements AutoCloseable {
       if (reported != null) {
         moveBack(layout.slotKey(reported), reported.dueMillis());
       }
-      if (context.wallMillis() >= nextDueMillis && !hesitates()) {
+      if (context.wallMillis() >= nextDueMillis && !collisions.hesitates()) {
         scan();
       }
     }
@@ -126,54 +97,14 @@ final class DueJobs implements AutoCloseable {
     return taken;
   }
 
-  private boolean hesitates() {
-    if (hesitationNanos == 0 || !wasLastScanEmpty) {
-      return false;
-    } else if (scanAtNanos == null) {
-      scanAtNanos =
-          context.nanos() + hesitationNanos - Math.floorMod(layout.random(), hesitationNanos / 2);
-    }
-    return scanAtNanos - context.nanos() > 0;
-  }
-
   /** Returns whether claiming these jobs needs no read. */
   boolean isReadAhead(List<Slot> taken) {
-    return !taken.isEmpty() && readAhead.keySet().containsAll(taken);
+    return readAhead.covers(taken);
   }
 
-  /**
-   * Gives a draft the entries of taken jobs. If that needs a request, it also reads those of the
-   * next jobs.
-   *
-   * @return the keys that this has added to the draft
-   */
+  /** Gives a draft the entries of taken jobs, and returns the keys that this has added to it. */
   List<Bytes> read(Draft draft, List<Slot> taken) {
-    List<Bytes> keys = new ArrayList<>();
-    if (isReadAhead(taken)) {
-      for (Slot slot : taken) {
-        requireNonNull(readAhead.remove(slot))
-            .forEach(
-                (key, entry) -> {
-                  draft.expect(key, entry.orElse(null));
-                  keys.add(key);
-                });
-      }
-    } else if (!taken.isEmpty()) {
-      List<Slot> next = fetched.stream().limit((long) ROUNDS_AHEAD * taken.size()).toList();
-      Stream.concat(taken.stream(), next.stream()).map(this::keysOf).forEach(keys::addAll);
-      keys.forEach(draft::prefetch);
-      readAhead.clear();
-      for (Slot slot : next) {
-        Map<Bytes, Optional<Entry>> entries = new LinkedHashMap<>();
-        keysOf(slot).forEach(key -> entries.put(key, Optional.ofNullable(draft.stored(key))));
-        readAhead.put(slot, entries);
-      }
-    }
-    return keys;
-  }
-
-  private List<Bytes> keysOf(Slot slot) {
-    return List.of(layout.slotKey(slot), layout.stateKey(slot.id()), layout.payloadKey(slot.id()));
+    return readAhead.read(draft, taken, fetched);
   }
 
   /** Makes the next scan include jobs that were taken, but may not have been claimed. */
@@ -194,15 +125,12 @@ final class DueJobs implements AutoCloseable {
   /** Like {@link #giveBack}, after another process has claimed some of those jobs. */
   void collided(List<Slot> taken) {
     giveBack(taken);
-    spread = Math.min(MAX_SPREAD, 2 * Math.max(spread, taken.size()));
-    hasCollided = true;
-    hesitationNanos =
-        Math.min(POLL.toNanos(), Math.max(MIN_HESITATION.toNanos(), 2 * hesitationNanos));
+    collisions.collided(taken.size());
   }
 
   /** Records that this process has claimed jobs without a collision. */
   void won() {
-    hesitationNanos = 0;
+    collisions.won();
   }
 
   /**
@@ -214,7 +142,7 @@ final class DueJobs implements AutoCloseable {
     if (!fetched.isEmpty()
         || untilProbe <= 0
         || watch.hasReport()
-        || (untilDue <= 0 && scanAtNanos == null)) {
+        || (untilDue <= 0 && !collisions.hasBegunHesitation())) {
       return 0;
     }
     wasIdleSincePoll = true;
@@ -224,8 +152,8 @@ final class DueJobs implements AutoCloseable {
       return 0;
     }
     long untilScan =
-        untilDue <= 0 && scanAtNanos != null
-            ? scanAtNanos - context.nanos()
+        untilDue <= 0 && collisions.hasBegunHesitation()
+            ? collisions.nanosUntilScan()
             : TimeUnit.MILLISECONDS.toNanos(untilDue);
     return Math.min(
         Math.min(untilScan, untilProbe), polledNanos + POLL.toNanos() - context.nanos());
@@ -233,11 +161,8 @@ final class DueJobs implements AutoCloseable {
 
   private void poll() {
     long now = context.nanos();
-    spread >>= (int) Math.min(Integer.SIZE - 1, (now - polledNanos) / POLL.toNanos());
+    collisions.decay(now - polledNanos);
     polledNanos = now;
-    if (hesitationNanos > 0) {
-      hesitationNanos = Math.max(MIN_HESITATION.toNanos(), hesitationNanos / 2);
-    }
     giveBack(List.of());
     fetched.addAll(leftovers.takeExpired());
     rescan(++polls % POLLS_PER_LONG_WINDOW == 0 ? LONG_WINDOW : TRAILING_WINDOW);
@@ -266,7 +191,7 @@ final class DueJobs implements AutoCloseable {
    */
   private void scan() {
     long now = context.wallMillis();
-    int limit = Math.max(RecordReads.BATCH, spread);
+    int limit = Math.max(RecordReads.BATCH, collisions.spread());
     KeyRange range = KeyRange.of(position, layout.dueListAt(now + POLL.toMillis() + 1));
     List<Entry> entries = context.reads().list(Scan.range(range).limit(limit));
     List<Slot> due = new ArrayList<>();
@@ -289,13 +214,8 @@ final class DueJobs implements AutoCloseable {
       // While jobs keep arriving, scanning again is quicker than waiting for the watch.
       nextDueMillis = now;
     }
-    int among = Math.min(spread, due.size());
-    if (hasCollided && among > 0) {
-      Collections.rotate(due.subList(0, among), Math.floorMod(layout.random(), among));
-    }
-    hasCollided = false;
-    wasLastScanEmpty = due.isEmpty() && nextDueMillis > now;
-    scanAtNanos = null;
+    collisions.reorder(due);
+    collisions.scanned(due.isEmpty() && nextDueMillis > now);
     fetched.addAll(due);
   }
 
