@@ -10,6 +10,7 @@ import dev.quoin.kv.records.IndexList.State;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -188,80 +189,133 @@ final class IndexPass<V> {
    * @return the last ID that is done, or null if the batch is out of date
    */
   private @Nullable Bytes index(IndexList list, List<Bytes> ids, @Nullable Bytes progress) {
-    Bytes progressKey = layout.progressKey(index);
+    boolean isNoted = list.state(index) == State.NOTED;
     Map<Bytes, Optional<Version>> firstRead = new HashMap<>();
     for (boolean isRetry = false; ; isRetry = true) {
-      Draft draft = Draft.reading(layout.context, reads);
       List<Bytes> batch = ids.subList(0, Math.min(size, ids.size()));
-      Read<V> read = readUnchanged(draft, batch, firstRead, list.state(index) == State.NOTED);
-      State state = layout.parse(draft.stored(layout.listKey)).state(index);
-      // The rows that a build has chosen may be those of a table that was dropped since.
-      boolean isSameTable =
-          state != State.BUILDING || Objects.equals(list.entry(), draft.stored(layout.listKey));
-      if (state != list.state(index)
-          || !isSameTable
-          || !Objects.equals(progress, draft.get(progressKey))) {
+      Try<V> tried = tryToIndex(list, batch, progress, firstRead);
+      if (tried == null) {
         return null;
-      }
-      Bytes last = batch.get(read.count - 1);
-      List<@Nullable KvException> results = new ArrayList<>();
-      for (StoredRow<V> row : read.rows) {
-        results.add(indexer.rewrite(draft, row, row, key -> List.of()));
-        if (draft.writeCount() >= MAX_WRITES) {
-          last = row.id;
-          break;
-        }
-      }
-      if (state == State.BUILDING) {
-        draft.put(progressKey, KeyRange.after(layout.rowKey(last)));
-      }
-      if (draft.commit()) {
+      } else if (tried.hasCommitted) {
         // The build leaves notes for its problems, so they are counted with the notes.
-        if (state == State.NOTED) {
-          for (int i = 0; i < results.size(); i++) {
-            count(read.rows.get(i), results.get(i));
-          }
+        if (isNoted) {
+          tried.rewrites.forEach(rewrite -> count(rewrite.row, rewrite.problem));
         }
         if (!isRetry && batch.size() == size) {
-          size =
-              RecordReads.nextSize(
-                  size, read.count, state == State.NOTED ? MAX_NOTES_PER_STEP : RecordReads.BATCH);
+          int maxSize = isNoted ? MAX_NOTES_PER_STEP : RecordReads.BATCH;
+          size = RecordReads.nextSize(size, tried.rowsRead, maxSize);
         }
-        return last;
+        return tried.lastId;
       }
       size = Math.max(Math.min(MIN_ROWS, size), batch.size() / 2);
     }
   }
 
-  /** How many rows of a batch were read, and those of them that the step must index. */
-  private record Read<V>(int count, List<StoredRow<V>> rows) {}
+  /**
+   * One try at a batch.
+   *
+   * @param rowsRead how many rows of the batch were read, which is fewer than all if they are large
+   * @param lastId the last ID that is done if the try has committed
+   */
+  private record Try<V>(
+      boolean hasCommitted, int rowsRead, Bytes lastId, List<Rewrite<V>> rewrites) {}
 
-  /** Reads the list, the progress, and the first rows with their notes, normally in one request. */
-  private Read<V> readUnchanged(
-      Draft draft, List<Bytes> ids, Map<Bytes, Optional<Version>> firstRead, boolean needsNote) {
-    List<Bytes> keys = new ArrayList<>(List.of(layout.listKey, layout.progressKey(index)));
+  /** A row that a try has indexed, or why it could not. */
+  private record Rewrite<V>(StoredRow<V> row, @Nullable KvException problem) {}
+
+  /** The stored row and note of an ID. Null means absent. */
+  private record RowAndNote(Bytes id, @Nullable Entry row, @Nullable Entry note) {}
+
+  /**
+   * Reads the first rows of a batch, and indexes them in one conditional write.
+   *
+   * @param firstRead the version of each row when a try at this batch first read it; this try adds
+   *     to it
+   * @return null if the batch is out of date
+   */
+  private @Nullable Try<V> tryToIndex(
+      IndexList list,
+      List<Bytes> batch,
+      @Nullable Bytes progress,
+      Map<Bytes, Optional<Version>> firstRead) {
+    State state = list.state(index);
+    Draft draft = Draft.reading(layout.context, reads);
+    List<RowAndNote> read = readFirst(draft, batch);
+    List<StoredRow<V>> rows = selectUnchanged(draft, read, firstRead, state == State.NOTED);
+    if (isOutOfDate(draft, list, progress)) {
+      return null;
+    }
+    Bytes lastId = read.get(read.size() - 1).id;
+    List<Rewrite<V>> rewrites = new ArrayList<>();
+    for (StoredRow<V> row : rows) {
+      rewrites.add(new Rewrite<>(row, indexer.rewrite(draft, row, row, key -> List.of())));
+      if (draft.writeCount() >= MAX_WRITES) {
+        lastId = row.id;
+        break;
+      }
+    }
+    if (state == State.BUILDING) {
+      draft.put(layout.progressKey(index), KeyRange.after(layout.rowKey(lastId)));
+    }
+    return new Try<>(draft.commit(), read.size(), lastId, rewrites);
+  }
+
+  /** Returns whether the list or the progress no longer fits a batch that was chosen with them. */
+  private boolean isOutOfDate(Draft draft, IndexList list, @Nullable Bytes progress) {
+    Entry storedList = draft.stored(layout.listKey);
+    State state = layout.parse(storedList).state(index);
+    // The rows that a build has chosen may be those of a table that was dropped since.
+    boolean isSameTable = state != State.BUILDING || Objects.equals(list.entry(), storedList);
+    return state != list.state(index)
+        || !isSameTable
+        || !Objects.equals(progress, draft.get(layout.progressKey(index)));
+  }
+
+  /**
+   * Reads the list and the progress into a draft, and returns the first rows with their notes, at
+   * least one. That normally takes one request.
+   */
+  private List<RowAndNote> readFirst(Draft draft, List<Bytes> ids) {
+    Bytes progressKey = layout.progressKey(index);
+    List<Bytes> keys = new ArrayList<>(List.of(layout.listKey, progressKey));
     for (Bytes id : ids) {
       keys.add(layout.rowKey(id));
       keys.add(indexer.notes.concat(id));
     }
-    List<@Nullable Entry> entries = reads.getFirst(keys, 4);
-    draft.know(keys.get(0), entries.get(0));
-    draft.know(keys.get(1), entries.get(1));
-    int count = entries.size() / 2 - 1;
+    Iterator<@Nullable Entry> entries = reads.getFirst(keys, 4).iterator();
+    draft.know(layout.listKey, entries.next());
+    draft.know(progressKey, entries.next());
+    List<RowAndNote> read = new ArrayList<>();
+    for (Iterator<Bytes> id = ids.iterator(); entries.hasNext(); ) {
+      Entry row = entries.next();
+      // The read may end between a row and its note, and that row then does not count.
+      if (entries.hasNext()) {
+        read.add(new RowAndNote(id.next(), row, entries.next()));
+      }
+    }
+    return read;
+  }
+
+  /** Returns the rows that the step must index, and makes the draft depend on only those. */
+  private List<StoredRow<V>> selectUnchanged(
+      Draft draft,
+      List<RowAndNote> read,
+      Map<Bytes, Optional<Version>> firstRead,
+      boolean needsNote) {
     List<StoredRow<V>> rows = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      int at = 2 + 2 * i;
-      Optional<Version> version = Optional.ofNullable(entries.get(at)).map(Entry::version);
-      if (firstRead.computeIfAbsent(ids.get(i), first -> version).equals(version)
-          && !(needsNote && entries.get(at + 1) == null)) {
-        draft.know(keys.get(at), entries.get(at));
-        draft.know(keys.get(at + 1), entries.get(at + 1));
-        StoredRow<V> row = layout.stored(ids.get(i), draft.get(keys.get(at)));
+    for (RowAndNote each : read) {
+      Optional<Version> version = Optional.ofNullable(each.row).map(Entry::version);
+      if (firstRead.computeIfAbsent(each.id, first -> version).equals(version)
+          && !(needsNote && each.note == null)) {
+        Bytes rowKey = layout.rowKey(each.id);
+        draft.know(rowKey, each.row);
+        draft.know(indexer.notes.concat(each.id), each.note);
+        StoredRow<V> row = layout.stored(each.id, draft.get(rowKey));
         indexer.forEachUniqueEntry(row, draft::prefetch);
         rows.add(row);
       }
     }
-    return new Read<>(count, rows);
+    return rows;
   }
 
   private void count(StoredRow<V> row, @Nullable KvException problem) {
