@@ -38,7 +38,15 @@ import org.jspecify.annotations.Nullable;
  * job deletes its entry in the due list, and its token never gets longer.
  */
 final class QueueLayout {
-  static final String TASK_INFIX = "#task-";
+  private static final String QUEUE_INFIX = "#";
+  private static final String TASK_INFIX = "#task-";
+  private static final String STATE = "state";
+  private static final String DUE = "due";
+
+  /** What follows the name of a queue in the first component of its states' keys. */
+  static final String QUEUE_STATE_SUFFIX = QUEUE_INFIX + STATE;
+
+  static final String TASK_STATE_SUFFIX = TASK_INFIX + STATE;
 
   private static final int MAX_ID_BYTES = 160;
   private static final int MAX_ERROR_CHARS = 1_000;
@@ -84,10 +92,10 @@ final class QueueLayout {
     this.context = context;
     this.isTask = isTask;
     this.name = Keys.checkName(kind(), name);
-    String prefix = name + (isTask ? TASK_INFIX : "#");
+    String prefix = name + (isTask ? TASK_INFIX : QUEUE_INFIX);
     this.payloads = context.key(prefix + "payload");
-    this.states = context.key(prefix + "state");
-    this.dueList = context.key(prefix + "due");
+    this.states = context.key(prefix + STATE);
+    this.dueList = context.key(prefix + DUE);
     this.dead = context.key(prefix + "dead");
   }
 
@@ -97,6 +105,11 @@ final class QueueLayout {
 
   static QueueLayout ofTask(StoreContext context, String name) {
     return new QueueLayout(context, name, true);
+  }
+
+  /** Returns whether the first component of a key is that of a queue's or a task's due list. */
+  static boolean isDueList(String component) {
+    return component.endsWith(QUEUE_INFIX + DUE) || component.endsWith(TASK_INFIX + DUE);
   }
 
   /** Returns a unique ID. Its counter keeps the jobs of one millisecond in order. */

@@ -136,7 +136,8 @@ public final class RecordStore {
 
   /** Returns the names of the queues that have jobs or dead letters. */
   public List<String> queues() {
-    return StoredNames.withSuffix(StoredNames.ofComponents(context), "#state");
+    return StoredNames.withSuffix(
+        StoredNames.ofComponents(context), QueueLayout.QUEUE_STATE_SUFFIX);
   }
 
   /**
@@ -148,7 +149,7 @@ public final class RecordStore {
     List<String> components = StoredNames.ofComponents(context);
     // Without its entry in a due list, no job starts while its payload is being deleted.
     components.stream()
-        .filter(component -> component.endsWith("#due") || component.endsWith("#task-due"))
+        .filter(QueueLayout::isDueList)
         .forEach(dueList -> context.deleteRange(Keys.under(context.key(dueList))));
     StoredNames.withSuffix(components, TableLayout.LIST_SUFFIX)
         .forEach(name -> table(name, Bytes.class, Codec.bytes()).drop());

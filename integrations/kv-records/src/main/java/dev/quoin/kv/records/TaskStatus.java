@@ -28,7 +28,7 @@ public record TaskStatus(
   /** Returns the names of the tasks that were ever started in a record store. */
   public static List<String> names(RecordStore store) {
     return StoredNames.withSuffix(
-        StoredNames.ofComponents(store.context), QueueLayout.TASK_INFIX + "state");
+        StoredNames.ofComponents(store.context), QueueLayout.TASK_STATE_SUFFIX);
   }
 
   /** Reads a task whose workers have the default claim time. Returns null if it is not stored. */
