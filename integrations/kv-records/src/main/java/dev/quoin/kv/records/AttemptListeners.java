@@ -1,5 +1,6 @@
 package dev.quoin.kv.records;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Kv;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -19,8 +20,9 @@ final class AttemptListeners {
 
   /**
    * An application creates its queues wherever it likes, and only their store is known to the code
-   * that publishes its metrics. So observers are found by the store. Guarded by itself.
+   * that publishes its metrics. So observers are found by the store.
    */
+  @GuardedBy("itself")
   private static final Map<Kv, List<Observer>> OBSERVERS = new WeakHashMap<>();
 
   /** Learns of the workers that start on a store. */

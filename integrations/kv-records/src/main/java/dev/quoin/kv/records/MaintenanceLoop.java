@@ -1,5 +1,6 @@
 package dev.quoin.kv.records;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 record MaintenanceLoop(Kv kv, Platform platform) {
   private record Target(String keyspace, Bytes entries) {}
 
-  /** The work of each running loop. Guarded by itself. */
+  /** The work of each running loop. */
+  @GuardedBy("itself")
   private static final Map<MaintenanceLoop, Map<Target, IndexMaintenance>> WORK = new HashMap<>();
 
   /** Maintains an index in the background until it is ready, unless that is already happening. */

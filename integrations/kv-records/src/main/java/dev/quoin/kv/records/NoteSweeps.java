@@ -1,5 +1,6 @@
 package dev.quoin.kv.records;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
@@ -55,10 +56,13 @@ final class NoteSweeps<V> {
   private final Map<Transaction, NotedValues> byTransaction =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  /** The sweep that has begun, and the one that new writes join. Guarded by this. */
+  /** The sweep that has begun last. */
+  @GuardedBy("this")
   private CompletableFuture<Result> running =
       CompletableFuture.completedFuture(new Result(null, null));
 
+  /** The sweep that new writes join. */
+  @GuardedBy("this")
   private CompletableFuture<Result> next = new CompletableFuture<>();
 
   NoteSweeps(Indexer<V> indexer, Bytes prefix, int maxRows) {
