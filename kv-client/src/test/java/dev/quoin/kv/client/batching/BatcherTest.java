@@ -44,6 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests which calls share a request. A batched call must end as it would by itself. */
 class BatcherTest {
   private static final Response LEFT_OUT = Request.WriteAll.LEFT_OUT;
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The shares of the memory budget fit in the heap together, however full the indexes are. */
 class ShareTest {
   private static long sum(Share.Kind kind, long baseBytes) {
     return Stream.of(Share.values())

@@ -5,6 +5,7 @@ import dev.quoin.kv.tck.StorageEngineTck;
 import dev.quoin.kv.tck.internal.WindowsRulesFactory;
 import org.junit.jupiter.api.Tag;
 
+/** Runs the storage kit on a file store that refuses what Windows forbids. */
 @Tag("integration")
 public class LmdbWindowsRulesTest extends StorageEngineTck {
   public static final class Factory extends WindowsRulesFactory {

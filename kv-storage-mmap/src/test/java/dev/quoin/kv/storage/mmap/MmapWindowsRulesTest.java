@@ -8,6 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
+/** Runs the storage kit on a file store that refuses what Windows forbids. */
 @Tag("integration")
 public class MmapWindowsRulesTest extends StorageEngineTck {
   /** Small segments are sealed, and so unmapped, during most tests. */

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the programs of the API search with two clients, and adds calls of near caches and JCache.
+ * No read may be older than what its client has seen, and listeners must get each key's events in
+ * order.
  */
 class TwoClientSearchTest {
   private static final Set<Capability> CAPABILITIES =

@@ -9,8 +9,11 @@ import dev.quoin.kv.tck.internal.search.SeedSearch;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs {@link RandomRun} for consecutive seeds. {@code -Dquoin.tck.seed} sets the first seed, and
- * {@code -Dquoin.tck.rounds} their number.
+ * Runs {@link RandomRun} for consecutive seeds. One group changes its members and leaders under
+ * random faults. Raft's safety properties must hold after every step, no read may be stale, and the
+ * group must commit again once the faults end.
+ *
+ * <p>{@code -Dquoin.tck.seed} sets the first seed, and {@code -Dquoin.tck.rounds} their number.
  */
 class RandomFaultsTest {
   @Test

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Truncates each file of a small log at many lengths, and flips its bits one at a time. */
+/**
+ * Truncates each file of a small log at many lengths, and flips its bits one at a time. The log
+ * must never return a wrong record.
+ */
 class LogDamageTest {
   private static final Path DIRECTORY = Path.of("/disk/log");
 

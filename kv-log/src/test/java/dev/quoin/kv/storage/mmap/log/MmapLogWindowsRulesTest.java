@@ -6,6 +6,7 @@ import dev.quoin.kv.tck.internal.WindowsRules;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
+/** Runs the log's tests on a file store that refuses what Windows forbids. */
 @Tag("integration")
 class MmapLogWindowsRulesTest extends MmapLogTest {
   @Override

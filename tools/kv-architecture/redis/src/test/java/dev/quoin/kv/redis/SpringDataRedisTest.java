@@ -47,7 +47,11 @@ import org.springframework.session.Session;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.data.redis.RedisSessionRepository;
 
-/** What the table in {@code docs/guides/redis.md} calls supported. */
+/**
+ * What the table in {@code docs/guides/redis.md} calls supported. Spring Data Redis must get the
+ * answers of Redis 7.0. With {@code -Dquoin.test.redis=PATH}, the tests run on that {@code
+ * redis-server} instead.
+ */
 @Tag("integration")
 @ParameterizedClass
 @CsvSource({

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the example's fat jar with an embedded store and as a client. */
+/**
+ * Runs the example's fat jar with an embedded store and as a client. The application must survive
+ * {@code kill -9} of a node.
+ */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 class ShopIT {
   @TempDir Path directory;

@@ -90,7 +90,11 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
   @Option(
       names = "--aging",
       description =
-          "Write short-lived data in ten rounds with crashes, and check that disk, memory, threads and open files level off.")
+          "Write short-lived data beside unchanging data in ten rounds with crashes, and check"
+              + " that disk, memory, mappings, threads and open files level off. Every entry is"
+              + " compared with a model after each round. The run fails if a resource stays well"
+              + " above its early peak for three consecutive rounds, or if a closed embedded store"
+              + " still has a file open or mapped. Needs Linux, du and, for a node's heap, jcmd.")
   boolean aging;
 
   @Mixin final AgingOptions agingOptions = new AgingOptions();

@@ -38,7 +38,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real nodes with small heaps take overwrites, a backup and a replaced disk. */
+/**
+ * Three real nodes with small heaps must stay up under overwrites, a backup and a replaced disk.
+ */
 @Tag("campaign")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class FullHeapTest {

@@ -18,7 +18,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the {@link Search} on an embedded store, a standalone node and a cluster. */
+/**
+ * Runs the {@link Search} on an embedded store, a standalone node and a cluster of three. In a
+ * campaign, each runs for {@code -Dquoin.search.seconds}.
+ *
+ * <p>Every store has a heap of 96 to 128 MiB, and about three times that much data. The seed
+ * chooses the engine, the transport, 1 to 96 shards, and the sizes of entries and requests.
+ *
+ * <p>The test fails if a JVM runs out of memory, a result differs from the model, or a call fails
+ * in an undocumented way. After each round, the live heap must return to the memory budget within
+ * 15 seconds. A cluster node may keep 16 MiB more, for its own parts. A failure prints its seed,
+ * the last calls, and the failed allocation or a class histogram.
+ */
 class LargeWorldTest {
   /** How long a world may run beyond its deadline before it counts as hung. */
   private static final Duration OVERTIME = Duration.ofMinutes(5);

@@ -32,7 +32,10 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Eventual pools with a node that is away for longer than tombstones last. */
+/**
+ * Eventual pools with a node that is away for longer than tombstones last. Deleted entries must not
+ * reappear when it returns.
+ */
 class EventualAbsenceTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final Bytes OLD = utf8("old");

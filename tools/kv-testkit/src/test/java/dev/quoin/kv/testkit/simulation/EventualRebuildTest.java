@@ -43,7 +43,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Eventual replicas whose engines have damage that no single write repairs. */
+/**
+ * Eventual replicas whose engines have damage that no single write repairs. The damage must stop no
+ * node, and the rebuild must destroy no write.
+ */
 class EventualRebuildTest {
   private static final String PRECIOUS = "precious";
   private static final Bytes SHARED = utf8("shared");

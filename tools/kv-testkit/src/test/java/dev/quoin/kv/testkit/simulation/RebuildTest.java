@@ -30,7 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Repairs that meet a second fault. */
+/**
+ * Repairs that meet a second fault. Damage must stop no node, and a repair must destroy no write.
+ */
 class RebuildTest {
   private VirtualCluster cluster;
   private Operator operator;

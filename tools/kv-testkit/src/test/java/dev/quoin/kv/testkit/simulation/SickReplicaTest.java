@@ -21,6 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/**
+ * A damaged or stalled replica fails no read. The scrub finds the damage, and the replica is
+ * rebuilt.
+ */
 class SickReplicaTest {
   private static Cluster node(VirtualCluster cluster, String name) {
     return Objects.requireNonNull(cluster.node(name).cluster());

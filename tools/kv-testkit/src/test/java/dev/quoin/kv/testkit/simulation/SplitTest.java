@@ -65,6 +65,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** A split loses nothing, and clients do not notice it. */
 class SplitTest {
   private static Keyspace keyspace(VirtualCluster cluster) {
     return cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
