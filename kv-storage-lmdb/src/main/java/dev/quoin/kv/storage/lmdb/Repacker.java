@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * deletes the entries and puts them back in key order. LMDB then fills the pages, provided that
  * each put goes to the end of a page. A run therefore never includes the first leaf of its branch,
  * which LMDB would refill from its right neighbor. Other writes proceed between steps.
+ *
+ * <p>Leaves that refer to a value larger than half a page are skipped, because moving it would need
+ * more space than it saves. No page becomes free while an older snapshot or cursor is open.
  */
 final class Repacker {
   private static final Duration DELAY = Duration.ofMillis(200);

@@ -13,15 +13,16 @@ import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import java.io.IOException;
 
 /**
- * Admits writes so that deleting always frees space. Deletes and writes to essential tables are
- * <em>essential</em>. Thread-safe.
+ * Admits writes so that deleting always frees space. Deletes are <em>essential</em>, and so are
+ * writes to the tables that were registered with {@code StorageEngine.keepRoomFor}. Thread-safe.
  *
  * <p>A write that would use the engine's {@link Headroom} first compacts. If that frees nothing,
  * only an essential write proceeds, or a change of expiry that leaves half of the headroom for
  * deletes.
  *
  * <p>Another program can still fill the disk. Essential writes then use the {@link SpaceReserve},
- * and other writes are rejected until it can be refilled.
+ * and other writes are rejected until it can be refilled. Compaction can then free only the
+ * segments that need no copying.
  */
 final class DiskSpaceGuard {
   /** A write stops compacting after this many rounds that gained no space. */

@@ -7,6 +7,10 @@ import java.io.IOException;
 /**
  * A measurement of the disk, and the free space that the engine needs on it to reclaim space.
  *
+ * <p>One compaction needs 1.25 segments. Tombstones get one segment, or 1/32 of the live data if
+ * that is more. On a disk of less than 16 segments, a segment ends at 1/16 of the disk, but not
+ * below 1 MiB, and the headroom shrinks with it.
+ *
  * @param usableBytes the free space
  * @param segmentBytes the length at which segments end, which is shorter than configured on a small
  *     disk

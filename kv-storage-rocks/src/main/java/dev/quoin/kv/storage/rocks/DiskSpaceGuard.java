@@ -22,6 +22,10 @@ import org.rocksdb.RocksDBException;
  * needs. Deletes may use both, and the {@link SpaceReclaimer} then turns them into free space. If
  * another process fills the disk completely, a {@link SpaceReserve} frees enough space to open the
  * store and delete from it.
+ *
+ * <p>The headroom is at most the size of the table files, and grows by the backlog when writes
+ * outrun compaction. A change of expiry may use a quarter of it. A replica keeps none. Another
+ * process that fills the disk very quickly can still make RocksDB run into the limit.
  */
 final class DiskSpaceGuard {
   /** Space left for new logs, manifests and options files, for deletes, and for other processes. */

@@ -6,6 +6,9 @@ import org.rocksdb.MutableColumnFamilyOptionsInterface;
  * The sizes of memtables, files and levels, scaled to the space that the store can use. A
  * compaction frees its input only when it ends, so on a small disk every step must be small.
  *
+ * <p>Below a capacity of 8 GiB, a memtable and a table file take 1/128 of it, but at least 256 KiB,
+ * and the headroom is 16 such units. Existing files keep their size until they are compacted.
+ *
  * @param unitBytes the size from which all others are derived
  * @param bufferBytes the size of a table's memtable
  */

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Salvages a store that was closed cleanly. Its index file says which records are current, so every
- * loss is counted and no entry is stale.
+ * Salvages a store that was closed cleanly. Its index file says which records are current, and
+ * supplies the keys of lost records, so every loss is counted and no entry is stale.
  */
 final class SavedIndexSalvage {
   private final StoreSurvey survey;

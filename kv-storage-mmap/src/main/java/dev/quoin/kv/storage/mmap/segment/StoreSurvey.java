@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens and surveys all segments of a damaged store, and finds the end of its log. Unlike recovery,
  * it ends the log after the last complete write, whatever is missing before that.
+ *
+ * <p>That write need not have been synced. A segment or table ID that the manifest has not
+ * allocated proves that the manifest is outdated, as in a copy of an open store. The survey then
+ * includes those segments and tables, and every entry counts as stale.
  */
 public final class StoreSurvey {
   private final Map<Integer, SegmentSurvey> bySlot = new LinkedHashMap<>();
