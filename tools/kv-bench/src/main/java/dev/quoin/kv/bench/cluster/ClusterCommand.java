@@ -20,7 +20,22 @@ import picocli.CommandLine.Option;
           + " etcd.",
       "Starts three nodes on this machine unless --endpoints is given. The fsync baseline is"
           + " measured in --data, which should be on the same disk as the stores."
-    })
+    },
+    footer =
+        """
+
+        Workloads:
+          writes   --clients callers write, each waiting for its response.
+          offered  Writes are sent at --rate, regardless of earlier responses.
+          single   One caller writes.
+          reads    --readers callers read, each waiting for its response.
+          threads  --threads threads write, and block on each call. The other loads
+                   are asynchronous.
+          mixed    Runs last. Writes --mixed-keys keys, and then reads and writes them
+                   equally often.
+
+        Quoin is called through KvClient, and etcd through jetcd. Start etcd yourself,
+        with empty data directories and fsync enabled.""")
 public final class ClusterCommand extends BenchCommand {
   @Option(
       names = "--endpoints",

@@ -48,7 +48,50 @@ import picocli.CommandLine.Option;
       "Compares storage engines through Kv with default settings, and names the best for each"
           + " workload. Engines on KV_CLASSPATH are included.",
       "Every write is read back, and every value is verified. Exits with 3 if a store fails or returns a wrong value."
-    })
+    },
+    footer =
+        """
+
+        Workloads:
+          seqput, put   Writes every key once to an empty store, in key order or in
+                        random order.
+          get, miss     Reads keys in another random order, or absent keys that sort
+                        between them.
+          scan          Scans all entries after the random-order load, compacts, and
+                        scans again.
+          short-scan    Reads 20 entries from a random key on.
+          queue         Puts a last entry, scans from the beginning for the first, and
+                        deletes it, with 100 entries waiting. This shows what deleted
+                        entries cost a scan.
+          after-writes  Reads two keys with getAll, or scans 20 entries, each time
+                        after a batch of 50 overwrites. Only the reads are timed.
+                        Peers and --direct use two gets instead of getAll.
+          delete        Deletes up to half of the keys, in random order. A faster
+                        engine has overwritten more entries before.
+          mixed         Reads and writes existing keys; see --reads and --threads.
+          batch         Writes batches of ten keys. Throughput counts keys, and
+                        latency is per batch.
+          durable       Puts with SYNC, from 1 or 64 threads.
+          overwrite     Overwrites every key up to three times and compacts, while one
+                        thread reads.
+          reopen        Opens a cleanly closed store, and reads one value.
+          aged          Writes every key four times, in runs of 50 adjacent keys, and
+                        measures disk and memory. Then halts the process, and times
+                        the recovery with a warm page cache. Skipped if the writes
+                        take too long.
+
+        Columns of --details:
+          p50 to max    Latency in microseconds.
+          B/op, beyond  Bytes allocated per operation, with and without the returned
+                        value.
+          gc, cpu       The share of time in GC pauses, and the CPU time of the
+                        process per operation.
+          floor         Throughput relative to the machine's baseline.
+          flush ms      The sync after the workload, which the throughput excludes.
+          time ms       The duration of a single long operation, such as a scan or a
+                        compaction.
+          disk/live     Disk space per byte of live data.
+          idx B/key     Index memory per key.""")
 public final class EnginesCommand extends BenchCommand {
   @Option(
       names = "--quick",

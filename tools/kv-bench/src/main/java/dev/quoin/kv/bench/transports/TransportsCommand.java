@@ -22,7 +22,17 @@ import picocli.CommandLine.Option;
       "Compares protocols, execution models and engines over sockets, against plain echo servers"
           + " and optionally Redis.",
       "Each server runs in a separate process on this machine, and this process generates the load."
-    })
+    },
+    footer =
+        """
+
+        Each connection runs a closed loop: it sends --pipeline requests, and waits
+        for all responses before it sends more. Writes are BUFFERED.
+
+        --overload runs an open loop with Poisson arrivals instead. Latency counts
+        from the time at which a request was scheduled, so it includes the time in
+        socket buffers. With the model event-loop, TCP flow control slows down clients
+        that wait for their responses, so none of their requests is rejected.""")
 public final class TransportsCommand extends BenchCommand {
   private static final List<String> ENGINES = List.of("mmap", "rocks", "lmdb");
 

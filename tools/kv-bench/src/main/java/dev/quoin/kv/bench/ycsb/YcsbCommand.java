@@ -34,7 +34,17 @@ import picocli.CommandLine.Option;
     name = "ycsb",
     description =
         "Runs YCSB workloads A to F on embedded engines or a cluster, and optionally on other YCSB"
-            + " bindings.")
+            + " bindings.",
+    footer =
+        """
+
+        Runs the client of YCSB 0.17.0 with the binding
+        dev.quoin.kv.bench.ycsb.QuoinBinding. A record is stored as one value.
+        Updating one field takes a read and a compare-and-set, which are retried on
+        conflict. With -p writeallfields=true, an update is a plain put.
+
+        To compare with RocksDB's own binding, add its jars to KV_CLASSPATH and pass:
+          --binding site.ycsb.db.rocksdb.RocksDBClient -p 'rocksdb.dir={data}'""")
 public final class YcsbCommand extends BenchCommand {
   private static final String CLUSTER = "cluster";
 
@@ -55,7 +65,7 @@ public final class YcsbCommand extends BenchCommand {
       paramLabel = "HOST:PORT",
       description =
           "Nodes of a running cluster to measure instead of the default stores. Writes to the"
-              + " keyspaces usertable*.")
+              + " keyspaces usertable*, and does not delete them.")
   List<String> endpoints = List.of();
 
   @Option(

@@ -23,6 +23,7 @@ import picocli.CommandLine.Option;
     name = "watch",
     description = {
       "Measures the effect of open watches on writes, and how long changes take to arrive.",
+      "The lag is sampled for every 32nd change.",
       "Starts three nodes on this machine."
     })
 public final class WatchCommand extends ScenarioCommand {
