@@ -4,6 +4,12 @@
  *
  * <p>To write an engine, start at {@link dev.quoin.kv.spi.storage.StorageEngine}. To write a
  * transport, start at {@link dev.quoin.kv.spi.transport.ServerTransport}.
+ *
+ * <p>The interfaces to implement are in {@code storage}, {@code log}, {@code transport}, {@code
+ * consensus}, {@code backup}, {@code trace} and {@code event}. Their implementations use {@code
+ * message} (requests and responses), {@code routing}, {@code codec}, {@code tls} and {@code
+ * runtime}. The entry points for stores are in {@code transaction}, {@code lease} and {@code
+ * watch}. Only Quoin's own modules may use {@code internal}.
  */
 @SuppressWarnings("module") // The targets of the exports are compiled after this module.
 module dev.quoin.kv.spi {
