@@ -85,7 +85,9 @@ final class RangeDeletions {
             REMOVED_PER_STEP,
             shards.has(Feature.BOUNDED_DELETIONS));
     if (targets.size() == 1) {
-      return shards.writeOne(routing, targets.get(0), delete, command);
+      return shards
+          .writeOne(routing, targets.get(0), delete, command)
+          .exceptionallyCompose(RangeDeletions::ofThisAttempt);
     }
     // A client that stamps its writes knows the other nodes. If this one is cut off from a shard,
     // it begins nothing, so that the client may try them.
@@ -107,6 +109,19 @@ final class RangeDeletions {
               }
               return answer;
             });
+  }
+
+  /**
+   * Reports an unknown session as NOT_APPLIED. A client whose map is old may not know that the
+   * range has one shard. It would take IN_DOUBT to mean that others have executed the step, and not
+   * resend it in a new session.
+   */
+  private static CompletableFuture<Answer> ofThisAttempt(Throwable failure) {
+    KvException why = Failure.of(failure);
+    return CompletableFuture.failedFuture(
+        Outcomes.ofAttempt(why) == why.outcome()
+            ? failure
+            : KvException.notApplied(why.code(), String.valueOf(why.getMessage()), why));
   }
 
   private CompletableFuture<?> checkSession(

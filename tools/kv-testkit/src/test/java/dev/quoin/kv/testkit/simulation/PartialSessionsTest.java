@@ -13,6 +13,8 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +45,23 @@ class PartialSessionsTest {
       cluster.run(Duration.ofSeconds(3));
 
       assertThat(keyspace.deleteRange(KeyRange.all())).isEqualTo(KEYS);
+    }
+  }
+
+  @Test
+  void rangeDeletionSucceedsAfterItsKeyspaceHasMovedToOneShardOfANewPool() {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(
+            SimulationOptions.defaults().shards(2), Seeds.next("a simulated cluster"))) {
+      cluster.createKeyspace("pages", "default", RouteRule.whole());
+      Kv longLived = cluster.client();
+      assertThat(longLived.keyspace("pages").deleteRange(KeyRange.all())).isZero();
+      cluster.setUp(new Request.DropKeyspace("pages"));
+      cluster.setUp(new Request.CreatePool("later", PoolMode.RAFT, 1, ""));
+      cluster.createKeyspace("pages", "later", RouteRule.single());
+      cluster.client().keyspace("pages").put(utf8("k"), Bytes.EMPTY);
+
+      assertThat(longLived.keyspace("pages").deleteRange(KeyRange.all())).isOne();
     }
   }
 
