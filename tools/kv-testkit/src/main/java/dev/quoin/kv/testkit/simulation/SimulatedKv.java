@@ -36,7 +36,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,8 +163,10 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
     execute(new Request.SetCapacity(keyspace, capacity));
   }
 
+  /** The client routes a request by its contents, so any of its keyspaces can send it. */
   private Response execute(Request request) {
-    return cluster.await(cluster.call(request, UnaryOperator.identity()));
+    return cluster.await(
+        ((RemoteKeyspace) client.keyspace(DEFAULT_KEYSPACE)).send(request, TIMEOUT));
   }
 
   /** Does nothing, because simulated clients end with their simulation. */
