@@ -106,6 +106,29 @@ final class KeyCallers {
     }
   }
 
+  /** Has a client of its own, which makes no call while the keyspace is absent. */
+  static final class QuietClient extends OfKeys {
+    private final Keyspace own;
+
+    QuietClient(OrdinaryTenant tenant) {
+      super(tenant);
+      this.own = tenant.newKv().keyspace(KEYSPACE);
+    }
+
+    @Override
+    public void round(String id) {
+      for (int i = 0; i < 4; i++) {
+        Bytes value = value(id + "-" + i);
+        own.put(key, value);
+        assertThat(own.get(key, ReadOptions.of(Consistency.SEQUENTIAL)).map(Entry::value))
+            .as("a sequential read of the client's own write")
+            .contains(value);
+      }
+      assertThat(own.increment(counter, 1)).isPositive();
+      assertThat(own.deleteRange(KeyRange.prefix(key))).isOne();
+    }
+  }
+
   static final class Swaps extends OfKeys {
     Swaps(OrdinaryTenant tenant) {
       super(tenant);
@@ -203,7 +226,7 @@ final class KeyCallers {
       return watch;
     }
 
-    /** Only a drop may end the watch, and only with its documented code. */
+    /** Only a drop or an eventual pool may end the watch, and only with the documented code. */
     private Optional<Change> next(Duration time) {
       try {
         if (++polls % 5 == 0) {
@@ -213,10 +236,13 @@ final class KeyCallers {
         }
         return watch().next(time);
       } catch (KvException e) {
-        if (e.code() != ErrorCode.NOT_FOUND || !tenant.wasDroppedSince(openedNanos)) {
+        if (!(e.code() == ErrorCode.NOT_FOUND && tenant.wasDroppedSince(openedNanos))
+            && !(e.code() == ErrorCode.UNSUPPORTED && tenant.wasInEventualPoolSince(openedNanos))) {
           throw new AssertionError("the watch has ended: " + e);
         }
-        watch().close();
+        if (watch != null) {
+          watch.close();
+        }
         watch = null;
         return Optional.empty();
       }

@@ -3,6 +3,7 @@ package dev.quoin.kv.pairs;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.tck.internal.search.SeedSearch;
 import dev.quoin.kv.testkit.simulation.Caller;
 import dev.quoin.kv.testkit.simulation.OrdinaryTenant;
 import dev.quoin.kv.testkit.simulation.OrdinaryTenant.Pair;
@@ -17,6 +18,7 @@ final class PairsTest {
   private static final Map<String, Function<OrdinaryTenant, Caller>> CALLS =
       Map.ofEntries(
           entry("reads", KeyCallers.Reads::new),
+          entry("quiet-client", KeyCallers.QuietClient::new),
           entry("swaps", KeyCallers.Swaps::new),
           entry("transactions", KeyCallers.Transactions::new),
           entry("snapshots", KeyCallers.Snapshots::new),
@@ -47,5 +49,10 @@ final class PairsTest {
                 .filter(pair -> !met.contains(pair)))
         .as("the pairs that did not run")
         .containsExactlyInAnyOrderElementsOf(EXCLUDED.keySet());
+  }
+
+  @SeedSearch(seeds = 5)
+  void everyCallSurvivesEveryEvent(long seed) {
+    assertThat(OrdinaryTenant.run(seed, CALLS)).isNotEmpty();
   }
 }

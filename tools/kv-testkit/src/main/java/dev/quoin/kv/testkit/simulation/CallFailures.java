@@ -30,7 +30,10 @@ final class CallFailures {
     /** Nodes stop, or replicas move. */
     DISTURBANCE,
     FULL_STORE,
-    DROPPED_KEYSPACE
+    DROPPED_KEYSPACE,
+
+    /** The keyspace is in an eventual pool. */
+    EVENTUAL_POOL
   }
 
   /** A call that began at {@code beganNanos} and has just failed. */
@@ -72,6 +75,7 @@ final class CallFailures {
           };
       case FULL_STORE -> code == ErrorCode.NO_SPACE && failure.kind() != Kind.FREES_SPACE;
       case DROPPED_KEYSPACE -> code == ErrorCode.NOT_FOUND;
+      case EVENTUAL_POOL -> code == ErrorCode.UNSUPPORTED;
     };
   }
 

@@ -3,9 +3,15 @@ package dev.quoin.kv.testkit.simulation;
 import static dev.quoin.kv.Bytes.utf8;
 import static java.util.Objects.requireNonNull;
 
+import dev.quoin.kv.Acknowledgement;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -88,10 +94,7 @@ public final class OrdinaryTenant {
   }
 
   private Set<Pair> run(Map<String, Function<OrdinaryTenant, Caller>> callers) {
-    SimulatedKv other = new SimulatedKv(cluster.connect(), cluster);
-    WebShop shop = new WebShop(cluster, Mix.ordinary(random, List.of(other)));
-    RoutineEvents events =
-        new RoutineEvents(cluster, shop, new BulkJobs(cluster, other), failures, this);
+    RoutineEvents events = RoutineEvents.of(cluster, failures, this);
     callers.keySet().stream()
         .sorted()
         .forEach(name -> loops.add(new Loop(name, requireNonNull(callers.get(name)).apply(this))));
@@ -128,7 +131,12 @@ public final class OrdinaryTenant {
 
   /** Returns the long-lived client, or now and then one that has made no call yet. */
   public Kv anyKv() {
-    return random.nextInt(40) == 0 ? cluster.client() : kv();
+    return random.nextInt(40) == 0 ? newKv() : kv();
+  }
+
+  /** Returns a client for one caller to keep. No other caller's calls refresh its shard map. */
+  public Kv newKv() {
+    return cluster.client();
   }
 
   public Platform platform() {
@@ -150,6 +158,10 @@ public final class OrdinaryTenant {
 
   public boolean wasDroppedSince(long nanos) {
     return failures.hasMet(Cause.DROPPED_KEYSPACE, nanos);
+  }
+
+  public boolean wasInEventualPoolSince(long nanos) {
+    return failures.hasMet(Cause.EVENTUAL_POOL, nanos);
   }
 
   /** Waits for work in the background, which a drop since {@code beganNanos} may have deleted. */
@@ -180,6 +192,19 @@ public final class OrdinaryTenant {
     }
     step.run();
     mayWrite = true;
+  }
+
+  /** Writes and reads as an eventual pool allows, and lets the callers read meanwhile. */
+  void useEventualPool() {
+    Keyspace keyspace = kv().keyspace(KEYSPACE);
+    for (int i = 0; i < 2 * MAX_PAUSE_MILLIS / 500; i++) {
+      Bytes key = utf8("eventual/" + i);
+      keyspace.put(key, key, PutOptions.ALWAYS.acknowledged(Acknowledgement.STRONG));
+      if (keyspace.get(key, ReadOptions.of(Consistency.QUORUM)).isEmpty()) {
+        throw new AssertionError("a quorum read misses a strong write after the refill");
+      }
+      cluster.run(Duration.ofMillis(500));
+    }
   }
 
   void writeLargeValues() {

@@ -12,6 +12,7 @@ import dev.quoin.kv.spi.message.Request.Action;
 import dev.quoin.kv.spi.message.Request.NodeChange;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.testkit.simulation.CallFailures.Cause;
 import dev.quoin.kv.testkit.simulation.Testbed.Limit;
 import java.time.Duration;
@@ -24,7 +25,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What happens to every cluster sooner or later. Each event ends with a healthy cluster. */
@@ -57,8 +60,11 @@ final class RoutineEvents {
     /** The tenant's keyspace is dropped, and created with another route or in another pool. */
     REFILL,
 
-    /** It is refilled a few times in a pool whose shards outnumber the nodes. */
+    /** It is refilled in another shard with the same leader, so no redirect corrects an old map. */
     SHARED_LEADER,
+
+    /** It is refilled in an eventual pool, which supports few of the calls, and then as before. */
+    EVENTUAL_REFILL,
     DISK_LIMIT,
     MEMORY_LIMIT,
     QUOTA,
@@ -66,11 +72,15 @@ final class RoutineEvents {
 
     /** The events that keep the live data and the pools as they are, and need no tenant. */
     static final List<Event> STEADY = List.copyOf(EnumSet.range(RESTART, LARGE_VALUES));
+
+    /** The events that any workload can meet, because they leave its keyspaces and limits alone. */
+    static final List<Event> OF_THE_CLUSTER = List.copyOf(EnumSet.range(RESTART, NEW_POOL));
   }
 
   private static final String POOL = ClusterOptions.InitialLayout.NAME;
   private static final int MAX_SHARDS = 4;
-  private static final int MAX_SHARDS_OF_TENANT = 16;
+  private static final int MAX_SHARDS_OF_TENANT = 8;
+  private static final int MAX_REFILLS = 12;
   private static final int MAX_DOWN_MILLIS = 3_000;
   private static final LayoutOptions LAYOUT =
       new LayoutOptions("", Duration.ofSeconds(8), Duration.ofSeconds(2));
@@ -95,7 +105,7 @@ final class RoutineEvents {
   /** Keeps the parents of a split for longer than a tenant's watch may pause. */
   static VirtualCluster startForTenant(long seed) {
     LayoutOptions layout = new LayoutOptions("", LAYOUT.repairDelay(), Duration.ofSeconds(6));
-    return start(SimulationOptions.defaults(), seed, 3, 2, layout, new SplittableRandom(~seed));
+    return start(SimulationOptions.defaults(), seed, 3, 1, layout, new SplittableRandom(~seed));
   }
 
   private static VirtualCluster start(
@@ -116,6 +126,15 @@ final class RoutineEvents {
         seed);
   }
 
+  /** Returns the events for a cluster of {@link #startForTenant}, with a client of their own. */
+  static RoutineEvents of(
+      VirtualCluster cluster, CallFailures failures, @Nullable OrdinaryTenant tenant) {
+    SimulatedKv client = new SimulatedKv(cluster.connect(), cluster);
+    Mix mix = Mix.ordinary(cluster.world().random().split(), List.of(client));
+    return new RoutineEvents(
+        cluster, new WebShop(cluster, mix), new BulkJobs(cluster, client), failures, tenant);
+  }
+
   RoutineEvents(
       VirtualCluster cluster,
       WebShop shop,
@@ -130,6 +149,10 @@ final class RoutineEvents {
     this.random = cluster.world().random().split();
     cluster.nodes().forEach(name -> (cluster.node(name).isRunning() ? members : spares).add(name));
     awaitHealth();
+  }
+
+  void executeOneOf(List<Event> events) {
+    execute(events.get(random.nextInt(events.size())));
   }
 
   void execute(Event event) {
@@ -150,6 +173,7 @@ final class RoutineEvents {
       case ABSENT_KEYSPACE -> whileAbsent(this::changeShards);
       case REFILL -> refill(pools.get(random.nextInt(pools.size())), randomRule());
       case SHARED_LEADER -> refillUnderSharedLeaders();
+      case EVENTUAL_REFILL -> whileAbsent(this::refillInEventualPool);
       case DISK_LIMIT -> whileFull(Limit.DISK, node);
       case MEMORY_LIMIT -> disturb(() -> whileFull(Limit.MEMORY, node));
       case QUOTA -> whileFull(Limit.QUOTA, node);
@@ -220,14 +244,53 @@ final class RoutineEvents {
     whileAbsent(() -> create(pool, rule));
   }
 
+  private void refillInEventualPool() {
+    failures.during(
+        Cause.EVENTUAL_POOL,
+        () -> {
+          create(WebShop.POOL, randomRule());
+          tenant().useEventualPool();
+          drop();
+        });
+  }
+
   private void refillUnderSharedLeaders() {
     while (shards() <= members.size()) {
       disturb(this::split);
     }
-    for (int i = 0; i < 3; i++) {
+    refillUntil(shard -> !neighbors(shard).isEmpty());
+    for (int i = 0; i < 2; i++) {
       tenant().awaitProgress();
-      refill(POOL, RouteRule.single());
+      Set<Long> neighbors = neighbors(shardOfTenant());
+      refillUntil(shard -> neighbors.contains(shard.group()));
     }
+  }
+
+  /**
+   * A keyspace's number decides its shard. Leaders may move meanwhile, so the tries are limited.
+   */
+  private void refillUntil(Predicate<ShardMap.Shard> isWanted) {
+    whileAbsent(
+        () -> {
+          create(POOL, RouteRule.single());
+          for (int i = 0; i < MAX_REFILLS && !isWanted.test(shardOfTenant()); i++) {
+            drop();
+            create(POOL, RouteRule.single());
+          }
+        });
+  }
+
+  private ShardMap.Shard shardOfTenant() {
+    ShardMap map = cluster.shardMap();
+    return map.shard(map.keyspace(OrdinaryTenant.KEYSPACE), Bytes.EMPTY);
+  }
+
+  /** Returns the other groups of the pool that have the same leader. */
+  private Set<Long> neighbors(ShardMap.Shard shard) {
+    return Objects.requireNonNull(cluster.shardMap().pools().get(POOL)).shards().stream()
+        .filter(it -> it.group() != shard.group() && Objects.equals(it.leader(), shard.leader()))
+        .map(ShardMap.Shard::group)
+        .collect(Collectors.toSet());
   }
 
   private void whileFull(Limit limit, String node) {

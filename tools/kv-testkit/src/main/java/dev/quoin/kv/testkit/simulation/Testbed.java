@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link VirtualCluster} with application processes and random faults, for the tests of Quoin's
@@ -96,6 +97,7 @@ public final class Testbed implements AutoCloseable {
   }
 
   private final VirtualCluster cluster;
+  private @Nullable RoutineEvents events;
 
   Testbed(VirtualCluster cluster) {
     this.cluster = cluster;
@@ -103,6 +105,23 @@ public final class Testbed implements AutoCloseable {
 
   public static Testbed start(SimulationOptions options, long seed) {
     return new Testbed(VirtualCluster.start(options, seed));
+  }
+
+  /** Starts a cluster for {@link #meetRoutineEvent}. It has a spare node that is not running. */
+  public static Testbed startForRoutineEvents(long seed) {
+    VirtualCluster cluster = RoutineEvents.startForTenant(seed);
+    Testbed testbed = new Testbed(cluster);
+    testbed.events = RoutineEvents.of(cluster, new CallFailures(cluster.world()), null);
+    return testbed;
+  }
+
+  /**
+   * Runs a random event such as a restart, a replacement or a split, until the cluster is healthy
+   * again. Only the reads of a snapshot may fail meanwhile.
+   */
+  public void meetRoutineEvent() {
+    requireNonNull(events, "start the cluster with startForRoutineEvents")
+        .executeOneOf(RoutineEvents.Event.OF_THE_CLUSTER);
   }
 
   /** Returns the cluster, whose nodes a test can kill and restart. */
