@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the bound of near caches under partitions, pauses, crashes and splits. */
+/** Checks the bound of near caches under partitions, pauses, crashes, splits and routine events. */
 class NearCacheSimulationTest {
   private static final Duration BOUND = Duration.ofMillis(300);
   private static final Duration TIME_TO_LIVE = Duration.ofMillis(200);
@@ -160,18 +160,23 @@ class NearCacheSimulationTest {
 
   private static void run(long seed, UnaryOperator<Keyspace> mutation) {
     try (Testbed cluster = Testbed.start(SimulationOptions.defaults().shards(2), seed)) {
-      cluster.awaitServing();
-      Run run = new Run(cluster);
-      run.startClient(mutation);
-      run.startClient(mutation);
-      cluster.runWithPartitionsAndSplits(LENGTH);
-      for (NearCache<String, Long> near : run.caches) {
-        long before = near.hits();
-        cluster.until("hits after the faults", () -> run.isOver || near.hits() > before + 10);
-      }
-      run.isOver = true;
-      cluster.cluster().join();
+      runDuring(cluster, mutation, () -> cluster.runWithPartitionsAndSplits(LENGTH));
     }
+  }
+
+  private static void runDuring(
+      Testbed cluster, UnaryOperator<Keyspace> mutation, Runnable trouble) {
+    cluster.awaitServing();
+    Run run = new Run(cluster);
+    run.startClient(mutation);
+    run.startClient(mutation);
+    trouble.run();
+    for (NearCache<String, Long> near : run.caches) {
+      long before = near.hits();
+      cluster.until("hits after the faults", () -> run.isOver || near.hits() > before + 10);
+    }
+    run.isOver = true;
+    cluster.cluster().join();
   }
 
   @Test
@@ -181,7 +186,13 @@ class NearCacheSimulationTest {
 
   @SeedSearch(seeds = 20)
   void boundHoldsInManySeeds(long seed) {
-    run(seed, UnaryOperator.identity());
+    if (seed % 4 != 0) {
+      run(seed, UnaryOperator.identity());
+      return;
+    }
+    try (Testbed cluster = Testbed.startForRoutineEvents(seed)) {
+      runDuring(cluster, UnaryOperator.identity(), cluster::meetRoutineEvent);
+    }
   }
 
   /** Returns a keyspace whose calls pass through a handler, which may call the original. */

@@ -59,6 +59,16 @@ final class Application implements AutoCloseable {
     return cluster;
   }
 
+  /** Starts the cluster of a search. */
+  static Testbed startCluster(long seed, RouteRule rule, Trouble trouble) {
+    if (trouble != Trouble.ROUTINE_EVENTS) {
+      return startCluster(seed, rule);
+    }
+    Testbed cluster = Testbed.startForRoutineEvents(seed);
+    cluster.createKeyspace(KEYSPACE, rule);
+    return cluster;
+  }
+
   /**
    * Repeats a task on a thread of this process while a condition holds. Any failure is a violation.
    */

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs producers and workers in processes that have skewed clocks, pause for longer than a claim,
- * and are killed or closed. Odd seeds also have failovers.
+ * and are killed or closed. The seed also chooses the cluster's {@link Trouble}.
  *
  * <p>The transaction that adds a job also creates a counter at 0, and the one that completes it
  * increments that counter. So in the end, every counter is 1, or 0 for a dead letter.
@@ -226,16 +226,19 @@ class QueueSearchTest {
       }
     }
 
-    void search(boolean hasFaults) {
+    void search(Trouble trouble) {
       List<Application> live =
           new ArrayList<>(Stream.generate(this::start).limit(PROCESSES).toList());
       cluster.until("the first jobs", () -> returned.size() > 2);
       Testbed.Faults faults = cluster.failovers();
-      if (hasFaults) {
+      if (trouble == Trouble.FAILOVERS) {
         faults.begin();
       }
       for (int i = 0; i < EVENTS; i++) {
         cluster.run(Duration.ofMillis(random.nextInt(1_500)));
+        if (trouble == Trouble.ROUTINE_EVENTS && i % 5 == 1) {
+          cluster.meetRoutineEvent();
+        }
         int victim = random.nextInt(PROCESSES);
         Application application = live.get(victim);
         switch (random.nextInt(4)) {
@@ -299,12 +302,12 @@ class QueueSearchTest {
   }
 
   private static void run(long seed) {
-    try (Testbed cluster =
-        Application.startCluster(seed, seed % 5 == 0 ? RouteRule.whole() : RouteRule.tag())) {
+    RouteRule rule = seed % 5 == 0 ? RouteRule.whole() : RouteRule.tag();
+    try (Testbed cluster = Application.startCluster(seed, rule, Trouble.of(seed))) {
       cluster.createKeyspace(TASKS, seed % 3 == 0 ? RouteRule.whole() : RouteRule.tag());
       Run run = new Run(cluster);
       try {
-        run.search(seed % 2 != 0);
+        run.search(Trouble.of(seed));
       } finally {
         run.all.forEach(Application::close);
       }

@@ -39,14 +39,14 @@ final class Registrations {
     return new SplittableRandom(31 * Long.parseLong(row.reference()) + version).nextInt(VALUES);
   }
 
-  void start(Application application, int version) {
+  void start(Application application, int version, int maxPauseMillis) {
     Runnable user =
         version % 2 == 0
             ? new User<>(
                 application, version, Colored.CODEC, Colored::order, Registrations::colored)
             : new User<>(application, version, Colored.UNAWARE, row -> row, row -> row);
-    application.repeat(80, () -> true, user);
-    application.repeat(80, () -> true, user);
+    application.repeat(maxPauseMillis, () -> true, user);
+    application.repeat(maxPauseMillis, () -> true, user);
   }
 
   /** The customer repeats the color that the row was put with. */

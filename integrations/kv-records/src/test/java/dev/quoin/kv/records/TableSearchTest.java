@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Checks lookups against a {@link RowHistory} during endless rolling deployments and rollbacks.
  * Each version of the application has its own versions of three indexes, and processes are replaced
- * by killing them. Odd seeds also have failovers; in the others, no call may fail.
+ * by killing them. The seed chooses the {@link Trouble}. Without failovers no call may fail, except
+ * the reads of a snapshot during a routine event.
  *
  * <p>A build must end while writers go on. {@link Registrations} checks unique values and row
  * classes.
@@ -43,7 +44,7 @@ class TableSearchTest {
 
   private static final class Run {
     private final Testbed cluster;
-    private final boolean hasFaults;
+    private final Trouble trouble;
     private final SplittableRandom random;
     private final RowHistory history = new RowHistory();
     private final List<Application> applications = new ArrayList<>();
@@ -52,9 +53,9 @@ class TableSearchTest {
     private long numbers;
     private int droppedVersion;
 
-    Run(Testbed cluster, boolean hasFaults) {
+    Run(Testbed cluster, Trouble trouble) {
       this.cluster = cluster;
-      this.hasFaults = hasFaults;
+      this.trouble = trouble;
       this.random = cluster.newRandom();
       this.registrations = new Registrations(random, this::excuse);
     }
@@ -90,18 +91,20 @@ class TableSearchTest {
     }
 
     private Application start(int version) {
+      // Routine events last much longer than faults, and each check reads the whole history.
+      int slowdown = trouble == Trouble.ROUTINE_EVENTS ? 6 : 1;
       Application application = new Application(cluster);
       Table<Long, Order> orders = table(application, version);
       // An object that only inserts learns of a new index from nothing but its own failed request.
       Table<Long, Order> inserts = table(application, version);
-      application.repeat(60, () -> true, () -> write(application.kv, orders));
-      application.repeat(60, () -> true, () -> write(application.kv, orders));
+      application.repeat(60 * slowdown, () -> true, () -> write(application.kv, orders));
+      application.repeat(60 * slowdown, () -> true, () -> write(application.kv, orders));
       application.repeat(
-          400,
+          400 * slowdown,
           () -> true,
           () -> record(writes -> insert(inserts, ROWS + random.nextLong(ROWS), writes)));
-      application.repeat(120, () -> true, () -> lookUp(application.kv, orders, version));
-      registrations.start(application, version);
+      application.repeat(120 * slowdown, () -> true, () -> lookUp(application.kv, orders, version));
+      registrations.start(application, version, 80 * slowdown);
       return application;
     }
 
@@ -140,7 +143,8 @@ class TableSearchTest {
     }
 
     private void excuse(KvException e) {
-      if (!hasFaults || !(e.code().isRetryable() || e.code() == ErrorCode.HISTORY_GONE)) {
+      if (trouble != Trouble.FAILOVERS
+          || !(e.code().isRetryable() || e.code() == ErrorCode.HISTORY_GONE)) {
         throw e;
       }
     }
@@ -216,9 +220,10 @@ class TableSearchTest {
             return (random.nextBoolean() ? selection : selection.reversed()).stream().toList();
           };
       long began = history.tick();
+      boolean inSnapshot = random.nextInt(5) == 0;
       try {
         List<Row<Long, Order>> found;
-        if (random.nextInt(5) == 0) {
+        if (inSnapshot) {
           found =
               kv.read(
                   Set.of(Application.KEYSPACE),
@@ -243,7 +248,12 @@ class TableSearchTest {
           checkCount(orders, version, letter);
         }
       } catch (KvException e) {
-        if (e.code() != ErrorCode.NOT_FOUND || version > droppedVersion) {
+        boolean isDropped = e.code() == ErrorCode.NOT_FOUND && version <= droppedVersion;
+        boolean lostSnapshot =
+            inSnapshot
+                && trouble == Trouble.ROUTINE_EVENTS
+                && (e.code() == ErrorCode.HISTORY_GONE || e.code() == ErrorCode.UNAVAILABLE);
+        if (!isDropped && !lostSnapshot) {
           excuse(e);
         }
       }
@@ -318,7 +328,7 @@ class TableSearchTest {
       }
       Stream.generate(() -> start(1)).limit(2).forEach(applications::add);
       Testbed.Faults faults = cluster.failovers();
-      if (hasFaults) {
+      if (trouble == Trouble.FAILOVERS) {
         faults.begin();
       }
       int version = 1;
@@ -326,6 +336,9 @@ class TableSearchTest {
         cluster.run(
             Duration.ofMillis(random.nextInt(1, List.of(30, 500, 3_000).get(random.nextInt(3)))));
         applications.set(1 + random.nextInt(2), start(version + random.nextInt(2))).close();
+        if (trouble == Trouble.ROUTINE_EVENTS && i % 4 == 0) {
+          cluster.meetRoutineEvent();
+        }
         if (random.nextInt(4) == 0) {
           try {
             drop(first, version++);
@@ -335,7 +348,7 @@ class TableSearchTest {
         }
       }
       faults.end();
-      if (hasFaults) {
+      if (trouble == Trouble.FAILOVERS) {
         cluster.run(Duration.ofSeconds(10));
       }
       checkProgress(version);
@@ -357,9 +370,9 @@ class TableSearchTest {
   }
 
   private static void run(long seed) {
-    try (Testbed cluster =
-        Application.startCluster(seed, seed % 5 == 0 ? RouteRule.whole() : RouteRule.tag())) {
-      Run run = new Run(cluster, seed % 2 != 0);
+    RouteRule rule = seed % 5 == 0 ? RouteRule.whole() : RouteRule.tag();
+    try (Testbed cluster = Application.startCluster(seed, rule, Trouble.of(seed))) {
+      Run run = new Run(cluster, Trouble.of(seed));
       try {
         run.search();
       } finally {
