@@ -9,9 +9,9 @@ import dev.quoin.kv.TypedEntry;
 import dev.quoin.kv.TypedKeyspace;
 import dev.quoin.kv.jcache.search.TwoClientStack.Client;
 import dev.quoin.kv.nearcache.NearCache;
-import dev.quoin.kv.tck.search.Draft;
 import dev.quoin.kv.tck.search.Id;
 import dev.quoin.kv.tck.search.Inputs;
+import dev.quoin.kv.tck.search.ModelDraft;
 import dev.quoin.kv.tck.search.ModelMap;
 import dev.quoin.kv.tck.search.Pages;
 import dev.quoin.kv.tck.search.Run;
@@ -34,7 +34,7 @@ final class NearSteps {
 
   private record Call(
       String text,
-      Function<Draft, @Nullable Object> onModel,
+      Function<ModelDraft, @Nullable Object> onModel,
       BiFunction<Run, TypedKeyspace<Bytes, Bytes>, @Nullable Object> onStore) {}
 
   private NearSteps() {}

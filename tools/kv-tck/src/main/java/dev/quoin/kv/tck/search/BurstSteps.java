@@ -21,7 +21,7 @@ final class BurstSteps {
 
   private record Call(
       String text,
-      Function<Draft, @Nullable Object> onModel,
+      Function<ModelDraft, @Nullable Object> onModel,
       Function<AsyncKeyspace, CompletableFuture<?>> onStore) {
     @Override
     public String toString() {

@@ -96,7 +96,7 @@ final class CapacitySteps {
                   victims.stream().map(Stored::id).toList(),
                   survivors.stream().map(Stored::id).toList()));
     }
-    Draft draft = run.model.begin();
+    ModelDraft draft = run.model.begin();
     victims.forEach(victim -> draft.delete(victim.id()));
     run.model.commit(draft);
   }

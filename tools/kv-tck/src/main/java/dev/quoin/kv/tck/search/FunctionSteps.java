@@ -26,10 +26,10 @@ final class FunctionSteps {
   /** A call inside a function. */
   private record Call(
       String text,
-      BiFunction<Run, Draft, Object> onModel,
+      BiFunction<Run, ModelDraft, Object> onModel,
       BiFunction<Run, Transaction, Object> onStore) {
     static Call write(
-        String text, BiConsumer<Run, Draft> onModel, BiConsumer<Run, Transaction> onStore) {
+        String text, BiConsumer<Run, ModelDraft> onModel, BiConsumer<Run, Transaction> onStore) {
       return new Call(
           text,
           (run, draft) -> {
@@ -54,7 +54,7 @@ final class FunctionSteps {
    * @param value null for a delete
    */
   private record Rival(Id id, @Nullable Bytes value) {
-    Object onModel(Draft draft) {
+    Object onModel(ModelDraft draft) {
       return value == null ? draft.delete(id) : draft.put(id, value, Expiry.NEVER);
     }
 
@@ -138,9 +138,9 @@ final class FunctionSteps {
     if (rival == null || run.race != null || !run.model.capacities.isEmpty()) {
       return false;
     }
-    Draft alone = run.model.begin();
+    ModelDraft alone = run.model.begin();
     countAccepted(run, alone, calls);
-    Draft second = run.model.begin();
+    ModelDraft second = run.model.begin();
     rival.onModel(second);
     return !alone.writes().isEmpty() && countAccepted(run, second, calls) == calls.size();
   }
@@ -160,7 +160,7 @@ final class FunctionSteps {
   }
 
   /** Returns the number of calls before the first one that the model rejects. */
-  private static int countAccepted(Run run, Draft draft, List<Call> calls) {
+  private static int countAccepted(Run run, ModelDraft draft, List<Call> calls) {
     for (int i = 0; i < calls.size(); i++) {
       try {
         var unused = calls.get(i).onModel.apply(run, draft);

@@ -85,7 +85,7 @@ public final class Inputs {
     Bytes tag = Bytes.utf8(pick(TAGS));
     return switch (below(10)) {
       case 0 -> pick(List.of(ZERO, ONES, ONES.concat(ONES)));
-      case 1 -> tag.concat(Bytes.utf8("x".repeat(Draft.MAX_KEY_BYTES - tag.length())));
+      case 1 -> tag.concat(Bytes.utf8("x".repeat(ModelDraft.MAX_KEY_BYTES - tag.length())));
       case 2, 3, 4 -> tag.concat(pick(List.of(Bytes.EMPTY, ZERO, ONES)));
       default -> tag.concat(Bytes.utf8(Integer.toString(below(20))));
     };
@@ -101,7 +101,7 @@ public final class Inputs {
 
   /** Returns a key, which is rarely too long. */
   Bytes key() {
-    return oneIn(100) ? Bytes.utf8("x".repeat(Draft.MAX_KEY_BYTES + 1)) : validKey();
+    return oneIn(100) ? Bytes.utf8("x".repeat(ModelDraft.MAX_KEY_BYTES + 1)) : validKey();
   }
 
   Id id() {

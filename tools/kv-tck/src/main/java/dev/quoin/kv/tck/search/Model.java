@@ -16,7 +16,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What a store should contain, and the changes that led there. A {@link Draft} modifies it. */
+/**
+ * What a store should contain, and the changes that led there. A {@link ModelDraft} modifies it.
+ */
 public final class Model {
   /** A store may report an expiry late by 1/32 of the time to live, and programs use short ones. */
   private static final long EXPIRY_DELAY_MILLIS = 1_000;
@@ -45,12 +47,12 @@ public final class Model {
     return nowMillis;
   }
 
-  Draft begin() {
+  ModelDraft begin() {
     return beginAt(nowMillis);
   }
 
-  Draft beginAt(long millis) {
-    return new Draft(this, ++commits, millis);
+  ModelDraft beginAt(long millis) {
+    return new ModelDraft(this, ++commits, millis);
   }
 
   /** Returns the versions that the store has revealed for a key. */
@@ -81,7 +83,7 @@ public final class Model {
   }
 
   /** Applies the writes of a draft. */
-  void commit(Draft draft) {
+  void commit(ModelDraft draft) {
     commitBy(nowMillis, draft);
   }
 
@@ -89,7 +91,7 @@ public final class Model {
    * Applies a draft at a later time. The store may have applied it earlier with the same outcome,
    * and then reports the entries that have expired in between as replaced.
    */
-  void commitBy(long millis, Draft draft) {
+  void commitBy(long millis, ModelDraft draft) {
     Map<Id, Stored> replaced = new HashMap<>(entries);
     advanceTo(millis);
     draft.writes().forEach((id, writes) -> apply(draft, id, replaced.get(id), writes));
@@ -97,7 +99,8 @@ public final class Model {
   }
 
   /** Applies one commit's writes of a key, of which the store must report only the last. */
-  private void apply(Draft draft, Id id, @Nullable Stored replaced, List<Optional<Stored>> writes) {
+  private void apply(
+      ModelDraft draft, Id id, @Nullable Stored replaced, List<Optional<Stored>> writes) {
     List<Event> events = events(id);
     Stored before = entries.remove(id);
     List<Bytes> previous =

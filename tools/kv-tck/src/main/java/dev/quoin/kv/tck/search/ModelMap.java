@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The model of {@link TypedKeyspace#asMap}. The JDK derives most of its methods from these few. */
 public final class ModelMap extends AbstractMap<Bytes, Bytes> {
-  private final Draft draft;
+  private final ModelDraft draft;
   private final String keyspace;
   private final Expiry expiry;
 
-  public ModelMap(Draft draft, String keyspace, Expiry expiry) {
+  public ModelMap(ModelDraft draft, String keyspace, Expiry expiry) {
     this.draft = draft;
     this.keyspace = keyspace;
     this.expiry = expiry;

@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
  */
 record Race(List<Id> ids, long fromMillis, long toMillis) {
   /** What the model expects if the call takes effect at an instant. */
-  private record Candidate(long millis, Draft draft, @Nullable Object result) {}
+  private record Candidate(long millis, ModelDraft draft, @Nullable Object result) {}
 
   /** Checks the outcome of a call that has just returned, and applies the call to the model. */
-  void check(Run run, Function<Draft, @Nullable Object> onModel, @Nullable Object actual) {
+  void check(Run run, Function<ModelDraft, @Nullable Object> onModel, @Nullable Object actual) {
     Model model = run.model;
     long returned = Math.min(toMillis, run.stack.nowMillis() + model.toleranceMillis);
     // All drafts come first, because a comparison teaches the model versions.
     List<Candidate> candidates = new ArrayList<>();
     for (long millis = returned; millis >= fromMillis; millis--) {
-      Draft draft = model.beginAt(millis);
+      ModelDraft draft = model.beginAt(millis);
       Object result = Run.outcome(() -> onModel.apply(draft));
       candidates.add(
           new Candidate(millis, result instanceof Run.Failure ? model.begin() : draft, result));
@@ -59,7 +59,7 @@ record Race(List<Id> ids, long fromMillis, long toMillis) {
     return List.of(keyspace.get(id.key()).map(Entry::value), keyspace.expiry(id.key()));
   }
 
-  private @Nullable Object leaves(Draft draft) {
+  private @Nullable Object leaves(ModelDraft draft) {
     draft.nowMillis = toMillis;
     return Expected.normalize(
         ids.stream()

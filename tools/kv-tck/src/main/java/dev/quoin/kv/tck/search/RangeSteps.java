@@ -136,9 +136,9 @@ final class RangeSteps {
   }
 
   /** Returns the expected entries of a scan. A typed view cannot decode a keys-only one. */
-  static List<Expected> scan(Draft draft, String keyspace, Scan scan, boolean isTyped) {
+  static List<Expected> scan(ModelDraft draft, String keyspace, Scan scan, boolean isTyped) {
     if (isTyped && scan.isKeysOnly()) {
-      throw Draft.rejection(ErrorCode.INVALID_ARGUMENT);
+      throw ModelDraft.rejection(ErrorCode.INVALID_ARGUMENT);
     }
     return draft.scan(keyspace, scan);
   }

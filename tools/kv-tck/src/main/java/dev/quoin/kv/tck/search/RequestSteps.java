@@ -81,11 +81,11 @@ final class RequestSteps {
     };
   }
 
-  private static Object execute(Draft draft, TransactionRequest request) {
+  private static Object execute(ModelDraft draft, TransactionRequest request) {
     // Both branches are validated, unless there is nothing to compare or execute.
     if (!request.comparisons().isEmpty() || !request.operations().isEmpty()) {
       Stream.concat(request.operations().stream(), request.alternative().stream())
-          .forEach(operation -> Draft.checkKey(new Id(operation.keyspace(), operation.key())));
+          .forEach(operation -> ModelDraft.checkKey(new Id(operation.keyspace(), operation.key())));
     }
     boolean holds = true;
     for (TransactionRequest.Comparison comparison : request.comparisons()) {

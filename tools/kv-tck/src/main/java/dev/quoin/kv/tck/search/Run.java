@@ -68,14 +68,15 @@ public final class Run implements AutoCloseable {
 
   /** Makes one atomic call on the model and on the store, and compares the results or failures. */
   public void check(
-      Function<Draft, @Nullable Object> onModel, Supplier<? extends @Nullable Object> onStore) {
+      Function<ModelDraft, @Nullable Object> onModel,
+      Supplier<? extends @Nullable Object> onStore) {
     Race pending = race;
     if (pending != null) {
       race = null;
       pending.check(this, onModel, outcome(onStore));
       return;
     }
-    Draft draft = model.begin();
+    ModelDraft draft = model.begin();
     Object expected = outcome(() -> onModel.apply(draft));
     Object actual = outcome(onStore);
     if (!(expected instanceof Failure)) {

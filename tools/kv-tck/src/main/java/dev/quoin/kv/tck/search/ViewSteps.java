@@ -120,7 +120,7 @@ final class ViewSteps {
 
   private static void read(
       Run run, String name, Scan scan, List<Bytes> keys, KeyRange range, List<Step> writes) {
-    Draft before = run.model.begin();
+    ModelDraft before = run.model.begin();
     Scan whole = Scan.range(scan.range());
     Object expected =
         List.of(

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * the {@link Model}, so a call means the same inside and outside a transaction. A call that the
  * store must reject throws the {@link KvException} to expect.
  */
-public final class Draft {
+public final class ModelDraft {
   static final int MAX_KEY_BYTES = 480;
   private static final Version UNCOMMITTED = new Version(0, 0);
 
@@ -42,7 +42,7 @@ public final class Draft {
   /** The writes of each key, in order. An empty element is a delete. */
   private final Map<Id, List<Optional<Stored>>> writes = new TreeMap<>();
 
-  Draft(Model model, long commit, long nowMillis) {
+  ModelDraft(Model model, long commit, long nowMillis) {
     this.nowMillis = nowMillis;
     this.model = model;
     this.commit = commit;
@@ -218,7 +218,7 @@ public final class Draft {
 
   /** Applies a batch, and returns the version that its entries share. */
   Expected batch(String keyspace, List<Batch.Write> batch) {
-    Draft before = new Draft(model, commit, nowMillis);
+    ModelDraft before = new ModelDraft(model, commit, nowMillis);
     List<Expected> versions = new ArrayList<>();
     for (Batch.Write write : batch) {
       Id id = new Id(keyspace, write.key());
