@@ -77,7 +77,7 @@ final class LogCompactor {
 
   @GuardedBy("this")
   private boolean copyStep() {
-    // On a full disk, a small log has made sure of room for only its target size.
+    // On a nearly full disk, the room that a small log keeps for copies can be less than a step.
     long quota = Math.min(STEP_BYTES, targetBytes / 2);
     for (GroupLog group : groups) {
       quota -= group.copyForward(cut, quota);
