@@ -259,7 +259,9 @@ class QueueSearchTest {
           }
         }
       }
-      faults.end();
+      if (trouble == Trouble.FAILOVERS) {
+        faults.end();
+      }
       isOver = true;
       cluster.run(Duration.ofSeconds(10));
       check(new Application(cluster));

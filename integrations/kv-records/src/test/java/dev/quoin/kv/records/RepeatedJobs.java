@@ -114,6 +114,8 @@ final class RepeatedJobs {
           Set<String> done = new HashSet<>();
           int processes = random.nextInt(1, 3);
           applications.get(0).kv.keyspace(FULL).put(utf8("row"), utf8("value"));
+          // A quota is measured on any replica, so each must have the row.
+          cluster.run(Duration.ofSeconds(1));
           for (int period = 0; period < 2; period++) {
             cluster.reach(Testbed.Limit.QUOTA, FULL);
             for (int i = 0; period == 0 && i < processes; i++) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  * Checks lookups against a {@link RowHistory} during endless rolling deployments and rollbacks.
  * Each version of the application has its own versions of three indexes, and processes are replaced
  * by killing them. The seed chooses the {@link Trouble}. Without failovers no call may fail, except
- * the reads of a snapshot during a routine event.
+ * the reads of a snapshot in a seed with routine events.
  *
  * <p>A build must end while writers go on. {@link Registrations} checks unique values and row
  * classes.
@@ -347,8 +347,8 @@ class TableSearchTest {
           }
         }
       }
-      faults.end();
       if (trouble == Trouble.FAILOVERS) {
+        faults.end();
         cluster.run(Duration.ofSeconds(10));
       }
       checkProgress(version);
