@@ -100,7 +100,7 @@ final class KeyCallers {
     @Override
     public void read() {
       for (Consistency level :
-          List.of(Consistency.LINEARIZABLE, Consistency.SEQUENTIAL, Consistency.EVENTUAL)) {
+          List.of(Consistency.EVENTUAL, Consistency.SEQUENTIAL, Consistency.LINEARIZABLE)) {
         assertThat(keyspace.get(utf8("absent"), ReadOptions.of(level))).isEmpty();
       }
     }
@@ -173,6 +173,12 @@ final class KeyCallers {
     }
 
     @Override
+    public void read() {
+      Optional<Entry> found = tenant.kv().transact(tx -> tx.get(KEYSPACE, utf8("absent")));
+      assertThat(found).isEmpty();
+    }
+
+    @Override
     public void freeSpace() {
       tenant.kv().inTransaction(tx -> tx.delete(KEYSPACE, key));
     }
@@ -198,6 +204,13 @@ final class KeyCallers {
                     assertThat(view.get(KEYSPACE, key).map(Entry::value)).contains(value);
                     return assertThat(view.get(KEYSPACE, counter)).isEqualTo(count);
                   });
+    }
+
+    @Override
+    public void read() {
+      Optional<Entry> found =
+          tenant.kv().read(Set.of(KEYSPACE), view -> view.get(KEYSPACE, utf8("absent")));
+      assertThat(found).isEmpty();
     }
 
     @Override
@@ -255,6 +268,7 @@ final class KeyCallers {
       keyspace.put(key, value);
       while (true) {
         Optional<Change> change = next(Duration.ofSeconds(30));
+        assertThat(watch == null || change.isPresent()).as("the change has arrived").isTrue();
         if (watch == null || change.orElseThrow().value().equals(Optional.of(value))) {
           return;
         }
@@ -316,12 +330,23 @@ final class KeyCallers {
     public void round(String id) {
       Bytes value = value(id);
       keyspace.put(key, value);
+      assertThat(backUp().get(key))
+          .isNotNull()
+          .matches(row -> row.toUtf8().endsWith(value.toUtf8()));
+    }
+
+    @Override
+    public void read() {
+      assertThat(backUp()).doesNotContainKey(utf8("absent"));
+    }
+
+    private Map<Bytes, @Nullable Bytes> backUp() {
       Map<Bytes, @Nullable Bytes> stored = new HashMap<>();
       try (Backups backups = tenant.newBackupLocation()) {
         Instant moment = Backup.of(tenant.kv()).to(backups).moment();
         backups.at(moment).replay(row -> stored.put(row.key(), row.stored()));
       }
-      assertThat(stored.get(key)).isNotNull().matches(row -> row.toUtf8().endsWith(value.toUtf8()));
+      return stored;
     }
 
     @Override

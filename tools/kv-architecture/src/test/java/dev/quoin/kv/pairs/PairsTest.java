@@ -7,6 +7,8 @@ import dev.quoin.kv.tck.internal.search.SeedSearch;
 import dev.quoin.kv.testkit.simulation.Caller;
 import dev.quoin.kv.testkit.simulation.OrdinaryTenant;
 import dev.quoin.kv.testkit.simulation.OrdinaryTenant.Pair;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -34,8 +36,19 @@ final class PairsTest {
           entry("jobs", RecordCallers.Jobs::new),
           entry("tasks", RecordCallers.Tasks::new));
 
-  private static final Map<Pair, String> EXCLUDED =
-      Map.of(new Pair("tasks", "BUSY_KEY"), "only its own workers write the keys of a task");
+  private static final Map<Pair, String> EXCLUDED = exclusions();
+
+  private static Map<Pair, String> exclusions() {
+    Map<Pair, String> reasons = new HashMap<>();
+    reasons.put(new Pair("tasks", "BUSY_KEY"), "only its own workers write the keys of a task");
+    for (String event : List.of("ABSENT_KEYSPACE", "EVENTUAL_REFILL")) {
+      reasons.put(new Pair("quiet-client", event), "it must keep its old map for the refill");
+      for (String call : List.of("swaps", "locks", "sequences", "tasks")) {
+        reasons.put(new Pair(call, event), "it only writes, which would create the keyspace");
+      }
+    }
+    return reasons;
+  }
 
   @Test
   @Tag("integration")

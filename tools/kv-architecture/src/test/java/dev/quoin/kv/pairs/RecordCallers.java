@@ -116,6 +116,11 @@ final class RecordCallers {
     }
 
     @Override
+    public void read() {
+      assertThat(rows.getAll(List.of(-1, -2))).isEmpty();
+    }
+
+    @Override
     public void freeSpace() {
       rows.by(BY_WORD).all().deleteAll();
       assertThat(rows.get(1)).isEmpty();
@@ -158,6 +163,13 @@ final class RecordCallers {
       }
       newer.awaitIndexes(Duration.ofMinutes(1));
       assertThat(newer.by(UNIQUE).find("ann").map(Row::key)).contains(1);
+    }
+
+    @Override
+    public void read() {
+      Table<Integer, String> empty = store.table("empty", Integer.class, Codec.utf8(), UNIQUE);
+      empty.awaitIndexes(Duration.ofMinutes(1));
+      assertThat(empty.by(UNIQUE).find("ann")).isEmpty();
     }
 
     @Override
@@ -231,6 +243,11 @@ final class RecordCallers {
     }
 
     @Override
+    public void read() {
+      assertThat(queue.get("absent")).isEmpty();
+    }
+
+    @Override
     public boolean contend() {
       return queue.addIfAbsent("busy", "x", Duration.ofDays(1)) && queue.delete("busy");
     }
@@ -275,7 +292,7 @@ final class RecordCallers {
 
     /** A task creates its keyspace again, so the manual says to stop it. */
     @Override
-    public void read() {
+    public void stopWriting() {
       if (worker != null) {
         worker.close();
         worker = null;

@@ -19,9 +19,6 @@ final class CallFailures {
 
     /** A strong write or range delete in an eventual pool, which a client cannot safely resend. */
     UNREPEATABLE_WRITE,
-
-    /** A delete or a drop, which needs no space. */
-    FREES_SPACE,
     OTHER
   }
 
@@ -71,9 +68,9 @@ final class CallFailures {
           switch (failure.kind()) {
             case SNAPSHOT -> code == ErrorCode.HISTORY_GONE || code == ErrorCode.UNAVAILABLE;
             case UNREPEATABLE_WRITE -> failure.cause().outcome() != Outcome.NOT_APPLIED;
-            case FREES_SPACE, OTHER -> false;
+            case OTHER -> false;
           };
-      case FULL_STORE -> code == ErrorCode.NO_SPACE && failure.kind() != Kind.FREES_SPACE;
+      case FULL_STORE -> code == ErrorCode.NO_SPACE;
       case DROPPED_KEYSPACE -> code == ErrorCode.NOT_FOUND;
       case EVENTUAL_POOL -> code == ErrorCode.UNSUPPORTED;
     };

@@ -15,8 +15,14 @@ public interface Caller {
    */
   void round(String id);
 
-  /** Replaces the rounds while the keyspace must stay absent. Stops any background writes. */
+  /**
+   * Makes calls that write nothing. They replace the rounds while the keyspace must stay absent,
+   * and must succeed on a full store.
+   */
   default void read() {}
+
+  /** Stops any background work that would create the keyspace, until the next round. */
+  default void stopWriting() {}
 
   /** Deletes what the last round has left. It must succeed on a full store. */
   default void freeSpace() {}

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -37,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * {@link RoutineEvents routine event} once, in a random order.
  *
  * <p>A call may fail only as {@link CallFailures} allows. After each event, every caller must
- * complete a new round.
+ * complete a new round. A caller has met an event only if it called the cluster while the event's
+ * condition held.
  */
 @Internal
 public final class OrdinaryTenant {
@@ -59,6 +61,9 @@ public final class OrdinaryTenant {
   private final Set<Pair> met = new HashSet<>();
   private boolean mayWrite = true;
   private boolean hasLargeValues;
+
+  /** When the current event's condition ended; the maximum while it holds, the minimum before. */
+  private long conditionEndNanos = Long.MIN_VALUE;
 
   private OrdinaryTenant(VirtualCluster cluster) {
     this.cluster = cluster;
@@ -104,7 +109,8 @@ public final class OrdinaryTenant {
     List<Event> order = new ArrayList<>(List.of(Event.values()));
     Collections.shuffle(order, new Random(random.nextLong()));
     for (Event event : order) {
-      loops.forEach(loop -> loop.hasMetEvent = true);
+      conditionEndNanos = Long.MIN_VALUE;
+      loops.forEach(loop -> loop.hasMetEvent = false);
       events.execute(event);
       awaitProgress();
       loops.stream()
@@ -184,6 +190,15 @@ public final class OrdinaryTenant {
     }
   }
 
+  /** Runs a step during which an event's condition holds. No caller sleeps through a short one. */
+  void meet(Runnable condition) {
+    loops.forEach(loop -> loop.pause.complete(true));
+    cluster.run(Duration.ofNanos(random.nextInt(500_000)));
+    conditionEndNanos = Long.MAX_VALUE;
+    condition.run();
+    conditionEndNanos = nanos();
+  }
+
   void whileOnlyReading(Runnable step) {
     mayWrite = false;
     loops.forEach(loop -> loop.isOnlyReading = false);
@@ -215,26 +230,28 @@ public final class OrdinaryTenant {
 
   void contend() {
     long began = nanos();
-    for (Loop loop : loops) {
-      loop.hasMetEvent = false;
-      startThread(() -> loop.contend(began));
-    }
+    loops.forEach(loop -> startThread(() -> loop.contend(began)));
     awaitProgress();
   }
 
-  /** Lets the callers make rounds, and then free space. One that is waiting is left to wait. */
+  /** Lets the callers make a round, read, and free space. One that is waiting is left to wait. */
   void meetFullStore() {
     try {
       kv().keyspace(KEYSPACE).put(utf8("probe" + nanos()), utf8("x".repeat(1_000)));
-      loops.forEach(loop -> loop.hasMetEvent = false);
+      // The limit has not taken effect, so no caller meets it.
+      return;
     } catch (KvException e) {
       if (e.code() != ErrorCode.NO_SPACE) {
         throw e;
       }
     }
-    loops.forEach(loop -> loop.mustFreeSpace = true);
-    cluster.run(Duration.ofMillis(2 * MAX_PAUSE_MILLIS));
-    loops.forEach(loop -> loop.mustFreeSpace = false);
+    meet(
+        () -> {
+          cluster.run(Duration.ofMillis(100));
+          loops.forEach(loop -> loop.mustFreeSpace = true);
+          cluster.run(Duration.ofMillis(2 * MAX_PAUSE_MILLIS));
+          loops.forEach(loop -> loop.mustFreeSpace = false);
+        });
   }
 
   /** The thread of one caller. */
@@ -244,9 +261,8 @@ public final class OrdinaryTenant {
     long lastSuccessBeganNanos = Long.MIN_VALUE;
     boolean isOnlyReading;
     boolean mustFreeSpace;
-
-    /** False if the current event did not take effect, or does not apply to this caller. */
     boolean hasMetEvent;
+    CompletableFuture<Boolean> pause = CompletableFuture.completedFuture(true);
 
     Loop(String name, Caller caller) {
       this.name = name;
@@ -254,18 +270,22 @@ public final class OrdinaryTenant {
     }
 
     void run() {
-      Kind kind = caller.usesSnapshots() ? Kind.SNAPSHOT : Kind.OTHER;
       for (int round = 1; ; round++) {
         long began = nanos();
         String id = name + "-" + round;
         if (!mayWrite) {
-          isOnlyReading = attempt(id, kind, caller::read);
+          caller.stopWriting();
+          isOnlyReading = attempt(id, false, caller::read);
         } else if (mustFreeSpace) {
-          mustFreeSpace = !attempt(id, Kind.FREES_SPACE, caller::freeSpace);
-        } else if (attempt(id, kind, () -> caller.round(id))) {
+          mustFreeSpace =
+              !(attempt(id, false, caller::read) && attempt(id, false, caller::freeSpace));
+        } else if (attempt(id, true, () -> caller.round(id))) {
           lastSuccessBeganNanos = began;
         }
-        cluster.run(Duration.ofMillis(random.nextInt(1, MAX_PAUSE_MILLIS)));
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        pause = over;
+        cluster.after(random.nextInt(1, MAX_PAUSE_MILLIS), () -> over.complete(true));
+        cluster.await(over);
       }
     }
 
@@ -278,21 +298,31 @@ public final class OrdinaryTenant {
     }
 
     /** Returns whether a step has succeeded, and throws unless its failure is allowed. */
-    private boolean attempt(String id, Kind kind, Runnable step) {
+    private boolean attempt(String id, boolean needsSpace, Runnable step) {
       long began = nanos();
       try {
         step.run();
         return true;
       } catch (RuntimeException | AssertionError e) {
-        KvException cause = storeFailure(e);
-        // Nothing that a round has written outlasts a drop, so its checks say nothing.
-        if (cause == null
-            ? !wasDroppedSince(began)
-            : !failures.isAllowed(new CallFailures.Failure(id, kind, began, cause))) {
+        if (!isAllowed(id, needsSpace, began, e)) {
           throw new AssertionError(id + " failed: " + e, e);
         }
         return false;
+      } finally {
+        // Only a step that calls the cluster takes simulated time.
+        hasMetEvent |= began < nanos() && began < conditionEndNanos;
       }
+    }
+
+    private boolean isAllowed(String id, boolean needsSpace, long beganNanos, Throwable thrown) {
+      KvException cause = storeFailure(thrown);
+      if (cause == null) {
+        // Nothing that a round has written outlasts a drop, so its checks say nothing.
+        return thrown instanceof AssertionError && wasDroppedSince(beganNanos);
+      }
+      Kind kind = caller.usesSnapshots() ? Kind.SNAPSHOT : Kind.OTHER;
+      return (needsSpace || cause.code() != ErrorCode.NO_SPACE)
+          && failures.isAllowed(new CallFailures.Failure(id, kind, beganNanos, cause));
     }
   }
 

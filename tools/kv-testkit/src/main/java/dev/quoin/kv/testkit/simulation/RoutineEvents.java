@@ -70,6 +70,8 @@ final class RoutineEvents {
     QUOTA,
     BUSY_KEY;
 
+    // The order of the constants decides which searches meet an event.
+
     /** The events that keep the live data and the pools as they are, and need no tenant. */
     static final List<Event> STEADY = List.copyOf(EnumSet.range(RESTART, LARGE_VALUES));
 
@@ -79,7 +81,6 @@ final class RoutineEvents {
 
   private static final String POOL = ClusterOptions.InitialLayout.NAME;
   private static final int MAX_SHARDS = 4;
-  private static final int MAX_SHARDS_OF_TENANT = 8;
   private static final int MAX_REFILLS = 12;
   private static final int MAX_DOWN_MILLIS = 3_000;
   private static final LayoutOptions LAYOUT =
@@ -159,25 +160,48 @@ final class RoutineEvents {
     String node = members.get(random.nextInt(members.size()));
     cluster.world().trace().say("the event is " + event);
     switch (event) {
-      case RESTART -> disturb(() -> restart(node));
-      case CRASH -> disturb(() -> crash(node, shortOutage()));
-      case LONG_ABSENCE -> disturb(() -> crash(node, WebShop.GRACE.multipliedBy(2)));
-      case REPLACEMENT -> disturb(() -> replace(node));
-      case SPLIT -> disturb(this::split);
-      case BACKUP -> backUp();
-      case FULL_DISK -> jobs.inNewKeyspaces(keyspaces -> disturb(() -> fillDisk(node, keyspaces)));
-      case LARGE_DROP -> jobs.inNewKeyspaces(jobs::loadManyKeys);
-      case LARGE_VALUES -> writeLargeValues();
-      case NEW_POOL -> createPool();
-      case DROP -> drop();
-      case ABSENT_KEYSPACE -> whileAbsent(this::changeShards);
-      case REFILL -> refill(pools.get(random.nextInt(pools.size())), randomRule());
+      case RESTART -> meet(() -> disturb(() -> restart(node)));
+      case CRASH -> meet(() -> disturb(() -> crash(node, shortOutage())));
+      case LONG_ABSENCE -> meet(() -> disturb(() -> crash(node, WebShop.GRACE.multipliedBy(2))));
+      case REPLACEMENT -> meet(() -> disturb(() -> replace(node)));
+      case SPLIT -> meet(() -> disturb(this::split));
+      case BACKUP -> meet(this::backUp);
+      case FULL_DISK ->
+          jobs.inNewKeyspaces(keyspaces -> meet(() -> disturb(() -> fillDisk(node, keyspaces))));
+      case LARGE_DROP -> meet(() -> jobs.inNewKeyspaces(jobs::loadManyKeys));
+      case LARGE_VALUES -> meet(this::writeLargeValues);
+      case NEW_POOL -> {
+        createPool();
+        meetResult();
+      }
+      case DROP -> meet(this::drop);
+      case ABSENT_KEYSPACE -> whileAbsent(() -> meet(this::changeShards));
+      case REFILL -> {
+        whileAbsent(() -> create(pools.get(random.nextInt(pools.size())), randomRule()));
+        meetResult();
+      }
       case SHARED_LEADER -> refillUnderSharedLeaders();
       case EVENTUAL_REFILL -> whileAbsent(this::refillInEventualPool);
       case DISK_LIMIT -> whileFull(Limit.DISK, node);
       case MEMORY_LIMIT -> disturb(() -> whileFull(Limit.MEMORY, node));
       case QUOTA -> whileFull(Limit.QUOTA, node);
       case BUSY_KEY -> tenant().contend();
+    }
+  }
+
+  /** Runs the part of an event during which its condition holds. */
+  private void meet(Runnable condition) {
+    if (tenant == null) {
+      condition.run();
+    } else {
+      tenant.meet(condition);
+    }
+  }
+
+  /** Lets each caller make a round under a condition that outlasts its event. */
+  private void meetResult() {
+    if (tenant != null) {
+      tenant.meet(tenant::awaitProgress);
     }
   }
 
@@ -225,7 +249,7 @@ final class RoutineEvents {
   }
 
   private void changeShards() {
-    disturb(this::split);
+    disturb(() -> split(POOL));
     if (random.nextBoolean()) {
       createPool();
       create(pools.get(pools.size() - 1), randomRule());
@@ -240,29 +264,29 @@ final class RoutineEvents {
     cluster.createKeyspace(OrdinaryTenant.KEYSPACE, pool, rule);
   }
 
-  private void refill(String pool, RouteRule rule) {
-    whileAbsent(() -> create(pool, rule));
-  }
-
   private void refillInEventualPool() {
     failures.during(
         Cause.EVENTUAL_POOL,
         () -> {
           create(WebShop.POOL, randomRule());
-          tenant().useEventualPool();
+          meet(tenant()::useEventualPool);
           drop();
         });
   }
 
   private void refillUnderSharedLeaders() {
-    while (shards() <= members.size()) {
-      disturb(this::split);
+    while (shards(POOL) <= members.size()) {
+      disturb(() -> split(POOL));
     }
     refillUntil(shard -> !neighbors(shard).isEmpty());
+    tenant().awaitProgress();
     for (int i = 0; i < 2; i++) {
-      tenant().awaitProgress();
       Set<Long> neighbors = neighbors(shardOfTenant());
       refillUntil(shard -> neighbors.contains(shard.group()));
+      if (!neighbors.contains(shardOfTenant().group())) {
+        return;
+      }
+      meetResult();
     }
   }
 
@@ -356,15 +380,21 @@ final class RoutineEvents {
     command(new Request.ChangeNode(node, NodeChange.REMOVE, false));
   }
 
-  private int shards() {
-    return Objects.requireNonNull(cluster.catalog().pools().get(POOL)).groups().size();
+  private int shards(String pool) {
+    return Objects.requireNonNull(cluster.catalog().pools().get(pool)).groups().size();
   }
 
+  /** Splits the tenant's pool, which meets this event only once, or else the first pool. */
   private void split() {
-    int shards = shards();
-    if (shards < (tenant == null ? MAX_SHARDS : MAX_SHARDS_OF_TENANT)) {
-      command(new Request.Administer(Action.SPLIT_POOL, POOL, shards));
+    if (tenant != null) {
+      split(cluster.shardMap().keyspace(OrdinaryTenant.KEYSPACE).pool());
+    } else if (shards(POOL) < MAX_SHARDS) {
+      split(POOL);
     }
+  }
+
+  private void split(String pool) {
+    command(new Request.Administer(Action.SPLIT_POOL, pool, shards(pool)));
   }
 
   private void backUp() {
