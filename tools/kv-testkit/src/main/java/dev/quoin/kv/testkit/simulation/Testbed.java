@@ -153,12 +153,18 @@ public final class Testbed implements AutoCloseable {
       // A start may apply missed entries, which take more memory than a loaded index.
       restart(name);
       restart(name);
-      Fullness own =
-          requireNonNull(requireNonNull(cluster.node(name).cluster()).fullness().get(name));
-      cluster.node(name).setMemoryAtStart(own.memory().usedBytes() * 100 / 101);
-      restart(name);
+      // The next start can still save more than this 1%.
+      do {
+        cluster.node(name).setMemoryAtStart(memoryOf(name).usedBytes() * 100 / 101);
+        restart(name);
+      } while (!memoryOf(name).isFull());
     }
     run(Duration.ofSeconds(3));
+  }
+
+  private Fullness.Use memoryOf(String node) {
+    return requireNonNull(requireNonNull(cluster.node(node).cluster()).fullness().get(node))
+        .memory();
   }
 
   /** Undoes {@link #reach(Limit, String, String)}, and waits until the cluster has noticed. */
