@@ -27,6 +27,7 @@ import dev.quoin.kv.testkit.simulation.Caller;
 import dev.quoin.kv.testkit.simulation.OrdinaryTenant;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -223,6 +224,10 @@ final class KeyCallers {
   static final class Watches extends OfKeys {
     private static final KeyRange RANGE = KeyRange.prefix(utf8("Watches/"));
 
+    /** Enough that each node serves some of them after an event. */
+    private static final int IDLE_WATCHES = 8;
+
+    private final List<Watch> idle = new ArrayList<>();
     private @Nullable Watch watch;
     private long openedNanos;
     private int polls;
@@ -263,6 +268,7 @@ final class KeyCallers {
 
     @Override
     public void round(String id) {
+      pollIdleWatches();
       var unused = watch();
       Bytes value = value(id);
       keyspace.put(key, value);
@@ -277,7 +283,28 @@ final class KeyCallers {
 
     @Override
     public void read() {
-      var unused = next(Duration.ofSeconds(2));
+      pollIdleWatches();
+      var unused = next(Duration.ofSeconds(1));
+    }
+
+    /** These watch a keyspace that is never written, so no event may end them. */
+    private void pollIdleWatches() {
+      while (idle.size() < IDLE_WATCHES) {
+        idle.add(tenant.kv().keyspace("unwritten").watch(RANGE));
+      }
+      for (Watch each : idle) {
+        long began = tenant.nanos();
+        try {
+          assertThat(each.next(Duration.ofMillis(50))).isEmpty();
+        } catch (KvException e) {
+          // The time is too short to try another node, and the manual says to call again.
+          boolean isUnanswered =
+              e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.DEADLINE_EXCEEDED;
+          if (!isUnanswered || !tenant.wasDisturbedSince(began)) {
+            throw e;
+          }
+        }
+      }
     }
   }
 

@@ -46,8 +46,10 @@ public final class OrdinaryTenant {
   /** It is absent at first. */
   public static final String KEYSPACE = "tenant";
 
+  /** The longest pause of a caller between two steps. */
+  static final int MAX_PAUSE_MILLIS = 3_000;
+
   private static final int LARGE_VALUE_BYTES = 24 << 10;
-  private static final int MAX_PAUSE_MILLIS = 3_000;
   private static final int WAIT_SECONDS = 60;
 
   /** A kind of call, and an event that it has met. */
@@ -166,6 +168,11 @@ public final class OrdinaryTenant {
     return failures.hasMet(Cause.DROPPED_KEYSPACE, nanos);
   }
 
+  /** Returns whether a node has stopped, or a replica has moved. */
+  public boolean wasDisturbedSince(long nanos) {
+    return failures.hasMet(Cause.DISTURBANCE, nanos);
+  }
+
   public boolean wasInEventualPoolSince(long nanos) {
     return failures.hasMet(Cause.EVENTUAL_POOL, nanos);
   }
@@ -173,10 +180,10 @@ public final class OrdinaryTenant {
   /** Waits for work in the background, which a drop since {@code beganNanos} may have deleted. */
   public void await(String what, long beganNanos, BooleanSupplier condition) {
     for (int polls = 0; !condition.getAsBoolean(); polls++) {
+      cluster.run(Duration.ofMillis(200));
       if (polls == 5 * WAIT_SECONDS || wasDroppedSince(beganNanos)) {
         throw new AssertionError("timed out waiting for " + what);
       }
-      cluster.run(Duration.ofMillis(200));
     }
   }
 
@@ -193,7 +200,6 @@ public final class OrdinaryTenant {
   /** Runs a step during which an event's condition holds. No caller sleeps through a short one. */
   void meet(Runnable condition) {
     loops.forEach(loop -> loop.pause.complete(true));
-    cluster.run(Duration.ofNanos(random.nextInt(500_000)));
     conditionEndNanos = Long.MAX_VALUE;
     condition.run();
     conditionEndNanos = nanos();

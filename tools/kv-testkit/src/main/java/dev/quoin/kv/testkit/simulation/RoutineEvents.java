@@ -248,8 +248,11 @@ final class RoutineEvents {
             });
   }
 
+  /** An absent keyspace belongs to no pool, so its callers may depend on the shards of any. */
   private void changeShards() {
-    disturb(() -> split(POOL));
+    // A watch that the drop has ended starts again only with its caller's next read.
+    cluster.run(Duration.ofMillis(2L * OrdinaryTenant.MAX_PAUSE_MILLIS));
+    pools.forEach(pool -> disturb(() -> split(pool)));
     if (random.nextBoolean()) {
       createPool();
       create(pools.get(pools.size() - 1), randomRule());
