@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * this barrier. If it cannot, the decision is not made. The node catches up:
  *
  * <ul>
- *   <li>before it tells a read, a watch or a snapshot that a keyspace does not exist. For a write,
- *       the catalog itself refuses a second creation.
+ *   <li>before it reports a keyspace as absent to a read, a watch or a snapshot. For a write, the
+ *       catalog itself refuses a second creation.
  *   <li>before a sequential read or a watch whose client has seen a split that this node has not,
  *       because it would otherwise read a parent's replica that has not applied its seal.
  *   <li>before it routes a call again that may have met a dropped keyspace.
