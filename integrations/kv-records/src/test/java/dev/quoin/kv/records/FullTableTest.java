@@ -14,19 +14,16 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.spi.routing.RouteRule;
-import dev.quoin.kv.spi.runtime.ForwardingFiles;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.SmallDisk;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import dev.quoin.kv.testkit.simulation.Testbed;
-import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -126,7 +123,9 @@ class FullTableTest {
     if (limit == Testbed.Limit.MEMORY) {
       options.indexMemoryBytes(1 << 20);
     } else {
-      options.segmentBytes(256 << 10).platform(Platform.system().withFiles(smallDisk(directory)));
+      options
+          .segmentBytes(256 << 10)
+          .platform(Platform.system().withFiles(new SmallDisk(DISK_BYTES)));
     }
     try (Kv embedded = EmbeddedKv.open(MmapEngine.open(options.build()))) {
       open(embedded, limit);
@@ -140,16 +139,6 @@ class FullTableTest {
 
       Awaits.until("writes to work again", () -> admits(ballastRow));
     }
-  }
-
-  private static ForwardingFiles smallDisk(Path directory) {
-    return new ForwardingFiles(Platform.system().files()) {
-      @Override
-      public long usableBytes(Path path) {
-        File[] files = Objects.requireNonNull(directory.toFile().listFiles());
-        return Math.max(0, DISK_BYTES - Arrays.stream(files).mapToLong(File::length).sum());
-      }
-    };
   }
 
   @ParameterizedTest

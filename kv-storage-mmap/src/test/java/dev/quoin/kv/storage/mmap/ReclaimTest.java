@@ -8,23 +8,14 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.spi.runtime.DiskFullException;
-import dev.quoin.kv.spi.runtime.ForwardingFile;
-import dev.quoin.kv.spi.runtime.ForwardingFiles;
-import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.StorageFile;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.internal.SmallDisk;
 import dev.quoin.kv.tck.reference.VirtualTime;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 class ReclaimTest {
   @TempDir Path directory;
-  private final SmallDisk disk = new SmallDisk();
+  private final SmallDisk disk = new SmallDisk(12 << 20);
   private final List<Integer> live = new ArrayList<>();
   private int written;
 
@@ -64,9 +55,9 @@ class ReclaimTest {
   void compactFailsWhileAnotherProgramOccupiesTheFreeSpace() {
     try (MmapEngine engine = open()) {
       fill(engine, 1_000);
-      disk.allocated.put(Path.of("other"), disk.usableBytes(directory) - 10_000);
+      disk.occupy(disk.usableBytes(directory) - 10_000);
       assertFails(ErrorCode.NO_SPACE, engine::compact);
-      disk.allocated.remove(Path.of("other"));
+      disk.occupy(0);
       engine.compact();
     }
   }
@@ -94,54 +85,5 @@ class ReclaimTest {
 
   private static Bytes key(int i) {
     return Bytes.utf8("event-" + i);
-  }
-
-  /**
-   * A disk of 12 MiB with sparse files, on which a file takes space up to its last written byte.
-   */
-  private static final class SmallDisk extends ForwardingFiles {
-    final Map<Path, Long> allocated = new HashMap<>();
-
-    SmallDisk() {
-      super(Platform.system().files());
-    }
-
-    @Override
-    public long usableBytes(Path path) {
-      return (12 << 20) - allocated.values().stream().mapToLong(Long::longValue).sum();
-    }
-
-    @Override
-    public void delete(Path path) throws IOException {
-      super.delete(path);
-      allocated.remove(path);
-    }
-
-    @Override
-    public void rename(Path from, Path to) throws IOException {
-      super.rename(from, to);
-      allocated.put(to, Objects.requireNonNullElse(allocated.remove(from), 0L));
-    }
-
-    @Override
-    public StorageFile open(Path path, OpenMode mode) throws IOException {
-      return new ForwardingFile(super.open(path, mode)) {
-        @Override
-        public void write(ByteBuffer source, long position) throws IOException {
-          long end = position + source.remaining();
-          if (end - allocated.getOrDefault(path, 0L) > usableBytes(path)) {
-            throw new DiskFullException("no space for " + path);
-          }
-          allocated.merge(path, end, Math::max);
-          super.write(source, position);
-        }
-
-        @Override
-        public void resize(long size) throws IOException {
-          super.resize(size);
-          allocated.computeIfPresent(path, (same, bytes) -> Math.min(bytes, size));
-        }
-      };
-    }
   }
 }
