@@ -278,8 +278,7 @@ final class Compactor {
   private List<Segment> chooseForOrder(CompactionPlan plan) {
     try {
       Headroom headroom = Headroom.measure(options, context.segments());
-      long spareBytes = headroom.usableBytes() - headroom.bytesToLeave(false);
-      return plan.fitting(plan.byDisorder(), spareBytes / 4);
+      return plan.fitting(plan.byDisorder(), headroom.surplusBytes() / 4);
     } catch (IOException e) {
       listener.backgroundFailed(e);
       return List.of();
@@ -419,7 +418,7 @@ final class Compactor {
       return false;
     }
     Headroom headroom = Headroom.measure(options, context.segments());
-    if (headroom.usableBytes() - headroom.bytesToLeave(false) < 2 * plan.bytesToCopy(wanted)) {
+    if (headroom.surplusBytes() < 2 * plan.bytesToCopy(wanted)) {
       deleteSpares(0);
       IndexFile.delete(platform.files(), options.directory());
       headroom = Headroom.measure(options, context.segments());

@@ -398,7 +398,14 @@ final class EngineOpener {
     WriteLock writeLock = new WriteLock();
     SegmentRoller roller =
         new SegmentRoller(
-            platform, segmentFiles, segments, manifest, reserve, options.segmentBytes(), listener);
+            platform,
+            segmentFiles,
+            segments,
+            manifest,
+            reserve,
+            () -> Headroom.measure(options, segments).surplusBytes() < 0,
+            options.segmentBytes(),
+            listener);
     if (!options.readOnly()) {
       tail.full().forEach(roller::full);
     }

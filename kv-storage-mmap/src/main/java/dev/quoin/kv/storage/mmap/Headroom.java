@@ -53,6 +53,11 @@ record Headroom(long usableBytes, int segmentBytes, long compactionBytes, long d
     return compactionBytes + (essential ? 0 : deleteBytes);
   }
 
+  /** Returns the free space beyond the headroom, which is negative while the headroom is in use. */
+  long surplusBytes() {
+    return usableBytes - bytesToLeave(false);
+  }
+
   /** Returns whether a write leaves at least half of the headroom for deletes. */
   boolean fitsInHalf(long writtenBytes) {
     return usableBytes - writtenBytes >= compactionBytes + deleteBytes / 2;

@@ -39,7 +39,7 @@ final class RecordFixture {
             new SpareSegments(
                 new CloseGate("test segments"), new OpenViews(), Platform.system().clock()),
             true);
-    segment = segmentFiles.create(new SegmentHeader(1, false, 0), capacity);
+    segment = segmentFiles.create(new SegmentHeader(1, false, 0), capacity, /* mayReuse= */ false);
     segments.add(segment);
   }
 

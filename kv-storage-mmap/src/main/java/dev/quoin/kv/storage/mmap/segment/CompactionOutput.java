@@ -56,7 +56,7 @@ public final class CompactionOutput {
   private void begin(int needed) throws IOException {
     finish();
     SegmentHeader header = new SegmentHeader(roller.nextId(), true, birthSequence);
-    segments.add(files.create(header, Math.max(segmentBytes, needed)));
+    segments.add(files.create(header, Math.max(segmentBytes, needed), /* mayReuse= */ true));
     end = SegmentHeader.BYTES;
   }
 

@@ -61,12 +61,12 @@ public final class SegmentFiles {
   }
 
   /**
-   * Creates a segment of {@code capacity} bytes with a durable header. Reuses a spare file if one
-   * is available, and otherwise creates a sparse file.
+   * Creates a segment of {@code capacity} bytes with a durable header. Reuses a spare file if that
+   * is allowed and one is available, and otherwise creates a sparse file.
    */
-  public Segment create(SegmentHeader header, int capacity) throws IOException {
+  public Segment create(SegmentHeader header, int capacity, boolean mayReuse) throws IOException {
     Path path = path(header.id());
-    Segment spare = canReuse() ? spares.take(capacity) : null;
+    Segment spare = mayReuse && canReuse() ? spares.take(capacity) : null;
     MappedFile map = spare == null ? null : spare.mapping();
     StorageFile file = null;
     boolean made = false;

@@ -32,11 +32,18 @@ public final class SegmentRoller {
 
   private static final Duration SEAL_DELAY = Duration.ofSeconds(5);
 
+  /** Measures the free disk space. */
+  public interface Disk {
+    /** Returns whether less is free than the engine keeps for compaction and deletes. */
+    boolean isShort() throws IOException;
+  }
+
   private final Platform platform;
   private final SegmentFiles files;
   private final SegmentSet segments;
   private final ManifestFile manifest;
   private final SpaceReserve reserve;
+  private final Disk disk;
   private final int segmentBytes;
   private final StorageListener listener;
 
@@ -59,6 +66,7 @@ public final class SegmentRoller {
       SegmentSet segments,
       ManifestFile manifest,
       SpaceReserve reserve,
+      Disk disk,
       int segmentBytes,
       StorageListener listener) {
     this.platform = platform;
@@ -66,6 +74,7 @@ public final class SegmentRoller {
     this.segments = segments;
     this.manifest = manifest;
     this.reserve = reserve;
+    this.disk = disk;
     this.segmentBytes = segmentBytes;
     this.listener = listener;
     Scheduler scheduler = platform.scheduler();
@@ -177,7 +186,10 @@ public final class SegmentRoller {
    */
   public Segment createSegment(int capacity, long birthSequence) throws IOException {
     long id = nextId();
-    Segment segment = files.create(new SegmentHeader(id, false, birthSequence), capacity);
+    // A reused file keeps all of its blocks. On a full disk, those are the space that compaction
+    // has borrowed, and nothing could free them until the log has filled the segment.
+    boolean mayReuse = files.hasSpares() && !disk.isShort();
+    Segment segment = files.create(new SegmentHeader(id, false, birthSequence), capacity, mayReuse);
     boolean entered = false;
     try {
       segments.add(segment);
