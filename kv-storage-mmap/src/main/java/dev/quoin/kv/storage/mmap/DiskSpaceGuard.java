@@ -81,10 +81,15 @@ final class DiskSpaceGuard {
           headroom = measure();
           futileRounds += headroom.usableBytes() > mostBytes ? 0 : 1;
           mostBytes = Math.max(mostBytes, headroom.usableBytes());
-        } else if (essential
-            || (records.isExpiryChange() && headroom.fitsInHalf(records.length()))) {
+        } else if (essential || fits(records, headroom)) {
           return;
         } else {
+          // Space may have become free although this thread ran no round: it has sealed segments,
+          // which cuts off their unused blocks, and may have waited for another thread's round.
+          headroom = measure();
+          if (fits(records, headroom)) {
+            return;
+          }
           throw EngineDisk.noSpace(
               options.directory(),
               headroom.usableBytes(),
@@ -94,6 +99,13 @@ final class DiskSpaceGuard {
     } catch (IOException e) {
       throw IoErrors.notApplied("cannot measure the free disk space", e);
     }
+  }
+
+  /** Returns whether there is room for a write that is not essential. */
+  private static boolean fits(RecordBuffer records, Headroom headroom) {
+    return records.isExpiryChange()
+        ? headroom.fitsInHalf(records.length())
+        : headroom.surplusBytes() >= records.length();
   }
 
   /** Admits only a part of the free space, because compaction and other stores write too. */

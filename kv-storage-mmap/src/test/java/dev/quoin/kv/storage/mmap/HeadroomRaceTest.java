@@ -4,14 +4,17 @@ import static dev.quoin.kv.storage.mmap.EngineFixture.key;
 import static dev.quoin.kv.storage.mmap.EngineFixture.value;
 import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.internal.SmallDisk;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -72,6 +75,21 @@ class HeadroomRaceTest {
   void preallocatedSegmentDoesNotKeepTheSpaceOfTheCompactedOne() {
     // The preallocation has been pending since the log began its last segment.
     putWhile(time::run);
+  }
+
+  @Test
+  void writeThatWaitsForTheCompactionOfAnotherUsesTheFreedSpace() throws Exception {
+    FutureTask<Void> write = new FutureTask<>(() -> put(1), null);
+    Thread writer = new Thread(write);
+
+    putWhile(
+        () -> {
+          writer.start();
+          assertDoesNotThrow(() -> Awaits.until(() -> writer.getState() == Thread.State.WAITING));
+        });
+
+    write.get();
+    assertThat(engine.get(table, key(1))).isEqualTo(value(1, VALUE_BYTES));
   }
 
   private void putWhile(Runnable otherWork) {
