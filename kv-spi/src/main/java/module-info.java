@@ -64,6 +64,7 @@ module dev.quoin.kv.spi {
       dev.quoin.kv.client,
       dev.quoin.kv.core,
       dev.quoin.kv.netty,
+      dev.quoin.kv.server,
       dev.quoin.kv.transport.netty;
   exports dev.quoin.kv.spi.internal.connect to
       dev.quoin.kv.client,

@@ -23,6 +23,7 @@ import dev.quoin.kv.spi.backup.BackupSource;
 import dev.quoin.kv.spi.internal.Redeployment;
 import dev.quoin.kv.spi.internal.SnapshotView;
 import dev.quoin.kv.spi.internal.call.AcceptedCalls;
+import dev.quoin.kv.spi.internal.call.WriteWait;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Feature;
@@ -140,7 +141,10 @@ public final class KvClient implements Kv, BackupSource {
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> transactAsync(
       Function<Transaction, T> work) {
-    return accepted.transactAsync(timeout, left -> transactions.run(work, left));
+    return accepted.transactAsync(
+        timeout,
+        WriteWait.limitNanos(Arguments.nanos(timeout)),
+        left -> transactions.run(work, left));
   }
 
   @Override

@@ -137,8 +137,9 @@ public final class EmbeddedKv implements Kv {
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> transactAsync(
       Function<Transaction, T> work) {
+    Duration timeout = store.options.timeout();
     return store.accepted.transactAsync(
-        store.options.timeout(), left -> transactions.run(work, left));
+        timeout, Arguments.nanos(timeout), left -> transactions.run(work, left));
   }
 
   @Override

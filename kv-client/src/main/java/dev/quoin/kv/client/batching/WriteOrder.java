@@ -76,7 +76,7 @@ final class WriteOrder {
       return null;
     }
     WaitingCalls own = new WaitingCalls(platform, "an earlier write of its key");
-    Pending pending = own.add(context, write, reply);
+    Pending pending = own.addForRoom(context, write, reply);
     // Only the second write of a key may be batched. Otherwise each would take a round trip.
     Interceptor chain =
         earlier.stream().allMatch(BatchedCall.Release.class::isInstance) ? batched : alone;

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.internal.call.WriteResults;
+import dev.quoin.kv.spi.internal.call.WriteWait;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -19,7 +20,7 @@ record ReservingWrite(WriteResults.Reservation room, Interceptor next, Clock clo
     StagedCall call = new StagedCall();
     call.attach(call.nextStage(), () -> cancel(reply));
     room.await(
-        context.remainingNanos(clock.nanos()),
+        WriteWait.limitNanos(context.remainingNanos(clock.nanos())),
         () -> send(call, context, request, reply),
         reply::failed);
     return call;

@@ -47,9 +47,9 @@ final class Slots {
     taken.incrementAndGet();
   }
 
-  /** Queues a call until it has a slot or its deadline passes. */
+  /** Queues a call until it has a slot or its time runs out. */
   Pending await(RequestContext context, Request request, Reply reply) {
-    Pending pending = waiting.add(context, request, reply);
+    Pending pending = waiting.addForRoom(context, request, reply);
     admit.run();
     return pending;
   }

@@ -3,6 +3,7 @@ package dev.quoin.kv.client.call;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.call.WriteWait;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -43,7 +44,17 @@ public final class WaitingCalls {
     this.awaited = awaited;
   }
 
+  /** Queues a call that rides out an outage, and so may wait until its deadline. */
   public Pending add(RequestContext context, Request request, Reply reply) {
+    return add(context, request, reply, false);
+  }
+
+  /** Queues a call behind too many others. A write {@linkplain WriteWait gives up earlier}. */
+  public Pending addForRoom(RequestContext context, Request request, Reply reply) {
+    return add(context, request, reply, request.isWrite());
+  }
+
+  private Pending add(RequestContext context, Request request, Reply reply, boolean endsEarly) {
     long remaining = context.remainingNanos(platform.clock().nanos());
     if (remaining <= 0) {
       reply.failed(expired());
@@ -51,11 +62,11 @@ public final class WaitingCalls {
     }
     WaitingCall call = new WaitingCall(context, request, reply, remaining);
     call.attach(call.nextStage(), () -> drop(call, cancelled()));
+    Duration maxWait = Duration.ofNanos(endsEarly ? WriteWait.limitNanos(remaining) : remaining);
     synchronized (this) {
       queue.add(call);
       size = queue.size() + late.size();
-      call.timer =
-          platform.scheduler().schedule(() -> drop(call, expired()), Duration.ofNanos(remaining));
+      call.timer = platform.scheduler().schedule(() -> drop(call, expired()), maxWait);
     }
     return call;
   }

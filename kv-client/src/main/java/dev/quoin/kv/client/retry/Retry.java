@@ -14,6 +14,7 @@ import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.client.call.Verbs;
 import dev.quoin.kv.client.pool.UnusableNodeException;
 import dev.quoin.kv.client.session.WriteClock;
+import dev.quoin.kv.spi.internal.call.WriteWait;
 import dev.quoin.kv.spi.internal.retry.Backoff;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Arguments;
@@ -106,6 +107,7 @@ public final class Retry implements Interceptor {
     /** Whether the request is safe to resend after an in-doubt attempt. */
     private final boolean repeatable;
 
+    private final long startNanos = platform.clock().nanos();
     private final AtomicInteger attempts = new AtomicInteger();
     private final RecentFailures recentFailures = new RecentFailures();
     private volatile Outcome outcome = Outcome.NOT_APPLIED;
@@ -167,7 +169,7 @@ public final class Retry implements Interceptor {
         return;
       }
       long pause = backoff.pauseNanos(attempts.get());
-      if (context.remainingNanos(platform.clock().nanos()) <= pause) {
+      if (nanosLeftToRetry(failure) <= pause) {
         end(recentFailures.explain(failure));
         return;
       }
@@ -175,6 +177,16 @@ public final class Retry implements Interceptor {
       recentFailures.add(failure);
       reply.attemptFailed(failure);
       pause(pause);
+    }
+
+    /** A write that the node keeps rejecting for lack of room waits like one in a queue. */
+    private long nanosLeftToRetry(KvException failure) {
+      long now = platform.clock().nanos();
+      return request.isWrite()
+              && failure.code() == ErrorCode.OVERLOADED
+              && outcome == Outcome.NOT_APPLIED
+          ? WriteWait.limitNanos(context.remainingNanos(startNanos)) - (now - startNanos)
+          : context.remainingNanos(now);
     }
 
     private boolean shouldRetry(KvException failure) {

@@ -89,7 +89,10 @@ final class Session implements Interceptor {
       // Applying a renewal twice is harmless, whereas waiting for a number could cost the lease.
       return next.call(context, request, reply);
     }
-    Pending pending = waiting.add(context, request, reply);
+    Pending pending =
+        state.get() == State.OPEN
+            ? waiting.addForRoom(context, request, reply)
+            : waiting.add(context, request, reply);
     if (state.compareAndSet(State.NEW, State.OPENING)) {
       open(context);
     }

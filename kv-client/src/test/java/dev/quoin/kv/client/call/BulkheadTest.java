@@ -18,6 +18,7 @@ import dev.quoin.kv.client.ScriptedCall;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -200,5 +201,23 @@ class BulkheadTest {
     fixture.advanceMillis(1_000);
     assertThat(reads).allMatch(CompletableFuture::isCompletedExceptionally);
     assertThat(fixture.client().status().callsInFlight()).isZero();
+  }
+
+  @Test
+  void lastingOverloadOfASmallBulkheadLeavesNoWriteInDoubt() {
+    fixture.builder.bulkhead(new BulkheadOptions(1, 10_000));
+    Scheduler scheduler = fixture.time.platform().scheduler();
+    fixture.node.behaviour =
+        call -> scheduler.schedule(() -> ClientFixture.answer(call), Duration.ofMillis(100));
+    List<CompletableFuture<?>> writes = new ArrayList<>();
+    for (int i = 0; i < 1_800; i++) {
+      writes.add(fixture.keyspace().put(KEY, KEY));
+      fixture.advanceMillis(33);
+    }
+    fixture.advanceMillis(11_000);
+
+    assertThat(writes.stream().filter(CompletableFuture::isCompletedExceptionally))
+        .hasSizeBetween(1_000, 1_200)
+        .allSatisfy(write -> assertFailed(write, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED));
   }
 }

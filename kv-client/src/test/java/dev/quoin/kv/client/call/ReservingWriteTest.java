@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,5 +94,49 @@ class ReservingWriteTest {
 
     assertFailed(late, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
     assertThat(answerAll()).isEqualTo(FITTING);
+  }
+
+  @Test
+  void lastingOverloadLeavesNoWriteInDoubt() {
+    List<Response> parts = List.of(new Response.Found(REMOVED), new Response.Counted(1));
+    Response removed = new Response.Transacted(Response.Transacted.SUCCEEDED, parts);
+    AtomicInteger applied = new AtomicInteger(answerAll());
+    // Four calls of 400 ms at a time serve 10 a second, and 30 arrive for a minute.
+    fixture.node.behaviour =
+        call -> {
+          applied.incrementAndGet();
+          fixture
+              .time
+              .platform()
+              .scheduler()
+              .schedule(() -> call.answer(removed), Duration.ofMillis(400));
+        };
+    for (int i = 0; i < 1_800; i++) {
+      calls.add(users.getAndDelete(KEY));
+      fixture.advanceMillis(33);
+    }
+    fixture.advanceMillis(11_000);
+
+    List<CompletableFuture<Optional<Entry>>> failed =
+        calls.stream().filter(CompletableFuture::isCompletedExceptionally).toList();
+    assertThat(failed)
+        .hasSizeBetween(1_000, 1_200)
+        .allSatisfy(call -> assertFailed(call, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED));
+    assertThat(calls).allMatch(CompletableFuture::isDone).hasSize(failed.size() + applied.get());
+  }
+
+  @Test
+  void burstMayWaitForMostOfItsTimeout() {
+    CompletableFuture<?> hurried = users.withTimeout(Duration.ofSeconds(2)).getAndDelete(KEY);
+    CompletableFuture<?> patient = users.withTimeout(Duration.ofSeconds(9)).getAndDelete(KEY);
+
+    fixture.advanceMillis(1_499);
+    assertThat(hurried).isNotDone();
+    fixture.advanceMillis(2);
+    assertFailed(hurried, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
+
+    fixture.advanceMillis(6_400);
+    answerAll();
+    ClientFixture.assertAnswered(patient);
   }
 }

@@ -200,4 +200,20 @@ class RetryTest {
     assertThat(call.request).isInstanceOf(Request.Get.class);
     assertThat(fixture.client().status().callsInFlight()).isZero();
   }
+
+  @Test
+  void writeThatANodeRejectsLateIsNotSentAgainButAReadIs() {
+    fixture.advanceMillis(10);
+    CompletableFuture<?> write = put();
+    CompletableFuture<?> read = fixture.keyspace().get(KEY);
+    fixture.advanceMillis(9_100);
+
+    fixture.node.take().fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
+    fixture.node.take().fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
+    fixture.advanceMillis(500);
+
+    assertFailed(write, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
+    fixture.node.take().answer(Response.Found.NOTHING);
+    assertAnswered(read);
+  }
 }

@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.call.WriteWait;
 import dev.quoin.kv.spi.message.Overview.SlowCall;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -304,7 +305,18 @@ public final class Dispatcher implements RequestHandler {
     if (shouldShed(call.kind(), call.responder(), waited, now)) {
       return new RejectedRequestException(ErrorCode.OVERLOADED, waitedTooLong);
     }
-    return call.abandoned(now);
+    KvException abandoned = call.abandoned(now);
+    return abandoned == null && isTooLateToWrite(call, waited, now)
+        ? new RejectedRequestException(
+            ErrorCode.OVERLOADED, "the write waited for a thread until too little time was left")
+        : abandoned;
+  }
+
+  /** Long requests are never shed, so under overload each would begin just before its deadline. */
+  private static boolean isTooLateToWrite(Call call, long waitedNanos, long now) {
+    return call.kind().takesLong()
+        && call.request().isWrite()
+        && waitedNanos > WriteWait.limitNanos(waitedNanos + call.context().remainingNanos(now));
   }
 
   /** Returns the number of in-flight requests, including watches. */

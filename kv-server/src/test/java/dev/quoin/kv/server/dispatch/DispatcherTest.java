@@ -427,4 +427,30 @@ class DispatcherTest {
 
     assertThat(late.answer()).isEqualTo(Response.Found.NOTHING);
   }
+
+  @Test
+  void longWriteIsRejectedOnceTooLittleTimeRemainsForItsResponse() throws Exception {
+    Dispatcher dispatching = start("pool");
+    Request write = new Request.DeleteRange("k", KeyRange.all());
+    Request read = new Request.Count("k", KeyRange.all());
+    long longAgo = clock.nanos() - Duration.ofSeconds(9).toNanos();
+    RequestContext nearlyOver =
+        RequestContext.until(clock.nanos() + Duration.ofMillis(900).toNanos());
+    FakeResponder lateWrite = new FakeResponder().waitingSince(longAgo);
+    FakeResponder lateRead = new FakeResponder().waitingSince(longAgo);
+    FakeResponder patientWrite = new FakeResponder().waitingSince(longAgo);
+    FakeResponder hurriedWrite = new FakeResponder();
+
+    dispatching.handle(nearlyOver, write, lateWrite);
+    dispatching.handle(nearlyOver, read, lateRead);
+    dispatching.handle(context(), write, patientWrite);
+    dispatching.handle(nearlyOver, write, hurriedWrite);
+
+    assertThat(lateWrite.code()).isEqualTo(ErrorCode.OVERLOADED);
+    assertThat(lateWrite.failure().outcome()).isEqualTo(Outcome.NOT_APPLIED);
+    for (FakeResponder served : List.of(lateRead, patientWrite, hurriedWrite)) {
+      assertThat(served.answer()).isEqualTo(Response.Found.NOTHING);
+    }
+    assertThat(service.executed.get()).isEqualTo(3);
+  }
 }

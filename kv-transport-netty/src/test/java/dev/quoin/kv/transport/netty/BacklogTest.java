@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Request;
@@ -29,6 +32,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests bursts of calls whose responses are many times the memory of the listener. */
@@ -164,5 +168,22 @@ final class BacklogTest {
           .doesNotHaveDuplicates()
           .doesNotContainAnyElementsOf(first);
     }
+  }
+
+  @Test
+  @Tag("integration")
+  void writeWithoutRoomIsRejectedBeforeItsClientTimesOut() throws Exception {
+    Connection connection = client.connect(listener.endpoint(), TIMEOUT).get();
+    for (int i = 0; i < 8; i++) {
+      CallResult.of(connection, GET_AND_DELETE);
+    }
+    arrived(8);
+
+    KvException failure =
+        CallResult.of(connection, GET_AND_DELETE, Duration.ofSeconds(4)).failure();
+
+    assertThat(failure.code()).isEqualTo(ErrorCode.OVERLOADED);
+    assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+    assertThat(arrivals).isEmpty();
   }
 }

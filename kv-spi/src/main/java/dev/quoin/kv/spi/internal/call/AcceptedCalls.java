@@ -207,18 +207,22 @@ public final class AcceptedCalls {
     }
   }
 
-  /** Runs a transaction on a background thread, and passes it what is left of the timeout. */
+  /**
+   * Runs a transaction on a background thread, and passes it what is left of the timeout.
+   *
+   * @param maxWaitNanos how long it may wait for a thread; at most the timeout
+   */
   public <T extends @Nullable Object> CompletableFuture<T> transactAsync(
-      Duration timeout, Function<Duration, T> transaction) {
+      Duration timeout, long maxWaitNanos, Function<Duration, T> transaction) {
     KvException refusal = callbacks.checkRoom();
     refusal = refusal != null ? refusal : accept(CALL_BYTES);
     if (refusal != null) {
       return CompletableFuture.failedFuture(refusal);
     }
     CompletableFuture<T> future = new CompletableFuture<>();
-    long deadlineNanos = platform.clock().nanos() + Arguments.nanos(timeout);
+    long startNanos = platform.clock().nanos();
     try {
-      transactions.execute(() -> run(transaction, deadlineNanos, future));
+      transactions.execute(() -> run(transaction, startNanos, timeout, maxWaitNanos, future));
     } catch (RuntimeException | Error noThread) {
       finish(CALL_BYTES);
       throw noThread;
@@ -227,10 +231,15 @@ public final class AcceptedCalls {
   }
 
   private <T extends @Nullable Object> void run(
-      Function<Duration, T> transaction, long deadlineNanos, CompletableFuture<T> future) {
+      Function<Duration, T> transaction,
+      long startNanos,
+      Duration timeout,
+      long maxWaitNanos,
+      CompletableFuture<T> future) {
     try {
-      long leftNanos = deadlineNanos - platform.clock().nanos();
-      if (leftNanos <= 0) {
+      long waitedNanos = platform.clock().nanos() - startNanos;
+      long leftNanos = Arguments.nanos(timeout) - waitedNanos;
+      if (waitedNanos >= maxWaitNanos) {
         throw KvException.notApplied(
             ErrorCode.DEADLINE_EXCEEDED,
             "the deadline passed while the transaction was waiting for a thread");

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -19,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,6 +111,18 @@ public final class WriteResults {
     return new Reservation();
   }
 
+  /** Returns the number of writes that wait for room. */
+  synchronized int waiting() {
+    return waiting.size();
+  }
+
+  private static KvException noRoom(ErrorCode code) {
+    return KvException.notApplied(
+        code,
+        "the write ran out of time while waiting for the results of earlier writes to be consumed;"
+            + " start fewer calls at a time, or raise the timeout");
+  }
+
   private synchronized boolean hasRoom(long nowNanos) {
     for (Iterator<Reservation> oldest = recent.iterator();
         oldest.hasNext() && nowNanos - oldest.next().startedNanos >= STALL.toNanos(); ) {
@@ -197,39 +209,42 @@ public final class WriteResults {
     }
 
     /**
-     * Waits for room, until the reservation is released.
+     * Waits for room in the caller's process, until the reservation is released.
      *
      * @param onRoom starts the write, on any thread; must neither block nor throw
+     * @param onTimeout ends the write with {@code DEADLINE_EXCEEDED} after {@code maxWaitNanos}
      */
-    public void await(Runnable onRoom) {
-      enqueue(onRoom, () -> NO_TIMEOUT);
+    public void await(long maxWaitNanos, Runnable onRoom, Consumer<KvException> onTimeout) {
+      enqueue(maxWaitNanos, onRoom, () -> onTimeout.accept(noRoom(ErrorCode.DEADLINE_EXCEEDED)));
     }
 
-    /** Like {@link #await(Runnable)}, but ends the write instead if its time runs out first. */
-    public void await(long timeoutNanos, Runnable onRoom, Consumer<KvException> onTimeout) {
-      Duration delay = Duration.ofNanos(Math.max(0, timeoutNanos));
-      enqueue(onRoom, () -> timer.apply(() -> expire(onTimeout), delay));
+    /**
+     * Like {@link #await}, on a node. It rejects the write with {@code OVERLOADED} {@linkplain
+     * WriteWait while the client can still learn of that}.
+     */
+    public void awaitOnNode(
+        RequestContext context, Runnable onRoom, Consumer<KvException> onRejection) {
+      enqueue(
+          WriteWait.limitNanos(context.remainingNanos(clock.nanos())),
+          onRoom,
+          () -> onRejection.accept(noRoom(ErrorCode.OVERLOADED)));
     }
 
-    private void enqueue(Runnable onRoom, Supplier<Scheduler.Cancellable> startTimeout) {
+    private void enqueue(long maxWaitNanos, Runnable onRoom, Runnable onTimeout) {
       synchronized (WriteResults.this) {
         if (isReleased) {
           return;
         }
         start = onRoom;
-        timeout = startTimeout.get();
+        timeout = timer.apply(() -> expire(onTimeout), Duration.ofNanos(Math.max(0, maxWaitNanos)));
         waiting.add(this);
       }
       admit.run();
     }
 
-    private void expire(Consumer<KvException> onTimeout) {
+    private void expire(Runnable onTimeout) {
       if (withdraw()) {
-        onTimeout.accept(
-            KvException.notApplied(
-                ErrorCode.DEADLINE_EXCEEDED,
-                "the deadline passed while the write was waiting for the results of earlier writes"
-                    + " to be consumed; start fewer calls at a time, or raise the timeout"));
+        onTimeout.run();
       }
     }
 

@@ -74,7 +74,7 @@ abstract class CallResponder<R extends Request, A extends Message> implements Re
     if (write.tryAcquire()) {
       return true;
     }
-    write.await(this::resume);
+    write.awaitOnNode(context, this::resume, this::fail);
     return false;
   }
 

@@ -224,7 +224,8 @@ final class NativeResponder extends Mailbox.Task implements Responder {
       return true;
     }
     if (beginWaiting()) {
-      reservation.await(() -> connection.execute(this::resume));
+      reservation.awaitOnNode(
+          arrival.context(), () -> connection.execute(this::resume), this::fail);
     }
     return false;
   }

@@ -1,0 +1,25 @@
+package dev.quoin.kv.spi.internal.call;
+
+import java.time.Duration;
+
+/**
+ * The limit on how long a write may wait for room before it is sent to a node, or started there.
+ *
+ * <p>Under an overload that lasts, every call reaches the head of its queue just before its
+ * deadline. A write that started then would be applied, but its caller would time out before the
+ * response arrives. The wait therefore ends early enough for a response, and the write fails as
+ * {@code NOT_APPLIED}. An embedded store needs no such limit, because it delivers a late result.
+ */
+public final class WriteWait {
+  private static final long MAX_MARGIN_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** A short timeout keeps this part for the response, so a burst may wait for the rest. */
+  private static final int MARGIN_DIVISOR = 4;
+
+  private WriteWait() {}
+
+  /** Returns the longest wait of a write whose deadline is {@code remainingNanos} away. */
+  public static long limitNanos(long remainingNanos) {
+    return remainingNanos - Math.min(remainingNanos / MARGIN_DIVISOR, MAX_MARGIN_NANOS);
+  }
+}
