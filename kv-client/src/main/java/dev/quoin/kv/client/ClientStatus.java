@@ -6,7 +6,8 @@ import java.util.List;
  * A snapshot of a client's activity, returned by {@link KvClient#status}.
  *
  * @param callsUnderWay the number of calls in flight
- * @param callsWaiting the number of calls waiting for a free slot; see {@link BulkheadOptions}
+ * @param callsWaiting the number of calls waiting for a {@linkplain BulkheadOptions free slot}, or
+ *     for room for their results
  * @param nodes the status of the configured endpoints and of the nodes in the cluster's shard map
  */
 public record ClientStatus(int callsUnderWay, int callsWaiting, List<NodeStatus> nodes) {

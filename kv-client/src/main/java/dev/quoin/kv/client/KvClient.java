@@ -263,7 +263,8 @@ public final class KvClient implements Kv, BackupSource {
 
   /** Returns a snapshot of the client's calls and connections. Also works after {@link #close}. */
   public ClientStatus status() {
-    return new ClientStatus(bulkhead.inFlight(), bulkhead.waiting(), nodes.status());
+    return new ClientStatus(
+        bulkhead.inFlight(), bulkhead.waiting() + accepted.waitingForRoom(), nodes.status());
   }
 
   /**

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code quoin.client.calls}: call latency by {@code verb} and {@code outcome}, which is
  *       {@code ok} or an error code
  *   <li>{@code quoin.client.calls.active}, {@code quoin.client.calls.waiting}: calls in flight and
- *       calls waiting for a free slot
+ *       calls waiting for a free slot or for room for their results
  *   <li>{@code quoin.client.retries} by {@code verb} and {@code cause}; {@code quoin.client.hedges}
  *       and {@code quoin.client.hedges.won} by {@code verb}
  *   <li>by {@code node}: {@code quoin.client.pool.connections}, {@code quoin.client.pool.active},

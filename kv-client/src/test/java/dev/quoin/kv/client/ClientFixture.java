@@ -123,6 +123,14 @@ public final class ClientFixture {
   public static final class RecordingListener implements ClientListener {
     public final List<String> events = new ArrayList<>();
 
+    /** The calls that have ended, as their failure or "OK". */
+    public final List<String> calls = new ArrayList<>();
+
+    @Override
+    public void called(Verb verb, @Nullable ErrorCode failure, long nanos) {
+      calls.add(failure == null ? "OK" : failure.name());
+    }
+
     @Override
     public void retried(Verb verb, ErrorCode failure) {
       events.add("retried " + verb + " " + failure);

@@ -31,10 +31,11 @@ final class AsyncRead<T> extends AsyncCall<T> {
     }
     LargeResults results = store.accepted.largeResults();
     try {
-      if (!results.offer(completion, resultBytes, List.of())) {
+      if (!results.tryHold(resultBytes, List.of())) {
         results.await(resultBytes, deadline.remainingNanos(), this::repeat, this::fail);
         return;
       }
+      results.queue(completion, resultBytes, List.of());
     } catch (RuntimeException | Error noThread) {
       completion.run();
     }

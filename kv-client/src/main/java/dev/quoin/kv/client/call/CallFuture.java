@@ -68,6 +68,9 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   /** Set before the call starts, if it is an asynchronous write that returns values. */
   private WriteResults.@Nullable Reservation writeRoom;
 
+  /** Set before the call starts, if it {@linkplain #reportsItself reports itself}. */
+  private @Nullable CallReport report;
+
   /**
    * Creates the future of a call that has not started.
    *
@@ -122,6 +125,21 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     return new ReservingWrite(writeRoom, chain, Objects.requireNonNull(clock));
   }
 
+  void reportTo(CallReport own) {
+    report = own;
+  }
+
+  @Override
+  public boolean reportsItself() {
+    return report != null;
+  }
+
+  private void reportAnswer(Response response) {
+    if (report != null) {
+      report.answered(response);
+    }
+  }
+
   private void finish() {
     long bytes;
     synchronized (call) {
@@ -170,6 +188,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     try {
       result = decoder.apply(response);
     } catch (KvException e) {
+      reportAnswer(response);
       failed(e);
       return;
     } catch (RuntimeException e) {
@@ -184,11 +203,15 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
         reader != null && reservation == null && Thread.currentThread() != startingThread;
 
     if (calls != null && writeRoom != null && Thread.currentThread() != startingThread) {
+      reportAnswer(response);
       calls.complete(writeRoom, completion, bytes);
       finish();
     } else if (calls == null || !mayWait || bytes <= LargeResults.MAX_SMALL_BYTES) {
+      reportAnswer(response);
       end(completion, bytes);
-    } else if (calls.largeResults().offer(completion, bytes, valuesOf(response))) {
+    } else if (calls.largeResults().tryHold(bytes, valuesOf(response))) {
+      reportAnswer(response);
+      calls.largeResults().queue(completion, bytes, valuesOf(response));
       finish();
     } else {
       long leftNanos = deadlineNanos - Objects.requireNonNull(clock).nanos();
@@ -205,7 +228,9 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   private void repeat(LargeResults.Reservation granted) {
     reservation = granted;
     if (isDone()) {
-      end(() -> {}, 0);
+      failed(
+          KvException.notApplied(
+              ErrorCode.CANCELLED, "the call was cancelled while waiting for room for its result"));
       return;
     }
     try {
@@ -217,6 +242,9 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
 
   @Override
   public void failed(KvException failure) {
+    if (report != null) {
+      report.failed(failure);
+    }
     AcceptedCalls calls = accepted;
     if (calls != null
         && callbacks != Calls.DIRECT

@@ -8,6 +8,7 @@ import dev.quoin.kv.spi.internal.call.AcceptedCalls;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -107,6 +108,12 @@ public final class Calls {
     if (refusal != null) {
       listener.called(Verbs.of(request), refusal.code(), 0);
       return CallFuture.refused(refusal);
+    }
+    if (callbacks != DIRECT
+        && listener != ClientListener.NONE
+        && chain == first
+        && !RequestType.of(request).isLongPoll()) {
+      future.reportTo(new CallReport(listener, request, clock));
     }
     Interceptor reserving = future.reserving(chain, request);
     return future.start(reply -> callTracer.call(reserving, context, request, reply));

@@ -24,6 +24,11 @@ public abstract class ForwardingReply implements Reply {
   }
 
   @Override
+  public boolean reportsItself() {
+    return delegate.reportsItself();
+  }
+
+  @Override
   public void attemptFailed(KvException failure) {
     delegate.attemptFailed(failure);
   }

@@ -31,6 +31,14 @@ public interface Reply {
     return Thread.currentThread();
   }
 
+  /**
+   * Returns whether this reply reports the call to the client's listener. A call that may wait for
+   * room for its result does, because it passes {@link CallTimer} late, twice or never.
+   */
+  default boolean reportsItself() {
+    return false;
+  }
+
   /** Completes the call with a response. */
   void answered(Response response);
 

@@ -9,8 +9,10 @@ import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.client.BulkheadOptions;
 import dev.quoin.kv.client.ClientFixture;
 import dev.quoin.kv.client.ScriptedCall;
 import dev.quoin.kv.spi.message.Request;
@@ -138,5 +140,67 @@ class ReservingWriteTest {
     fixture.advanceMillis(6_400);
     answerAll();
     ClientFixture.assertAnswered(patient);
+  }
+
+  @Test
+  void waitingWritesAreCountedAndEachIsReportedOnce() {
+    calls.add(users.getAndDelete(KEY));
+    calls.add(users.withTimeout(Duration.ofMillis(50)).getAndDelete(KEY));
+    CompletableFuture<?> cancelled = users.getAndDelete(KEY);
+    assertThat(fixture.client().status().callsInFlight()).isEqualTo(FITTING);
+    assertThat(fixture.client().status().callsWaiting()).isEqualTo(3);
+
+    cancelled.cancel(false);
+    fixture.advanceMillis(60);
+    answerAll();
+
+    assertThat(fixture.client().status().callsWaiting()).isZero();
+    assertThat(fixture.listener.calls)
+        .containsExactly("CANCELLED", "DEADLINE_EXCEEDED", "OK", "OK", "OK", "OK", "OK");
+  }
+
+  @Test
+  void waitingWritesAreLimitedInBytesEvenIfTheApplicationLimitsCalls() {
+    ClientFixture own = new ClientFixture();
+    own.builder.bulkhead(new BulkheadOptions(100, 100));
+    AsyncKeyspace pages = own.client().keyspace("pages").async();
+    CompletableFuture<?> last = null;
+    // Twice the share of unfinished calls.
+    for (int i = 0; i < 40; i++) {
+      last = pages.getAndPut(KEY, Bytes.copyOf(new byte[100_000]), Expiry.NEVER);
+    }
+
+    assertFailed(last, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
+    assertThat(own.client().status().callsWaiting()).isBetween(10, 20);
+  }
+
+  @Test
+  void readsThatWaitForRoomAreCountedAndEachIsReportedOnce() {
+    answerAll();
+    fixture.listener.calls.clear();
+    List<CompletableFuture<?>> reads = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      reads.add(users.get(Bytes.utf8("page " + i)));
+    }
+    fixture.advanceMillis(10);
+
+    // No continuation runs until time advances, so the last two results have no room.
+    answerReads();
+    assertThat(fixture.client().status().callsWaiting()).isEqualTo(2);
+    reads.get(5).cancel(false);
+    fixture.advanceMillis(10);
+    answerReads();
+    fixture.advanceMillis(10);
+
+    reads.subList(0, 5).forEach(ClientFixture::assertAnswered);
+    assertThat(fixture.listener.calls)
+        .containsExactlyInAnyOrder("CANCELLED", "OK", "OK", "OK", "OK", "OK");
+  }
+
+  private void answerReads() {
+    while (!fixture.node.calls.isEmpty()) {
+      Bytes value = Bytes.copyOf(new byte[256 << 10]);
+      fixture.node.take().answer(new Response.Found(new Entry(KEY, value, new Version(1, 0))));
+    }
   }
 }

@@ -102,6 +102,11 @@ public final class AcceptedCalls {
     return writeResults;
   }
 
+  /** Returns the number of calls that wait for room for their results. */
+  public int waitingForRoom() {
+    return largeResults.waiting() + writeResults.waiting();
+  }
+
   /**
    * Queues the completion of a write, whose result takes up the reservation until it begins to run.
    */
@@ -132,7 +137,8 @@ public final class AcceptedCalls {
       return closed();
     }
     long limit = Share.ASYNC_CALLS.of(ProcessMemory.limitBytes());
-    if (limitsBytes && bytes != EXEMPT && before >= limit) {
+    // The application's limit on calls does not cover those that wait for room for their results.
+    if (bytes != EXEMPT && before >= limit && (limitsBytes || waitingForRoom() > 0)) {
       finish(bytes, values);
       return KvException.notApplied(
           ErrorCode.OVERLOADED,

@@ -40,20 +40,18 @@ public final class LargeResults {
   }
 
   /**
-   * Queues the completion of a read, unless there is no room for its result.
+   * Counts the result of a read and returns true, unless there is no room. Follow with {@link
+   * #queue}, or else with {@link #await}.
    *
    * @param values the parts of the result that other results may have too; see {@link SharedValues}
    */
-  public boolean offer(Runnable completion, long bytes, List<Bytes> values) {
-    synchronized (this) {
-      long added = bytes - shared.hold(values);
-      if (added == bytes && !hasRoom()) {
-        shared.release(values);
-        return false;
-      }
-      heldBytes += added;
+  public synchronized boolean tryHold(long bytes, List<Bytes> values) {
+    long added = bytes - shared.hold(values);
+    if (added == bytes && !hasRoom()) {
+      shared.release(values);
+      return false;
     }
-    queue(completion, bytes, values);
+    heldBytes += added;
     return true;
   }
 
@@ -75,11 +73,17 @@ public final class LargeResults {
     release(0, List.of());
   }
 
+  /** Returns the number of reads that wait for room. */
+  synchronized int waiting() {
+    return waiting.size();
+  }
+
   private boolean hasRoom() {
     return heldBytes < Share.LARGE_RESULTS.of(ProcessMemory.limitBytes());
   }
 
-  private void queue(Runnable completion, long bytes, List<Bytes> values) {
+  /** Queues the completion of a read. Its result stays counted until that begins to run. */
+  public void queue(Runnable completion, long bytes, List<Bytes> values) {
     callbacks.execute(
         () -> {
           try {

@@ -62,7 +62,11 @@ class LargeResultsTest {
   }
 
   private boolean offer(List<Bytes> value) {
-    return results.offer(() -> {}, BYTES, value);
+    boolean isHeld = results.tryHold(BYTES, value);
+    if (isHeld) {
+      results.queue(() -> {}, BYTES, value);
+    }
+    return isHeld;
   }
 
   private void fillAndWait(int reads) {
