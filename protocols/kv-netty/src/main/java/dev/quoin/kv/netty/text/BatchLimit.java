@@ -6,7 +6,7 @@ package dev.quoin.kv.netty.text;
  * memory all at once.
  */
 final class BatchLimit {
-  private static final int BUDGET_BYTES = 256 << 10;
+  static final int BUDGET_BYTES = 256 << 10;
   private static final int MAX = 64;
   private int parts = 16;
 

@@ -2,6 +2,7 @@ package dev.quoin.kv.netty.text;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.spi.internal.ResponseSize;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -9,7 +10,6 @@ import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,9 +25,11 @@ final class CommandBatch implements Step.Call {
   private final List<Request> requests = new ArrayList<>();
   private final Set<Bytes> keys = new HashSet<>(32);
   private final int limit;
-  private List<Response> responses = List.of();
+
+  /** The response of each part. Null once its reply is written, or if its read must run again. */
+  private @Nullable Response[] responses = new Response[0];
+
   private @Nullable Request request;
-  private boolean hasOwnResponses;
   private int done;
 
   /** Creates a batch with one command, which must satisfy {@link #isBatchable}. */
@@ -74,22 +76,32 @@ final class CommandBatch implements Step.Call {
 
   @Override
   public @Nullable Step onResponse(Response response, ByteBuf out) {
-    hasOwnResponses = response instanceof Response.Many;
-    responses =
-        response instanceof Response.Many many
-            ? many.responses()
-            : Collections.nCopies(parts.size(), response);
-    return rest(out);
+    responses = new Response[parts.size()];
+    for (int i = 0; i < responses.length; i++) {
+      if (response instanceof Response.Many many) {
+        Response own = many.responses().get(i);
+        responses[i] = isCrowdedOut(i, own) ? null : own;
+      } else {
+        responses[i] = response;
+      }
+    }
+    Step next = rest(out);
+    if (next != null) {
+      dropLargeReads();
+    }
+    return next;
   }
 
   /** Writes the replies in order. A command that needs another step is finished before the next. */
   private @Nullable Step rest(ByteBuf out) {
     while (done < parts.size()) {
-      if (isCrowdedOut(done)) {
-        return new FollowUp(parts.get(done++), this);
+      Step.Call part = parts.get(done);
+      Response response = responses[done];
+      responses[done++] = null;
+      if (response == null) {
+        return new FollowUp(part, this);
       }
-      Step next = parts.get(done).onResponse(responses.get(done), out);
-      done++;
+      Step next = part.onResponse(response, out);
       if (next instanceof Step.Call callStep) {
         return new FollowUp(callStep, this);
       }
@@ -106,11 +118,28 @@ final class CommandBatch implements Step.Call {
    * Returns whether a part is a read whose value did not fit beside the others. It may run again by
    * itself, because no other part has its key and later commands wait.
    */
-  private boolean isCrowdedOut(int part) {
-    return hasOwnResponses
-        && !requests.get(part).isWrite()
-        && responses.get(part) instanceof Response.Failed failed
+  private boolean isCrowdedOut(int part, Response response) {
+    return !requests.get(part).isWrite()
+        && response instanceof Response.Failed failed
         && failed.code() == ErrorCode.OVERLOADED;
+  }
+
+  /**
+   * Limits the values that wait behind a follow-up call, because no budget counts them any more.
+   * The reads whose values are dropped run again in their turn.
+   */
+  private void dropLargeReads() {
+    long keptBytes = 0;
+    for (int i = done; i < responses.length; i++) {
+      Response response = responses[i];
+      long bytes =
+          response == null || requests.get(i).isWrite() ? 0 : ResponseSize.payloadBytes(response);
+      if (keptBytes + bytes > BatchLimit.BUDGET_BYTES) {
+        responses[i] = null;
+      } else {
+        keptBytes += bytes;
+      }
+    }
   }
 
   /** A follow-up call of one command, after which the batch's remaining replies are written. */

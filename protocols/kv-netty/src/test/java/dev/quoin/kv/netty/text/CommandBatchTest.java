@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.util.ArrayList;
@@ -92,5 +94,37 @@ final class CommandBatchTest {
   void batchThatWasRejectedAsAWholeRepeatsNothing() {
     assertThat(batchOf(get("a"), get("b")).onResponse(BUSY, EMPTY_BUFFER)).isNull();
     assertThat(replies).containsExactly(BUSY, BUSY);
+  }
+
+  private static Response found(int bytes) {
+    return new Response.Found(
+        new Entry(Bytes.utf8("k"), Bytes.copyOf(new byte[bytes]), new Version(1, 0)));
+  }
+
+  @Test
+  void largeValuesAreNotHeldBehindARepeatedReadButSmallOnesAre() {
+    CommandBatch batch = batchOf(get("a"), get("b"), get("c"), get("d"), get("e"));
+    Response large = found(200_000);
+    Response small = found(100);
+    Response again = found(1);
+
+    Step.Call first =
+        (Step.Call)
+            batch.onResponse(
+                new Response.Many(List.of(large, BUSY, large, large, small)), EMPTY_BUFFER);
+    assertThat(first.request()).isEqualTo(get("b"));
+    Step.Call second = (Step.Call) first.onResponse(again, EMPTY_BUFFER);
+    assertThat(second.request()).isEqualTo(get("d"));
+
+    assertThat(second.onResponse(again, EMPTY_BUFFER)).isNull();
+    assertThat(replies).containsExactly(large, again, large, again, small);
+  }
+
+  @Test
+  void batchWithoutAFollowUpRepeatsNoReadWhateverItsSize() {
+    Response large = found(400_000);
+    Response both = new Response.Many(List.of(large, large));
+    assertThat(batchOf(get("a"), get("b")).onResponse(both, EMPTY_BUFFER)).isNull();
+    assertThat(replies).containsExactly(large, large);
   }
 }
