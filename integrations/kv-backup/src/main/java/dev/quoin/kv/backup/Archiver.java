@@ -72,7 +72,7 @@ final class Archiver {
     try {
       ChangeCapture open = capture == null ? resume() : capture;
       capture = open;
-      open.poll();
+      open.poll(page -> {});
       long now = repository.platform.clock().nanos();
       if (isLast || now - dueNanos >= 0) {
         Manifest segment = open.end();

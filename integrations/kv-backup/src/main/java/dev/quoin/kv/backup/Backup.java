@@ -66,7 +66,8 @@ public final class Backup {
   }
 
   /**
-   * Returns a copy of this backup that reads at most {@code bytesPerSecond} from the store.
+   * Returns a copy of this backup that reads at most {@code bytesPerSecond} from the store. What is
+   * written during the backup does not count toward that rate.
    *
    * @throws KvException INVALID_ARGUMENT if the rate is below {@link #MIN_RATE}
    */

@@ -13,13 +13,11 @@ import dev.quoin.kv.core.export.Row;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,27 +43,25 @@ final class BackupRun {
   private final Export source;
   private final Repository repository;
   private final Clock clock;
-  private final long rate;
+  private final Pace pace;
   private final ChangeCapture capture;
   private final Map<SliceId, List<Manifest.Layer>> reusable = new HashMap<>();
   private Manifest.@Nullable Part pin;
   private long sinceMillis;
   private long polledNanos;
-  private long nextPageNanos;
 
   private BackupRun(Export source, Repository repository, long rate) {
     this.source = source;
     this.repository = repository;
     this.clock = repository.platform.clock();
-    this.rate = rate;
     this.capture = ChangeCapture.begin(source, repository, Repository.DATA);
+    this.pace = new Pace(repository, rate, capture.layout().millis());
     this.polledNanos = clock.nanos();
-    this.nextPageNanos = polledNanos;
   }
 
   /**
-   * Scans the live data, which pins no space in the store. If a burst of writes overflows the
-   * history of a single store, starts again from a snapshot.
+   * Scans the live data, which pins no space in the store. If the writes to a single store overflow
+   * its history, or {@linkplain Pace outrun the scan}, starts again from a snapshot.
    *
    * @param checkOwner runs before the commit, and throws if the location has another owner
    */
@@ -78,6 +74,9 @@ final class BackupRun {
         throw e;
       }
       try (SnapshotExport snapshot = snapshotAfter(e, source, repository)) {
+        repository.warnings.accept(
+            "the backup to %s cannot keep up with the store's writes, or the store has restarted; starting again from a snapshot"
+                .formatted(repository.target));
         return attempt(snapshot, repository, rate, full, checkOwner);
       }
     }
@@ -101,8 +100,8 @@ final class BackupRun {
     }
     throw KvException.notApplied(
         ErrorCode.UNAVAILABLE,
-        "the nodes no longer have the changes made during the backup, because they restarted"
-            + " or the backup could not keep up with writes; start it again",
+        "the backup could not keep up with writes, or the nodes restarted and no longer have the"
+            + " changes made during it; start it again, if need be with a faster location",
         overflow);
   }
 
@@ -206,20 +205,14 @@ final class BackupRun {
 
   private Export.Entries page(SliceId id, @Nullable Bytes from, long since) {
     if (clock.nanos() - polledNanos >= ChangeCapture.POLL.toNanos()) {
-      capture.poll();
+      capture.poll(pace::fetched);
       polledNanos = clock.nanos();
     }
-    long early = nextPageNanos - clock.nanos();
-    if (early > 0) {
-      repository.retries.pause(Duration.ofNanos(early));
-    }
-    long began = clock.nanos();
-    Export.Entries page =
-        repository.retries.callNodes(
-            () ->
-                source.scan(id.group(), id.keyspace(), from, since, capture.position(id.group())));
-    nextPageNanos = began + TimeUnit.SECONDS.toNanos(page.bytes()) / rate;
-    return page;
+    long reached = capture.position(id.group());
+    return pace.page(
+        () ->
+            repository.retries.callNodes(
+                () -> source.scan(id.group(), id.keyspace(), from, since, reached)));
   }
 
   /** Compares a scan of a slice with its key index, advancing through both in key order. */

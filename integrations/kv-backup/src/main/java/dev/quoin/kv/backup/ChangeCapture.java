@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -204,10 +205,13 @@ final class ChangeCapture {
     return positions.getOrDefault(group, 0L);
   }
 
-  void poll() {
+  /** Fetches changes until none is left. {@code observer} sees each page, and may throw. */
+  void poll(Consumer<Export.Changes> observer) {
     acrossSplits(
         () ->
-            layout.orderedGroups().forEach(group -> fetch(group, Long.MAX_VALUE, position(group))));
+            layout
+                .orderedGroups()
+                .forEach(group -> fetch(group, Long.MAX_VALUE, position(group), observer)));
   }
 
   boolean hasUnsealed() {
@@ -285,7 +289,7 @@ final class ChangeCapture {
     for (long group : layout.orderedGroups()) {
       Export.Mark mark = retries.callNodes(() -> source.seal(group, until));
       witnesses.put(group, mark.witness());
-      fetch(group, until, mark.position());
+      fetch(group, until, mark.position(), page -> {});
     }
     return until;
   }
@@ -304,7 +308,7 @@ final class ChangeCapture {
    * because a transaction is applied after its commit time. The saved position therefore stops at
    * the first page with a later change, and the next segment rereads from there.
    */
-  private void fetch(long group, long until, long reached) {
+  private void fetch(long group, long until, long reached, Consumer<Export.Changes> observer) {
     long earliest = isInNewPool(group) ? capturedMillis + 1 : 0;
     boolean allCaptured = true;
     long next = position(group);
@@ -312,6 +316,7 @@ final class ChangeCapture {
     while (more) {
       long position = next;
       Export.Changes page = retries.callNodes(() -> source.changes(group, position, reached));
+      observer.accept(page);
       for (Row fetched : page.rows()) {
         Row row = fetched.notBefore(earliest);
         if (row.millis() > until) {

@@ -77,7 +77,11 @@ abstract class BackupFixture {
   }
 
   Backups backups() {
-    return Backups.open(new InterceptingTarget(), platform, warnings::add);
+    return backups(platform);
+  }
+
+  Backups backups(Platform own) {
+    return Backups.open(new InterceptingTarget(), own, warnings::add);
   }
 
   StorageEngine engine() {
