@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * client has too many unread responses. Pausing stops socket reads, but a buffer that was already
  * read may hold thousands of small requests with large responses. A protocol must therefore check
  * {@link #isPaused} between requests. If paused, it flushes, keeps the rest of the buffer, and
- * continues when it receives {@link ConnectionEvent#RESUME}.
+ * continues when it receives {@link ConnectionEvent#RESUME}. A text protocol instead {@linkplain
+ * #enableReadAhead keeps reading} while its responses are unread.
  *
  * <p>Incomplete requests, pipelined requests and unsent responses are charged to the listener's
  * {@link MemoryBudget}.
@@ -48,6 +49,7 @@ public final class ConnectionContext {
   private final ListenerContext shared;
   private final ArrivalEstimator arrivals;
   private final InboundBudget inbound;
+  private final ReadAhead readAhead;
   private final MemoryReservation unread;
   private final MemoryReservation queued;
   private final MemoryReservation subscribed;
@@ -55,6 +57,7 @@ public final class ConnectionContext {
   private int requests;
   private boolean paused;
   private boolean pausedForMemory;
+  private boolean readsAhead;
   private boolean established;
   private boolean draining;
   private boolean readingStopped;
@@ -79,6 +82,7 @@ public final class ConnectionContext {
     this.shared = shared;
     this.arrivals = arrivals;
     this.inbound = new InboundBudget(shared);
+    this.readAhead = new ReadAhead(shared.memory());
     this.unread = new MemoryReservation(shared.memory());
     this.queued = new MemoryReservation(shared.memory());
     this.subscribed = new MemoryReservation(shared.memory());
@@ -234,6 +238,7 @@ public final class ConnectionContext {
   /** Records that no request bytes are buffered, and stops the receive timeout. */
   public void clearInbound() {
     inbound.clearInbound();
+    readAhead.record(0);
     setMemoryPause(false);
   }
 
@@ -246,6 +251,7 @@ public final class ConnectionContext {
    */
   public boolean reservePartial(int partBytes) {
     boolean hasRoom = inbound.reservePartial(partBytes);
+    readAhead.record(0);
     setMemoryPause(false);
     return hasRoom;
   }
@@ -255,7 +261,24 @@ public final class ConnectionContext {
    * budget, reading is paused until the connection uses less.
    */
   public void trackPipelined(int waitingBytes) {
-    setMemoryPause(!inbound.trackPipelined(waitingBytes));
+    pausedForMemory = !inbound.trackPipelined(waitingBytes);
+    if (hasReadAhead() || !channel.isWritable()) {
+      readAhead.record(waitingBytes);
+    }
+    updateReading();
+  }
+
+  /**
+   * Lets the connection read while its client has too many unread responses, as far as the memory
+   * for {@link ReadAhead} allows. The protocol must start no request meanwhile, and report its
+   * input to {@link #trackPipelined}.
+   */
+  public void enableReadAhead() {
+    readsAhead = true;
+  }
+
+  boolean hasReadAhead() {
+    return !readAhead.isEmpty();
   }
 
   /**
@@ -375,6 +398,11 @@ public final class ConnectionContext {
     return shared.memory().isLow();
   }
 
+  /** Returns whether the client has only a short time to read its responses. */
+  boolean mustReadSoon() {
+    return isMemoryLow() || readAhead.isInTheWay();
+  }
+
   /** Charges the bytes that are waiting to be sent to the memory budget. */
   void countUnread() {
     ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
@@ -384,6 +412,7 @@ public final class ConnectionContext {
   /** Releases all reservations of a closed connection. */
   void release() {
     inbound.clearInbound();
+    readAhead.record(0);
     unread.record(0);
     queued.record(0);
     subscribed.record(0);
@@ -391,7 +420,10 @@ public final class ConnectionContext {
 
   /** Pauses or resumes reading, based on in-flight bytes, the memory budget and writability. */
   void updateReading() {
-    boolean pause = bytes > MAX_BYTES || pausedForMemory || !channel.isWritable();
+    boolean pause =
+        channel.isWritable()
+            ? bytes > MAX_BYTES || pausedForMemory
+            : !(readsAhead && readAhead.hasRoom());
     if (pause == paused) {
       return;
     }

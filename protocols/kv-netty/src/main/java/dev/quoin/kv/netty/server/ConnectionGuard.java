@@ -115,6 +115,8 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     if (context.isClosing()) {
       return;
     }
+    // Nothing else resumes a paused connection when others have released memory.
+    context.updateReading();
     long timeout = context.options().handshakeTimeout().toNanos();
     if (context.isOverdue(now)) {
       refuse(context.isMemoryLow() ? context.overloaded() : tooSlow());
@@ -149,7 +151,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     }
     long timeout = context.options().writeStallTimeout().toNanos();
     return now - stalledSince
-        >= (context.isMemoryLow() ? Math.min(timeout, LOW_MEMORY_STALL_NANOS) : timeout);
+        >= (context.mustReadSoon() ? Math.min(timeout, LOW_MEMORY_STALL_NANOS) : timeout);
   }
 
   /** Sends an error in the client's protocol, if known, and closes the connection. */

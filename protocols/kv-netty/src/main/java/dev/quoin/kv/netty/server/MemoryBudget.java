@@ -19,6 +19,9 @@ public final class MemoryBudget {
   private final long limitBytes;
   private final AtomicLong held = new AtomicLong();
 
+  /** The part of {@link #held} that is {@link ReadAhead}. */
+  private final AtomicLong readAhead = new AtomicLong();
+
   /** Less than the half at which slow clients are disconnected. */
   private final PostponedReads.Limit readResponses;
 
@@ -62,9 +65,13 @@ public final class MemoryBudget {
     return bytes <= limitBytes - held.get();
   }
 
-  /** Returns whether more than half of the budget is in use. */
+  /** Returns whether more than half of the budget is in use, not counting {@link ReadAhead}. */
   boolean isLow() {
-    return held.get() > limitBytes / 2;
+    return held.get() - readAhead.get() > limitBytes / 2;
+  }
+
+  void addReadAhead(long bytes) {
+    readAhead.addAndGet(bytes);
   }
 
   /** Reserves bytes; returns false if they do not fit. */

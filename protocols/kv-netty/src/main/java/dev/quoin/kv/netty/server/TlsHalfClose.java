@@ -91,9 +91,9 @@ final class TlsHalfClose extends ChannelInboundHandlerAdapter {
 
   private void check(ChannelHandlerContext ctx, int count) {
     // The write stall timeout bounds the wait for a client that does not read.
-    boolean isWritable = ctx.channel().isWritable();
-    if (!isWritable || (context.hasRequests() && count < MAX_HOLDS)) {
-      hold(ctx, isWritable ? count + 1 : count);
+    boolean isBehind = !ctx.channel().isWritable() || context.hasReadAhead();
+    if (isBehind || (context.hasRequests() && count < MAX_HOLDS)) {
+      hold(ctx, isBehind ? count : count + 1);
       return;
     }
     pass(ctx);

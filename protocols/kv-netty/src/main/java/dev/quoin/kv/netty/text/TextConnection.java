@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * has been asynchronous, pipelined commands with distinct keys are dispatched as a {@link
  * CommandBatch}. Pipelined writes are always batched, because stores apply batches efficiently.
  *
- * <p>No command starts while the client is not reading its replies, and reading pauses while too
- * much input is pending; see {@link InFlightBytes}. Except for {@link #callCompleted} and {@link
+ * <p>No command starts while the client is not reading its replies, but its input is still
+ * {@linkplain ConnectionContext#enableReadAhead buffered}. Otherwise reading pauses while too much
+ * input is pending; see {@link InFlightBytes}. Except for {@link #callCompleted} and {@link
  * #isGone}, methods must be called on the event loop.
  */
 public final class TextConnection extends ChannelInboundHandlerAdapter {
@@ -77,6 +78,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     this.context = context;
     this.timeoutNanos = timeout.toNanos();
     this.inFlight = new InFlightBytes(context);
+    context.enableReadAhead();
   }
 
   @Override
@@ -219,6 +221,10 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
       }
       keepPartial(ctx);
     } else if (in.isReadable()) {
+      if (in.capacity() > ConnectionContext.MAX_BYTES) {
+        // The budget counts only the commands, so the buffer of a long pipeline must shrink too.
+        in = InputBuffers.keep(ctx.alloc(), in);
+      }
       context.trackPipelined(in.readableBytes());
     } else {
       dropInput();

@@ -1,0 +1,100 @@
+package dev.quoin.kv.netty.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.spi.transport.ListenOptions;
+import io.netty.channel.embedded.EmbeddedChannel;
+import org.junit.jupiter.api.Test;
+
+/** Tests when a connection reads on although its client leaves the replies unread. */
+final class ReadAheadTest {
+  private static final int MIB = 1 << 20;
+
+  private final MemoryBudget memory = new MemoryBudget(80 * MIB);
+  private final ListenerContext listener =
+      new ListenerContext(
+          (context, request, responder) -> {},
+          ListenOptions.at(new Endpoint("localhost", 0)),
+          Platform.system().clock(),
+          "default",
+          memory);
+
+  /** A connection whose replies are unread. */
+  private final class Client {
+    final EmbeddedChannel channel = new EmbeddedChannel();
+    final ConnectionContext context = new ConnectionContext(channel, listener);
+
+    Client() {
+      context.enableReadAhead();
+      setReads(false);
+    }
+
+    void setReads(boolean reads) {
+      channel.unsafe().outboundBuffer().setUserDefinedWritability(1, reads);
+      context.updateReading();
+    }
+
+    /** Returns whether the node reads more after this much. */
+    boolean hasSent(int bytes) {
+      context.trackPipelined(bytes);
+      channel.runPendingTasks();
+      return channel.config().isAutoRead();
+    }
+  }
+
+  @Test
+  void oneClientMaySendThreeQuartersOfTheBudgetAndShortensNoTimeout() {
+    Client jedis = new Client();
+    Client slowReader = new Client();
+    jedis.context.requestStarted(50 * MIB);
+
+    assertThat(jedis.hasSent(59 * MIB)).isTrue();
+    assertThat(jedis.hasSent(60 * MIB)).isFalse();
+
+    assertThat(jedis.context.mustReadSoon()).isFalse();
+    assertThat(slowReader.context.mustReadSoon()).isFalse();
+  }
+
+  @Test
+  void clientsTogetherLeaveAnEighthFreeAndOnlyTheLargeOnesMustGiveWay() {
+    Client first = new Client();
+    Client second = new Client();
+    Client small = new Client();
+    assertThat(first.hasSent(50 * MIB)).isTrue();
+    assertThat(second.hasSent(21 * MIB)).isFalse();
+    assertThat(small.hasSent(64 << 10)).isFalse();
+
+    assertThat(memory.hasRoom(8 * MIB)).isTrue();
+    assertThat(first.context.mustReadSoon()).isTrue();
+    assertThat(small.context.mustReadSoon()).isFalse();
+
+    first.context.release();
+    assertThat(small.hasSent(64 << 10)).isTrue();
+    assertThat(second.context.mustReadSoon()).isFalse();
+  }
+
+  @Test
+  void commandsCountAsReadAheadUntilTheyHaveRun() {
+    Client jedis = new Client();
+    assertThat(jedis.hasSent(50 * MIB)).isTrue();
+
+    jedis.setReads(true);
+    jedis.hasSent(45 * MIB);
+    assertThat(memory.isLow()).isFalse();
+
+    jedis.context.clearInbound();
+    assertThat(memory.heldBytes()).isZero();
+    assertThat(memory.tryReserve(41 * MIB)).isTrue();
+    assertThat(memory.isLow()).isTrue();
+  }
+
+  @Test
+  void protocolWithoutReadAheadPausesAtOnce() {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+    new ConnectionContext(channel, listener).updateReading();
+    assertThat(channel.config().isAutoRead()).isFalse();
+  }
+}
