@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record Revalidation(
     Request.Revalidate request, long history, int keyspace, List<Long> groups) {
   /** The response for a keyspace that does not exist, of which a cache may keep nothing. */
-  public static final Response NOTHING =
+  public static final Response.Invalidated NOTHING =
       new Response.Invalidated(Bytes.EMPTY, List.of(), List.of(), true);
 
   /** The size of the keys above which clearing the cache is cheaper. */
@@ -57,7 +57,7 @@ public record Revalidation(
   }
 
   /** Combines the results of the {@link #queries}. */
-  public Response respond(List<Query.ReadKeys.Keys> results) {
+  public Response.Invalidated respond(List<Query.ReadKeys.Keys> results) {
     Map<Long, Long> positions = new TreeMap<>();
     List<Bytes> keys = new ArrayList<>();
     boolean all = false;

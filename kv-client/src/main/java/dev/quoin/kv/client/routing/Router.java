@@ -72,8 +72,9 @@ public final class Router implements Interceptor, FailFast.Targets {
    * Any node can open a snapshot. One of a single shard goes to the leader if that is known, where
    * it shares the quorum rounds of other reads.
    */
-  private Pending openSnapshot(RequestContext context, Request.OpenSnapshot open, Reply reply) {
-    RoutingTable table = maps.table();
+  private Pending openSnapshot(RequestContext plain, Request.OpenSnapshot open, Reply reply) {
+    RoutingTable table = tableForSending();
+    RequestContext context = forwarded(plain, open, table);
     ReplicaGroup group = table == null ? null : table.groupOfAllParts(open);
     Node leader = group == null ? null : group.leader();
     if (group == null || leader == null || leader.isUnavailable()) {

@@ -6,6 +6,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Reply;
+import dev.quoin.kv.spi.internal.ChangePositions;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
@@ -162,6 +163,10 @@ public final class ReadTokens {
                   "the node returned a malformed read token: " + e.getMessage(),
                   e));
           return;
+        }
+        if (envelope.response() instanceof Response.Changes changes) {
+          // A node of an earlier release leaves the changes of a watch out of the token.
+          token = token.merge(ChangePositions.shownBy(changes));
         }
         if (accept(token) && atStart.complete() != null && isSequential(request)) {
           atStart.complete().addAll(token.seen().keySet());

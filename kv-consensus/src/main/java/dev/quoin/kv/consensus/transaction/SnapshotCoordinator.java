@@ -21,6 +21,7 @@ import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.routing.KeyHash;
+import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,8 +72,9 @@ public final class SnapshotCoordinator {
    *
    * @param time a hybrid time that is no earlier than that of any part
    * @param nodes the node that holds each group's part
+   * @param seen for each group, a log index that is no earlier than its part
    */
-  public record Taken(TransactionId lock, long time, Map<Long, String> nodes) {}
+  public record Taken(TransactionId lock, long time, Map<Long, String> nodes, ReadToken seen) {}
 
   private final ClusterData cluster;
   private final Clock clock;
@@ -130,6 +132,8 @@ public final class SnapshotCoordinator {
     /** The hybrid time as of which entries expire. */
     private long time;
 
+    private ReadToken seen = ReadToken.NOTHING;
+
     Attempt(
         RequestContext context,
         SortedMap<Long, List<SnapshotQuery.Part>> parts,
@@ -156,6 +160,7 @@ public final class SnapshotCoordinator {
                 }
                 SnapshotQuery.Opened opened = SnapshotQuery.Opened.of(result.response());
                 time = opened.time();
+                seen = seen.with(group, result.index());
                 return check.get().thenApply(checked -> taken(Map.of(group, opened)));
               })
           .whenComplete(
@@ -235,7 +240,7 @@ public final class SnapshotCoordinator {
     private Taken taken(Map<Long, SnapshotQuery.Opened> opened) {
       Map<Long, String> nodes = new TreeMap<>();
       opened.forEach((group, part) -> nodes.put(group, part.node()));
-      return new Taken(id.lock(), time, nodes);
+      return new Taken(id.lock(), time, nodes, seen);
     }
 
     private List<SnapshotQuery.Part> partsOf(long group) {
@@ -257,6 +262,7 @@ public final class SnapshotCoordinator {
                 results.forEach(
                     (group, result) ->
                         opened.put(group, SnapshotQuery.Opened.of(result.join().response())));
+                results.forEach((group, result) -> seen = seen.with(group, result.join().index()));
                 opened.values().forEach(part -> time = Math.max(time, part.time()));
                 return opened;
               });

@@ -6,6 +6,7 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Row;
+import dev.quoin.kv.spi.internal.ChangePositions;
 import dev.quoin.kv.spi.message.Response;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record StoredChange(int keyspace, Response.Changed changed, long expiresAtMillis) {
 
-  private static final int OFFSET_BITS = 20;
+  private static final int OFFSET_BITS = ChangePositions.OFFSET_BITS;
 
   private static final long LAST_OFFSET = (1L << OFFSET_BITS) - 1;
 

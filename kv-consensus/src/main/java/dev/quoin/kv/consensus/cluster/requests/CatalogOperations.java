@@ -41,12 +41,12 @@ final class CatalogOperations {
     this.valueLimitBytes = valueLimitBytes;
   }
 
-  Response map(RoutingContext routing, Request.GetShardMap get) {
+  Answer map(RoutingContext routing, Request.GetShardMap get) {
     if (get.epoch() >= routing.map().epoch()) {
-      return Response.Done.INSTANCE;
+      return Answer.DONE;
     }
     boolean wantsTimes = routing.context().stamp() != RequestContext.NO_STAMP;
-    return new Response.Mapped(wantsTimes ? withTimes(routing.map()) : routing.map());
+    return Answer.of(new Response.Mapped(wantsTimes ? withTimes(routing.map()) : routing.map()));
   }
 
   private ShardMap withTimes(ShardMap map) {
@@ -65,8 +65,8 @@ final class CatalogOperations {
     return new ShardMap(map.clusterId(), map.epoch(), map.nodes(), pools, map.keyspaces());
   }
 
-  static Response keyspaces(RoutingContext routing) {
-    return new Response.Names(List.copyOf(routing.map().keyspaces().keySet()));
+  static Answer keyspaces(RoutingContext routing) {
+    return Answer.of(new Response.Names(List.copyOf(routing.map().keyspaces().keySet())));
   }
 
   /** Creates a pool, placing its shards with regard to the existing ones. */
@@ -127,7 +127,7 @@ final class CatalogOperations {
       RoutingContext routing, Request.CreateKeyspace create, int limit) {
     return cluster
         .change(creation(create, limit), routing.deadlineNanos())
-        .thenApply(accepted -> Answer.of(Response.Done.INSTANCE));
+        .thenApply(accepted -> Answer.DONE);
   }
 
   private CatalogCommand creation(Request.CreateKeyspace create, int limit) {
@@ -191,7 +191,7 @@ final class CatalogOperations {
           cluster
               .split(target, command.number(), deadline)
               .thenCompose(started -> cluster.spread(cluster.catalog().epoch(), deadline))
-              .thenApply(known -> Answer.of(Response.Done.INSTANCE));
+              .thenApply(known -> Answer.DONE);
       case CANCEL_SPLIT -> change(routing, new CatalogCommand.CancelSplit(target));
       case CANCEL_MOVE -> change(routing, new CatalogCommand.CancelMove(command.number()));
       case RESUME_MOVES -> change(routing, new CatalogCommand.ResumeMoves());
@@ -205,7 +205,7 @@ final class CatalogOperations {
       case RECOVER_GROUP -> change(routing, recovery(command.number(), target));
       case COMPARE_REPLICAS -> {
         cluster.compareReplicas();
-        yield CompletableFuture.completedFuture(Answer.of(Response.Done.INSTANCE));
+        yield CompletableFuture.completedFuture(Answer.DONE);
       }
       case COMPACT ->
           throw KvException.notApplied(
@@ -289,6 +289,6 @@ final class CatalogOperations {
     return cluster
         .change(command, routing.deadlineNanos())
         .thenCompose(accepted -> cluster.spread(accepted.epoch(), routing.deadlineNanos()))
-        .thenApply(known -> Answer.of(Response.Done.INSTANCE));
+        .thenApply(known -> Answer.DONE);
   }
 }

@@ -240,7 +240,7 @@ public final class ClusterRequests implements RequestService {
         ? new DeferredScan(
             unknown.find(routing, scan),
             () -> pages(routing.withMap(shards.map()), scan),
-            routing.envelope(Answer.of(EmptyKeyspace.respond(scan))))
+            routing.envelope(Answer.ofAbsentKeyspace(scan)))
         : new ReroutedScan(
             new MergedPages(shards, routing, scan, executor),
             failure -> drops.reroute(routing, failure).thenApply(now -> pages(now, scan)));
@@ -262,7 +262,7 @@ public final class ClusterRequests implements RequestService {
               found ->
                   found
                       ? answer(routing.withMap(shards.map()), request)
-                      : completed(EmptyKeyspace.respond(request)));
+                      : completed(Answer.ofAbsentKeyspace(request)));
     }
     return switch (type) {
       case REVALIDATE -> watches.revalidate(routing, (Request.Revalidate) request);
@@ -330,7 +330,7 @@ public final class ClusterRequests implements RequestService {
     KeyspaceRoute keyspace = cluster.catalog().keyspaces().get(set.name());
     if (set.capacity().isUnlimited()
         && (keyspace == null || !cluster.catalog().capacities().containsKey(keyspace.number()))) {
-      return completed(Response.Done.INSTANCE);
+      return completed(Answer.DONE);
     }
     shards.checkFeatures(set);
     if (keyspace == null) {
@@ -356,8 +356,8 @@ public final class ClusterRequests implements RequestService {
         shards.consistency(keyspace, read.consistency()));
   }
 
-  private static CompletableFuture<Answer> completed(Response response) {
-    return CompletableFuture.completedFuture(Answer.of(response));
+  private static CompletableFuture<Answer> completed(Answer answer) {
+    return CompletableFuture.completedFuture(answer);
   }
 
   private CompletableFuture<Answer> transact(RoutingContext routing, Request.Transact transact) {
@@ -426,7 +426,7 @@ public final class ClusterRequests implements RequestService {
   private void many(RoutingContext routing, Request.Many many, Receiver receiver) {
     List<Request> parts = many.requests();
     if (parts.isEmpty()) {
-      receiver.answer(Answer.of(new Response.Many(List.of())));
+      receiver.answer(Answer.NO_PARTS);
       return;
     }
     boolean inSession = routing.context().session() != RequestContext.NO_SESSION;

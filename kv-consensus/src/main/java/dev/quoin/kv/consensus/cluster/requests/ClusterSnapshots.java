@@ -9,7 +9,6 @@ import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.consensus.transaction.SnapshotCoordinator;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.SnapshotQuery;
-import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.core.state.HeldSnapshot;
 import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.spi.internal.SnapshotToken;
@@ -92,7 +91,9 @@ final class ClusterSnapshots {
         .take(
             routing.context(), parts, open.lifetimeMillis(), () -> checkStillAbsent(routing, open))
         .thenApply(
-            taken -> Answer.of(new Response.SnapshotOpened(token(map, open, taken).encode())));
+            taken ->
+                new Answer(
+                    new Response.SnapshotOpened(token(map, open, taken).encode()), taken.seen()));
   }
 
   /**
@@ -173,7 +174,7 @@ final class ClusterSnapshots {
     String name = String.valueOf(read.keyspace());
     KeyspaceRoute keyspace = token.find(name, routing.map().keyspaces().get(name));
     if (keyspace == null) {
-      return CompletableFuture.completedFuture(Answer.of(EmptyKeyspace.respond(read)));
+      return CompletableFuture.completedFuture(Answer.ofAbsentKeyspace(read));
     } else if (taken.keyspace(name).number() != keyspace.number()) {
       // The read was authorized for the keyspace that has the name now.
       throw HeldSnapshot.outside();
@@ -198,7 +199,7 @@ final class ClusterSnapshots {
     };
   }
 
-  Response close(RoutingContext routing, Request.CloseSnapshot request) {
+  Answer close(RoutingContext routing, Request.CloseSnapshot request) {
     SnapshotToken token = SnapshotToken.of(request);
     SnapshotQuery.Id id = SnapshotQuery.Id.of(token, routing.context());
     SnapshotQuery query =
@@ -208,6 +209,6 @@ final class ClusterSnapshots {
         shard.replicas().forEach(node -> coordinator.send(query, shard.group(), node));
       }
     }
-    return Response.Done.INSTANCE;
+    return Answer.DONE;
   }
 }

@@ -15,7 +15,6 @@ import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -47,7 +46,7 @@ record Drops(Cluster cluster, Clock clock) {
                 CompletableFuture.allOf(
                     cluster.spread(accepted.epoch(), deadlineNanos),
                     beginPurge(routing, drop.name(), (int) accepted.number())))
-        .thenApply(known -> Answer.of(Response.Done.INSTANCE));
+        .thenApply(known -> Answer.DONE);
   }
 
   private CompletableFuture<?> beginPurge(RoutingContext routing, String name, int number) {

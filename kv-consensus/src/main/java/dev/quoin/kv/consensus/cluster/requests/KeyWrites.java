@@ -11,13 +11,11 @@ import dev.quoin.kv.consensus.replica.Completion;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.WriteAllOperation;
-import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -40,7 +38,7 @@ record KeyWrites(Shards shards, UnknownKeyspaces unknown) {
     Answer moved = shards.cutovers().redirect(routing, request);
     KeyspaceRoute keyspace = routing.map().keyspaces().get(request.keyspace());
     if (request instanceof Request.WriteAll all && all.writes().isEmpty()) {
-      receiver.answer(Answer.of(new Response.Many(List.of())));
+      receiver.answer(Answer.NO_PARTS);
     } else if (moved != null) {
       receiver.answer(moved);
     } else if (keyspace != null) {
@@ -53,7 +51,7 @@ record KeyWrites(Shards shards, UnknownKeyspaces unknown) {
             if (found) {
               start(routing.withMap(shards.map()), request, receiver);
             } else {
-              receiver.answer(Answer.of(EmptyKeyspace.respond(request)));
+              receiver.answer(Answer.ofAbsentKeyspace(request));
             }
           });
     }

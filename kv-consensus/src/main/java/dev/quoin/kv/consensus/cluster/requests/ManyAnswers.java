@@ -32,7 +32,7 @@ final class ManyAnswers {
       @Override
       public void answer(Answer answer) {
         Response kept = budget.take(answer.response());
-        answers[position] = kept instanceof Response.Failed ? Answer.of(kept) : answer;
+        answers[position] = kept instanceof Response.Failed failed ? Answer.of(failed) : answer;
         if (missing.decrementAndGet() == 0) {
           try (budget) {
             whole.answer(combine());

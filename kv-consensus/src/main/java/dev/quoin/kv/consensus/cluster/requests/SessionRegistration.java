@@ -11,7 +11,6 @@ import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
-import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
@@ -31,8 +30,6 @@ import java.util.concurrent.CompletionException;
 final class SessionRegistration {
   /** How long a registration that has succeeded somewhere waits for the other shards. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(2);
-
-  private static final Answer DONE = Answer.of(Response.Done.INSTANCE);
 
   private final Shards shards;
   private final Scheduler scheduler;
@@ -87,6 +84,6 @@ final class SessionRegistration {
     if (!isOpen && unavailable != null) {
       throw unavailable;
     }
-    return DONE;
+    return Answer.DONE;
   }
 }

@@ -226,10 +226,14 @@ final class Shards {
       RoutingContext routing, ShardMap.Shard location, Query query, Consistency consistency) {
     return routing.snapshot() == null
         ? read(routing, cluster.shard(location.group()), query, consistency)
-        : readSnapshot(routing, location, query).thenApply(result -> Answer.of(result.response()));
+        : readSnapshot(routing, location, query)
+            .thenApply(result -> new Answer(result.response(), ReadToken.NOTHING));
   }
 
-  /** Reads from the one replica that holds a shard's part of a snapshot. */
+  /**
+   * Reads from the one replica that holds a shard's part of a snapshot. The client has received its
+   * log position when it opened the snapshot.
+   */
   private CompletableFuture<ReadResult> readSnapshot(
       RoutingContext routing, ShardMap.Shard location, Query query) {
     if (location.replicas().isEmpty()) {

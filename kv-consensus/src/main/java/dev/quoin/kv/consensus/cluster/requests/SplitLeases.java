@@ -47,7 +47,7 @@ record SplitLeases(ClusterData cluster, Cutovers cutovers) {
                   && LeaseIndex.span(renewed) != 0
               ? cutovers.across(
                   routing.withMap(cluster.shardMap()), now -> renew(now, update, edit, renewed))
-              : CompletableFuture.completedFuture(Answer.of(response)));
+              : CompletableFuture.completedFuture(new Answer(response, answer.seen())));
     }
     return AnswerCollector.reads(
             parts,
@@ -87,7 +87,11 @@ record SplitLeases(ClusterData cluster, Cutovers cutovers) {
                     cluster
                         .shard(shard.group())
                         .submit(Submission.of(renewal), routing.deadlineNanos())
-                        .thenApply(applied -> Answer.of(stepOf(applied.result(), update))))
+                        .thenApply(
+                            applied ->
+                                new Answer(
+                                    stepOf(applied.result(), update),
+                                    Shards.seen(routing, shard.group(), applied.index()))))
             .toList();
     return AnswerCollector.reads(
         parts,
@@ -99,7 +103,9 @@ record SplitLeases(ClusterData cluster, Cutovers cutovers) {
                       .allMatch(
                           each ->
                               ((Response.Updated) each.response()).number() == renewed.number());
-          return Answer.of(new Response.Updated(null, isIntact ? renewed.number() : 0));
+          return new Answer(
+              new Response.Updated(null, isIntact ? renewed.number() : 0),
+              AnswerCollector.seen(all));
         });
   }
 

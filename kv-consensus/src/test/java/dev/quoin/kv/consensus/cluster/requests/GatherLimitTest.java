@@ -7,6 +7,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.ReadToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,9 @@ class GatherLimitTest {
 
   private void completeOne(int bytes) {
     Entry entry = new Entry(Bytes.EMPTY, Bytes.copyOf(new byte[bytes]), new Version(1, 0));
-    running.remove(0).complete(List.of(Answer.of(new Response.Page(List.of(entry), false))));
+    running
+        .remove(0)
+        .complete(List.of(new Answer(new Response.Page(List.of(entry), false), ReadToken.NOTHING)));
   }
 
   @Test
