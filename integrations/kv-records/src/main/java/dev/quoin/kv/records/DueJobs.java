@@ -109,8 +109,9 @@ final class DueJobs implements AutoCloseable {
 
   /** Makes the next scan include jobs that were taken, but may not have been claimed. */
   void giveBack(List<Slot> taken) {
+    long now = context.wallMillis();
     Stream.concat(taken.stream(), fetched.stream())
-        .filter(slot -> !slot.lacksSpace())
+        .filter(slot -> !SpaceProbes.holdsBack(slot, now))
         .min(Comparator.comparingLong(Slot::dueMillis))
         .ifPresent(first -> moveBack(layout.dueListAt(first.dueMillis()), 0));
     fetched.clear();
@@ -201,7 +202,7 @@ final class DueJobs implements AutoCloseable {
       if (slot != null && slot.dueMillis() > now) {
         nextDueMillis = slot.dueMillis();
         break;
-      } else if (slot != null && slot.lacksSpace()) {
+      } else if (slot != null && SpaceProbes.holdsBack(slot, now)) {
         probes.skipped(entry.key());
       } else if (slot != null) {
         due.add(slot);

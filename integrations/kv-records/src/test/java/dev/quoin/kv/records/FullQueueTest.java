@@ -224,5 +224,25 @@ class FullQueueTest {
       assertThat(done).containsEntry("relieved", 100);
       assertThat(mails.get("full")).isLessThan(3 * 200);
     }
+
+    @Test
+    void fewJobsAmongManyThatLackSpaceWaitAtMostAnHourAndTheOthersRepeatHourly() {
+      addTenant("full", 500, true);
+      addTenant("relieved", 5, true);
+      Collections.nCopies(500, "full").forEach(jobs::add);
+      Application workers = startWorkers(WorkerOptions.DEFAULT);
+      cluster.until("the first attempts", () -> mails.getOrDefault("full", 0) >= 1_000);
+      cluster.run(Duration.ofSeconds(5));
+      cluster.removeQuota("relieved");
+
+      workers.process.setSkew(Duration.ofMinutes(55).toMillis());
+      cluster.run(Duration.ofSeconds(65));
+      assertThat(mails.get("full")).as("each job once, and the probes").isLessThan(1_050);
+
+      workers.process.setSkew(Duration.ofMinutes(58).toMillis());
+      assertDoneWithin(60, "relieved", 5);
+      cluster.run(Duration.ofSeconds(65));
+      assertThat(mails.get("full")).isBetween(2_000, 2_100);
+    }
   }
 }
