@@ -210,7 +210,9 @@ final class QueueRound {
           layout.context.wallMillis()
               + 1
               + Math.floorMod(layout.random(), options.claimTime.toMillis() / 3);
-      draft.put(layout.slotKey(new Slot(later, slot.id(), slot.token())), Bytes.EMPTY);
+      // A new token ends the claim. Its holder would not know the moved entry, and leave it behind.
+      layout.putStateAndSlot(
+          draft, layout.next(slot.id(), slot.token(), later), QueuedJob.Status.RUNNING, attempts);
       return;
     }
     String error = "the worker stopped, or could not reach the store, during attempt " + attempts;

@@ -167,6 +167,39 @@ class QueueTimingTest {
     assertThat(startMillis.get(63) - startMillis.get(0)).isLessThan(withinMillis);
   }
 
+  @Test
+  void holderThatReturnsAfterItsJobsWerePostponedLeavesNothingBehind() {
+    for (int i = 0; i < 240; i++) {
+      mails.add("export");
+    }
+    mails(first)
+        .start(
+            240,
+            job -> {
+              if (job.attempt() < 3) {
+                throw new IOException();
+              }
+              taking(5).handle(job);
+            });
+    awaitStarts(240);
+    first.process.pause();
+    List<Integer> attempts = new ArrayList<>();
+    mails.start(
+        240,
+        job -> {
+          attempts.add(job.attempt());
+          cluster.run(Duration.ofSeconds(5));
+        });
+    cluster.until("a takeover", () -> !attempts.isEmpty());
+    cluster.run(Duration.ofSeconds(1));
+    assertThat(attempts).as("some jobs are postponed").hasSizeLessThan(240);
+    first.process.resume();
+    cluster.run(Duration.ofSeconds(90));
+
+    assertThat(attempts).containsOnly(4);
+    assertThat(cluster.contents(Application.KEYSPACE)).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {3, 6, 25})
   void onlyTheJobThatKillsItsProcessBecomesADeadLetter(int attempts) {
