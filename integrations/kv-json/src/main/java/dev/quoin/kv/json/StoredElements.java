@@ -3,10 +3,13 @@ package dev.quoin.kv.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -30,20 +33,25 @@ final class StoredElements {
   /** Returns whether each element of an array of the same size is included in a stored one. */
   boolean includeAll(JsonNode fresh) {
     for (int i = 0; i < fresh.size(); i++) {
-      JsonNode element = fresh.get(i);
-      if (!JsonTrees.includes(array.get(i), element)
-          && !anyIncludes(candidates(element), element)
-          && !anyIncludes(array, element)) {
+      if (!include(fresh.get(i), array.get(i))) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean anyIncludes(Iterable<JsonNode> stored, JsonNode element) {
-    for (JsonNode each : stored) {
-      if (JsonTrees.includes(each, element)) {
-        return true;
+  /** Tries no stored element twice, which would multiply the work on each level of nesting. */
+  private boolean include(JsonNode element, JsonNode atItsIndex) {
+    if (JsonTrees.includes(atItsIndex, element)) {
+      return true;
+    }
+    Set<JsonNode> tried = Collections.newSetFromMap(new IdentityHashMap<>());
+    tried.add(atItsIndex);
+    for (Iterable<JsonNode> elements : List.of(candidates(element), array)) {
+      for (JsonNode stored : elements) {
+        if (tried.add(stored) && JsonTrees.includes(stored, element)) {
+          return true;
+        }
       }
     }
     return false;

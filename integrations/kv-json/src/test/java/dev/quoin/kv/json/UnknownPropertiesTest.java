@@ -313,6 +313,19 @@ class UnknownPropertiesTest {
     assertThat(rewritten.equals("{'edits':1," + sets)).as("the sets are unchanged").isTrue();
   }
 
+  static class Reply {
+    public List<Reply> replies = new ArrayList<>();
+    public String status = "new";
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void deeplyNestedListsGetANewDefault() {
+    String stored = "{'replies':[{},".repeat(300) + "{}" + "]}".repeat(300);
+
+    assertThat(rewrite(Reply.class, stored, same -> same).split("'status'")).hasSize(602);
+  }
+
   record Price(int schema, long amount) {
     Price {
       amount *= schema < 2 ? 100 : 1;
