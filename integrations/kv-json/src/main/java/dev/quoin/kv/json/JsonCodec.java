@@ -4,11 +4,13 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.quoin.kv.Bytes;
@@ -20,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 
@@ -38,6 +41,9 @@ public final class JsonCodec<T> implements Codec<T> {
   private static final ObjectMapper DEFAULT_MAPPER = defaults().addModule(new Jdk8Module()).build();
 
   private static final Logger LOG = System.getLogger(JsonCodec.class.getName());
+
+  /** A property that varies by chance survives each with a probability of at most 1 in 4. */
+  private static final int CONFIRMATIONS = 24;
 
   /** Kept for each class, because an application may create a codec for each call. */
   private static final ClassValue<AtomicBoolean> HAS_WARNED =
@@ -169,28 +175,37 @@ public final class JsonCodec<T> implements Codec<T> {
    * Returns whether the merged encoding decodes to the value, or to what the plain one does. Few
    * classes define equality, so this compares how the values are written, in any order because of
    * sets.
+   *
+   * <p>Two decodings of the same JSON can differ too: a getter may read the clock, or show the
+   * order of a set whose elements have no {@code hashCode}. So a property is wrong only if every
+   * decoding of the plain encoding gives it one value, and every decoding of the merged one
+   * another.
    */
   private boolean readsLike(Bytes merged, Bytes plain, T value) throws IOException {
-    T copy;
+    JsonNode expected = tree(decode(plain));
     try {
-      copy = decode(merged);
+      JsonNode actual = tree(decode(merged));
+      Set<String> wrong = JsonTrees.differences(expected, actual);
+      if (!wrong.isEmpty()) {
+        wrong.retainAll(JsonTrees.differences(tree(value), actual));
+      }
+      for (int i = 0; i < CONFIRMATIONS && !wrong.isEmpty(); i++) {
+        wrong.removeAll(JsonTrees.differences(expected, tree(decode(plain))));
+        if (!wrong.isEmpty()) {
+          wrong.retainAll(JsonTrees.differences(expected, tree(decode(merged))));
+        }
+      }
+      return wrong.isEmpty();
     } catch (UncheckedIOException unreadable) {
       return false;
     }
-    String expected = fingerprint(decode(plain));
-    String actual = fingerprint(copy);
-    // If a getter reads the clock, not even the plain encoding reads like itself.
-    return actual.equals(expected)
-        || actual.equals(fingerprint(value))
-        || !expected.equals(fingerprint(decode(plain)));
   }
 
-  private String fingerprint(T value) throws IOException {
+  private JsonNode tree(T value) throws IOException {
     try {
-      Bytes json = UnsafeBytes.wrap(writer.writeValueAsBytes(value));
-      return JsonTrees.unordered(JsonTrees.read(mapper.getFactory(), json));
+      return JsonTrees.read(mapper.getFactory(), UnsafeBytes.wrap(writer.writeValueAsBytes(value)));
     } catch (JsonProcessingException e) {
-      return ""; // a getter may need a field that is not stored
+      return MissingNode.getInstance(); // a getter may need a field that is not stored
     }
   }
 

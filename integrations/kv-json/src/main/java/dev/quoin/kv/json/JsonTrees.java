@@ -21,9 +21,11 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -180,15 +182,37 @@ final class JsonTrees {
     }
   }
 
+  /**
+   * Returns the paths of the properties in which two trees differ by more than order. An array
+   * counts as one value.
+   */
+  static Set<String> differences(JsonNode one, JsonNode other) {
+    Set<String> paths = new HashSet<>();
+    addDifferences("", one, other, paths);
+    return paths;
+  }
+
+  private static void addDifferences(String path, JsonNode one, JsonNode other, Set<String> paths) {
+    if (one.isObject() && other.isObject()) {
+      Set<String> names = new HashSet<>();
+      one.fieldNames().forEachRemaining(names::add);
+      other.fieldNames().forEachRemaining(names::add);
+      names.forEach(
+          name -> addDifferences(path + "/" + name, one.path(name), other.path(name), paths));
+    } else if (!one.equals(other) && !unorderedValues(one).equals(unorderedValues(other))) {
+      paths.add(path);
+    }
+  }
+
+  private static List<String> unorderedValues(JsonNode property) {
+    return values(property).stream().map(JsonTrees::unordered).toList();
+  }
+
   /** Returns a text that is equal for trees that differ only in the order of their parts. */
-  static String unordered(JsonNode node) {
+  private static String unordered(JsonNode node) {
     List<String> parts = new ArrayList<>();
     if (node.isObject()) {
-      node.fieldNames()
-          .forEachRemaining(
-              name ->
-                  parts.add(
-                      name + values(node.get(name)).stream().map(JsonTrees::unordered).toList()));
+      node.fieldNames().forEachRemaining(name -> parts.add(name + unorderedValues(node.get(name))));
     } else if (node.isArray()) {
       node.forEach(element -> parts.add(unordered(element)));
     } else {

@@ -265,6 +265,72 @@ class UnknownPropertiesTest {
     }
   }
 
+  static class Shelf {
+    public Set<Label> labels = new HashSet<>();
+
+    public int getFirst() {
+      return labels.iterator().next().number;
+    }
+  }
+
+  /** The order of the set decides which of its elements holds the person, and which the ID. */
+  static class Board {
+    public Set<Seat> seats = new HashSet<>();
+  }
+
+  static class Seat {
+    public int number;
+    public @Nullable Person person;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 20})
+  void setWhoseOrderShowsNeverCostsTheUnknownProperties(int size) {
+    String labels = ",{'number':2}".repeat(size - 1);
+    String seats = ",{'number':2,'person':1}".repeat(size - 1);
+    for (int i = 0; i < 1_000; i++) {
+      assertThat(rewrite(Shelf.class, "{'labels':[{'number':1}" + labels + "],'new':1}", s -> s))
+          .contains("'new':1");
+      assertThat(
+              rewrite(
+                  Board.class,
+                  "{'seats':[{'number':1,'person':{'@id':1,'name':'a'}}" + seats + "],'new':1}",
+                  same -> same))
+          .contains("'new':1");
+    }
+  }
+
+  /** An absent limit is read as 0 in the first version, and as 10 in the second. */
+  static class Plan extends Shelf {
+    public int version;
+    private @Nullable Integer limit;
+
+    public int getLimit() {
+      return limit != null ? limit : version < 2 ? 0 : 10;
+    }
+
+    public void setLimit(int limit) {
+      this.limit = limit;
+    }
+  }
+
+  @Test
+  void setWhoseOrderShowsDoesNotHideAPropertyThatWouldReadBackWrongly() {
+    String stored = "{'labels':[{'number':1},{'number':2}],'version':1,'new':1}";
+    for (int i = 0; i < 100; i++) {
+      String rewritten =
+          rewrite(
+              Plan.class,
+              stored,
+              plan -> {
+                plan.version = 2;
+                plan.setLimit(0);
+                return plan;
+              });
+      assertThat(rewritten).contains("'limit':0").doesNotContain("'new'");
+    }
+  }
+
   static class Tagged {
     public int edits;
 
