@@ -65,13 +65,16 @@ final class KnownProperties {
     }
   }
 
-  /** Returns null for a class that is written, but is read as another. */
+  /**
+   * Returns null for a class that is written, but is read as another, or whose own deserializer
+   * works only for a property.
+   */
   private static @Nullable JsonDeserializer<?> deserializer(ObjectMapper mapper, JavaType type) {
     try {
       return ((DefaultDeserializationContext) mapper.getDeserializationContext())
           .createDummyInstance(mapper.getDeserializationConfig())
           .findContextualValueDeserializer(type, null);
-    } catch (JsonMappingException notReadable) {
+    } catch (JsonMappingException | RuntimeException notReadable) {
       return null;
     }
   }

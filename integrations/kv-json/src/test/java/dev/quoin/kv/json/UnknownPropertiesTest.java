@@ -17,7 +17,12 @@ import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.io.IOContext;
+import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import java.io.IOException;
@@ -26,6 +31,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -329,6 +335,40 @@ class UnknownPropertiesTest {
               });
       assertThat(rewritten).contains("'limit':0").doesNotContain("'new'");
     }
+  }
+
+  @JsonDeserialize(using = WeightReader.class)
+  record Weight(int grams) {}
+
+  /** Needs the property that holds the weight. */
+  static final class WeightReader extends JsonDeserializer<Weight>
+      implements ContextualDeserializer {
+    @Override
+    public JsonDeserializer<?> createContextual(
+        DeserializationContext context, BeanProperty property) {
+      Objects.requireNonNull(property);
+      return this;
+    }
+
+    @Override
+    public Weight deserialize(JsonParser parser, DeserializationContext context)
+        throws IOException {
+      return new Weight(context.readTree(parser).get("grams").asInt());
+    }
+  }
+
+  record Parcel(Weight total, List<Weight> parts, City to) {}
+
+  @Test
+  void classWhoseDeserializerNeedsItsPropertyLeavesTheRestItsUnknownProperties() {
+    String rest = "'parts':[{'grams':1}],'to':{'zip':1,'name':'Oslo'}}";
+
+    assertThat(
+            rewrite(
+                Parcel.class,
+                "{'new':1,'total':{'grams':1}," + rest,
+                old -> new Parcel(new Weight(2), old.parts, old.to)))
+        .isEqualTo("{'new':1,'total':{'grams':2}," + rest);
   }
 
   static class Tagged {
