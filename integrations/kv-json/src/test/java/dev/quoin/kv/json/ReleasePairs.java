@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Classes as an older and a newer release would declare them, for {@link RewriteSearchTest}. */
@@ -40,8 +41,16 @@ final class ReleasePairs {
               (shared, own, child) -> new Named<>(shared, null, child),
               Renamed.class,
               Renamed::new),
+          pair(
+              Named.class,
+              (shared, own, child) -> new Named<>(shared, null, child),
+              Defaulted.class,
+              (shared, own, child) -> new Defaulted<>(shared, child, null)),
           pair(Payment.class, Card::new, Tender.class, BrandedCard::new),
           pair(Tender.class, BrandedCard::new, Means.class, IssuedCard::of));
+
+  /** Is kept out of lists and sets, which count as changed if a getter in them varies. */
+  static final Pair UNORDERED = pair(Bag.class, Bag::new, NotedBag.class, NotedBag::new);
 
   private static Pair pair(Class<?> older, Factory ofOlder, Class<?> newer, Factory ofNewer) {
     return new Pair(new Declared(older, ofOlder), new Declared(newer, ofNewer));
@@ -77,6 +86,47 @@ final class ReleasePairs {
 
   record Renamed<T>(int shared, @JsonAlias("name") @Nullable String own, T child)
       implements Part<T> {}
+
+  /** Decoding adds a status, so a list that holds this counts as changed once. */
+  record Defaulted<T>(int shared, T child, @Nullable String status) implements Part<T> {
+    Defaulted {
+      status = status == null ? "new" : status;
+    }
+
+    @Override
+    public @Nullable String own() {
+      return null;
+    }
+  }
+
+  /** Has no {@code hashCode}, so each decoding orders a set of these differently. */
+  static final class Item {
+    public int number;
+
+    static Set<Item> two() {
+      Item second = new Item();
+      second.number = 1;
+      return Set.of(new Item(), second);
+    }
+  }
+
+  record Bag<T>(int shared, @Nullable String own, T child, Set<Item> items) implements Part<T> {
+    Bag(int shared, @Nullable String own, T child) {
+      this(shared, own, child, Item.two());
+    }
+
+    public int getFirst() {
+      return items.iterator().next().number;
+    }
+  }
+
+  record NotedBag<T>(
+      int shared, @JsonProperty("note") @Nullable String own, T child, Set<Item> items)
+      implements Part<T> {
+    NotedBag(int shared, @Nullable String own, T child) {
+      this(shared, own, child, Item.two());
+    }
+  }
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
   @JsonSubTypes(@JsonSubTypes.Type(value = Card.class, name = "card"))

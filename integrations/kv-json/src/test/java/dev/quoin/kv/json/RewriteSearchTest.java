@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.json.ReleasePairs.Declared;
@@ -14,6 +19,8 @@ import dev.quoin.kv.json.ReleasePairs.Pair;
 import dev.quoin.kv.json.ReleasePairs.Part;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.internal.search.SeedSearch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -26,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -37,13 +45,21 @@ import org.junit.jupiter.api.Test;
  * lists, sets and maps around a number, for which the releases have different types.
  *
  * <p>After each rewrite, the writer must read what it would from {@code encode}. The other release
- * must read the new shared fields, and its own fields and digits as they were.
+ * must read the new shared fields, and its own fields and digits as they were. Each rewrite is
+ * repeated, and must give the same result within a number of steps that follows from the row's
+ * size.
  */
 class RewriteSearchTest {
+  private static final JsonFactory FACTORY = new JsonFactory();
   private static final TypeFactory TYPES = TypeFactory.defaultInstance();
   private static final List<Class<?>> CONTAINERS = List.of(List.class, Set.class, Map.class);
   private static final List<Class<?>> NUMBERS =
       List.of(Integer.class, Float.class, Double.class, BigDecimal.class);
+
+  private static final int MAX_DEPTH = 40;
+
+  /** Only this many of the innermost levels have several elements, so a deep row stays small. */
+  private static final int WIDE_LEVELS = 4;
 
   /** One level of a row's class, in one release. A container and the number have no factory. */
   private record Level(Class<?> type, ReleasePairs.@Nullable Factory factory) {}
@@ -79,16 +95,23 @@ class RewriteSearchTest {
           : TYPES.constructParametricType(type, type(depth + 1));
     }
 
+    boolean hasDefaultInArray() {
+      return levels.stream()
+          .dropWhile(level -> !Collection.class.isAssignableFrom(level.type))
+          .anyMatch(level -> level.type == ReleasePairs.Defaulted.class);
+    }
+
     Object create(int depth) {
       Level level = levels.get(depth);
       if (level.factory != null) {
-        return level.factory.create(random.nextInt(3), text(), create(depth + 1));
+        return level.factory.create(random.nextInt(3), text(random), create(depth + 1));
       } else if (NUMBERS.contains(level.type)) {
         String digits = ++counter + ".1" + random.nextLong(Long.MAX_VALUE);
         return new ObjectMapper().convertValue(new BigDecimal(digits), level.type);
       }
       Map<String, Object> children = new HashMap<>();
-      for (int size = random.nextInt(1, 4); children.size() < size; ) {
+      int size = levels.size() - depth > WIDE_LEVELS ? 1 : random.nextInt(1, 4);
+      while (children.size() < size) {
         children.put("k/" + random.nextInt(100), create(depth + 1));
       }
       if (level.type == Map.class) {
@@ -99,23 +122,23 @@ class RewriteSearchTest {
           : new ArrayList<>(children.values());
     }
 
-    private @Nullable String text() {
+    private static @Nullable String text(SplittableRandom random) {
       return Arrays.asList(null, "card", "visa", "").get(random.nextInt(4));
     }
 
     /** Leaves lists and sets alone, because a changed one is replaced as a whole. */
-    Object change(Object value, int depth) {
+    Object change(Object value, int depth, SplittableRandom random) {
       if (value instanceof Part<?> part) {
         return levels
             .get(depth)
             .factory
             .create(
                 random.nextInt(3),
-                random.nextBoolean() ? part.own() : text(),
-                change(part.child(), depth + 1));
+                random.nextBoolean() ? part.own() : text(random),
+                change(part.child(), depth + 1, random));
       } else if (value instanceof Map<?, ?> map) {
         Map<Object, Object> changed = new HashMap<>();
-        map.forEach((key, child) -> changed.put(key, change(child, depth + 1)));
+        map.forEach((key, child) -> changed.put(key, change(child, depth + 1, random)));
         return changed;
       }
       return value;
@@ -148,7 +171,8 @@ class RewriteSearchTest {
   private static List<Release> releases(SplittableRandom random) {
     List<Level> older = new ArrayList<>();
     List<Level> newer = new ArrayList<>();
-    for (int depth = random.nextInt(1, 5); older.size() < depth; ) {
+    int depth = random.nextInt(1, 1 + (random.nextInt(20) == 0 ? MAX_DEPTH : WIDE_LEVELS));
+    while (older.size() < depth) {
       if (!older.isEmpty() && random.nextBoolean()) {
         Level container = new Level(CONTAINERS.get(random.nextInt(CONTAINERS.size())), null);
         older.add(container);
@@ -160,7 +184,12 @@ class RewriteSearchTest {
             ReleasePairs.ALL.stream()
                 .filter(pair -> !(isErased && isPolymorphic(pair.older().type())))
                 .toList();
-        Pair pair = pairs.get(random.nextInt(pairs.size()));
+        boolean isInArray =
+            older.stream().anyMatch(level -> Collection.class.isAssignableFrom(level.type));
+        Pair pair =
+            !isInArray && random.nextInt(5) == 0
+                ? ReleasePairs.UNORDERED
+                : pairs.get(random.nextInt(pairs.size()));
         older.add(level(pair.older()));
         newer.add(level(pair.newer()));
       }
@@ -186,25 +215,82 @@ class RewriteSearchTest {
       Bytes stored = creator.codec.encode(creator.create(0));
       for (int step = 0; step < 5; step++) {
         int writer = random.nextInt(2);
-        stored = rewrite(stored, releases.get(writer), releases.get(1 - writer));
+        checkSteps(stored, releases.get(writer));
+        long changes = random.nextLong();
+        Bytes result = rewrite(stored, releases.get(writer), releases.get(1 - writer), changes);
+        Bytes again = rewrite(stored, releases.get(writer), releases.get(1 - writer), changes);
+        assertThat(JsonTrees.differences(tree(result), tree(again)))
+            .as("%s and %s", result.toUtf8(), again.toUtf8())
+            .allMatch(path -> path.endsWith("/first"), "shows the order of a set");
+        stored = result;
       }
     }
   }
 
-  private static Bytes rewrite(Bytes stored, Release writer, Release other) {
+  private static JsonNode tree(Bytes json) {
+    try {
+      return JsonTrees.read(FACTORY, json);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Counts how often the search for decoded elements looks into a stored array. The rest of a
+   * rewrite passes over the row a fixed number of times.
+   */
+  private static void checkSteps(Bytes stored, Release writer) {
+    AtomicInteger steps = new AtomicInteger();
+    JsonNode counting =
+        counting(
+            tree(stored),
+            () ->
+                assertThat(steps.incrementAndGet())
+                    .as(() -> "steps in " + stored.toUtf8())
+                    .isLessThan(stored.length()));
+    var unused =
+        JsonTrees.includes(counting, tree(writer.codec.write(writer.codec.decode(stored))));
+  }
+
+  @SuppressWarnings({"serial", "unchecked"}) // ArrayNode narrows the generic deepCopy
+  private static JsonNode counting(JsonNode node, Runnable step) {
+    if (node instanceof ObjectNode object) {
+      object.properties().forEach(field -> field.setValue(counting(field.getValue(), step)));
+    } else if (node.isArray()) {
+      ArrayNode array =
+          new ArrayNode(JsonNodeFactory.instance) {
+            @Override
+            public JsonNode get(int index) {
+              step.run();
+              return super.get(index);
+            }
+          };
+      node.forEach(element -> array.add(counting(element, step)));
+      return array;
+    }
+    return node;
+  }
+
+  private static Bytes rewrite(Bytes stored, Release writer, Release other, long changes) {
     AtomicReference<Object> changed = new AtomicReference<>();
     Bytes result =
-        writer.codec.rewrite(stored, old -> changed.updateAndGet(none -> writer.change(old, 0)));
+        writer.codec.rewrite(
+            stored,
+            old ->
+                changed.updateAndGet(none -> writer.change(old, 0, new SplittableRandom(changes))));
 
     String step = "%s rewrites %s as %s".formatted(writer.codec, stored.toUtf8(), result.toUtf8());
     assertThatCode(() -> writer.codec.decode(result)).as("%s", step).doesNotThrowAnyException();
     assertThatCode(() -> other.codec.decode(result)).as("%s", step).doesNotThrowAnyException();
     Object expected = writer.codec.decode(writer.codec.encode(changed.get()));
+    boolean replacesList = writer.hasDefaultInArray() && !stored.toUtf8().contains("status");
     for (Release reader : List.of(writer, other)) {
       Object actual = reader.codec.decode(result);
       Object unchanged = reader == writer ? expected : other.codec.decode(stored);
       assertThat(shared(actual)).as("%s", step).isEqualTo(shared(expected));
-      assertThat(own(actual)).as("%s", step).isEqualTo(own(unchanged));
+      if (reader == writer || !replacesList) {
+        assertThat(own(actual)).as("%s", step).isEqualTo(own(unchanged));
+      }
     }
     return result;
   }
