@@ -40,7 +40,8 @@ public enum Release {
   SEVENTH("1917e7f0", 18),
   EIGHTH("70fc8dc2", 18),
   NINTH("9d5fe259", 19),
-  TENTH("ed063c60", 20);
+  TENTH("ed063c60", 20),
+  ELEVENTH("03319ae3", 20);
 
   static final Release LATEST = values()[values().length - 1];
 

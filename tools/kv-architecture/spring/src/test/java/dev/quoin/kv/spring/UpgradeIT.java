@@ -44,7 +44,9 @@ class UpgradeIT {
     "9d5fe259,format=java",
     "9d5fe259,format=json",
     "ed063c60,format=java",
-    "ed063c60,format=json"
+    "ed063c60,format=json",
+    "03319ae3,format=java",
+    "03319ae3,format=json"
   })
   void upgradedInstanceSharesEntriesSessionsAndLocksWithAnOldOne(
       String release, String cacheSetting, @TempDir Path data) throws Exception {
