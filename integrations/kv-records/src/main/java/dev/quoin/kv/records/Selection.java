@@ -93,13 +93,13 @@ public final class Selection<K, V> {
    *
    * @param token the {@link ResultPage#nextToken} of the previous page; null or empty for the first
    * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if the size is not positive, or the
-   *     token was changed or belongs to another selection
+   *     token was changed or belongs to another selection, such as a range with other bounds
    */
   public ResultPage<Row<K, V>> page(int size, @Nullable String token) {
     ScanWindow rest = token == null || token.isEmpty() ? window : window.resume(token);
     if (rest == null) {
       throw invalid(
-          "the page token was changed, or belongs to another lookup; start again without a token");
+          "the page token was changed, or belongs to another lookup; use the same bounds for every page, or start again without a token");
     }
     // One more row shows whether there is another page.
     List<Hit<V>> hits = finder.find(rest, checkPositive(size) + 1L, Long.MAX_VALUE).hits;

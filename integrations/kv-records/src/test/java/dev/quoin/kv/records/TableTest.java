@@ -100,7 +100,8 @@ class TableTest {
     for (String wrong : List.of("!", "AQ", token.substring(4), token + "AA")) {
       assertFails(ErrorCode.INVALID_ARGUMENT, () -> lookup.page("ann", 1, wrong), "token");
     }
-    assertFails(ErrorCode.INVALID_ARGUMENT, () -> lookup.page("bob", 1, token), "token");
+    assertFails(
+        ErrorCode.INVALID_ARGUMENT, () -> lookup.page("bob", 1, token), "token", "same bounds");
     assertFails(
         ErrorCode.INVALID_ARGUMENT, () -> lookup.equalTo("ann").reversed().page(1, token), "token");
     assertFails(ErrorCode.INVALID_ARGUMENT, () -> lookup.page("ann", 0, null), "orders");
