@@ -127,7 +127,10 @@ final class BulkWrite<V> {
     }
   }
 
-  /** Halves a batch that is too large, until it fits or one row is to blame. */
+  /**
+   * Halves a batch that the store rejects as too large, until it fits or one row is to blame. A
+   * failed check already names its row, and so fails the whole batch.
+   */
   private void writeUnlessContended(List<StoredRow<V>> batch) {
     AtomicInteger attempts = new AtomicInteger();
     try {
@@ -143,7 +146,7 @@ final class BulkWrite<V> {
                       throw new Contended();
                     }
                     int affected = step.apply(changes, batch);
-                    // An attempt that has found a duplicate does not count.
+                    // An attempt that has failed a check does not count.
                     attempts.incrementAndGet();
                     return affected;
                   });
@@ -152,7 +155,7 @@ final class BulkWrite<V> {
       }
     } catch (KvException e) {
       boolean isTooLarge = e.code() == ErrorCode.TOO_LARGE && e.outcome() == Outcome.NOT_APPLIED;
-      if (!isTooLarge || batch.size() == 1 || tx != null) {
+      if (!isTooLarge || attempts.get() == 0 || batch.size() == 1 || tx != null) {
         throw e.outcome() == Outcome.NOT_APPLIED ? e : inDoubt(e, batch);
       }
       isSplit = true;

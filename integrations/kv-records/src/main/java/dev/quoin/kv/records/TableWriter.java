@@ -64,7 +64,9 @@ public class TableWriter<K, V> extends TableReader<K, V> {
    * Iterable}, gets that number as a suppressed one.
    *
    * <p>Rows that fit in one batch are written all or none, so concurrent writes to them can cause
-   * {@link ErrorCode#CONFLICT}. A call with more rows makes its batches smaller instead.
+   * {@link ErrorCode#CONFLICT}. A call with more rows makes its batches smaller instead. The
+   * exception is a batch that the store rejects as too large, as when a row exceeds the keyspace's
+   * value limit. That is written in parts, so the rows before such a row stay.
    *
    * @throws DuplicateException if a key or a unique value is taken, also by an earlier row of this
    *     call

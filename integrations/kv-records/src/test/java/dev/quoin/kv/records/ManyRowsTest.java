@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.testkit.TestKv;
 import java.util.LinkedHashMap;
@@ -23,6 +24,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The calls that write, count and delete any number of rows. */
 @SuppressWarnings("StreamToIterable") // the guide teaches this for a lazy import
@@ -99,6 +102,36 @@ class ManyRowsTest {
     assertFails(
         ErrorCode.TOO_LARGE, () -> pages.putAll(rows), "key 6", "the first 6 rows were stored");
     assertThat(pages.count()).isEqualTo(6);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 0", "500, 0", "600, 512"})
+  void valueThatIsTooLongForItsIndexFailsItsWholeBatch(long count, long stored, @TestKv Kv kv) {
+    Index<String, String> byText = Index.of("text", String.class, text -> text);
+    var notes = RecordStore.of(kv, "site").table("notes", Long.class, Codec.utf8(), byText);
+    Map<Long, String> rows = new LinkedHashMap<>();
+    LongStream.range(0, count)
+        .forEach(key -> rows.put(key, "x".repeat(key == count - 2 ? 600 : 1)));
+
+    assertFails(ErrorCode.TOO_LARGE, () -> notes.insertAll(rows), "key " + (count - 2));
+    assertThat(notes.count()).isEqualTo(stored);
+    assertFails(ErrorCode.TOO_LARGE, () -> notes.putAll(rows), "key " + (count - 2));
+    assertThat(notes.count()).isEqualTo(stored);
+  }
+
+  @Test
+  void batchThatTheStoreRejectsAsTooLargeIsWrittenInParts(@TestKv Kv kv) {
+    Kv limited =
+        Intercepted.beforeEachCommit(
+            kv,
+            request -> {
+              if (request.operations().size() > 100) {
+                throw KvException.notApplied(ErrorCode.TOO_LARGE, "too many entries");
+              }
+            });
+
+    assertThat(orders(limited).insertAll(rows(0, 300).toList())).isEqualTo(300);
+    assertThat(orders(kv).count()).isEqualTo(300);
   }
 
   @Test
