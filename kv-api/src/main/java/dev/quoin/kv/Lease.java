@@ -36,9 +36,10 @@ public interface Lease extends AutoCloseable {
   Duration remaining();
 
   /**
-   * Registers a listener that runs once if this lease is lost, either because it could not be
-   * renewed in time or because another client deleted one of its locks. If the lease is already
-   * lost, the listener runs right away. Closing the lease does not trigger the listener.
+   * Registers a listener that runs once if this lease is lost: because it could not be renewed in
+   * time, another client deleted one of its locks, or a keyspace with its entries was dropped and
+   * created again. If the lease is already lost, the listener runs right away. Closing the lease
+   * does not trigger the listener.
    *
    * @param listener runs on a background thread and may block
    */

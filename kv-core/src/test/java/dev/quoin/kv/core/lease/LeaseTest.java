@@ -292,6 +292,15 @@ class LeaseTest {
   }
 
   @Test
+  void closeSucceedsRightAfterAKeyspaceWithItsEntriesIsDropped() {
+    Lease lease = fixture.lease();
+    lease.put("services", utf8("a"), utf8("1"));
+    fixture.kv.dropKeyspace("services");
+    lease.close();
+    assertThat(fixture.kv.keyspaces()).doesNotContain("services");
+  }
+
+  @Test
   void clientWallClockJumpDoesNotInvalidateALock() {
     FakeClock clock = new FakeClock();
     Lease lease = fixture.clientManagedLease(fixture.kv, fixture.time.platform().withClock(clock));

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The callers that use the API alone. */
@@ -311,6 +312,8 @@ final class KeyCallers {
   static final class Locks extends OfKeys {
     private long lastToken;
     private int holders;
+    private boolean mayLeaveEntry;
+    private @Nullable Lease outlasting;
 
     Locks(OrdinaryTenant tenant) {
       super(tenant);
@@ -329,21 +332,49 @@ final class KeyCallers {
       }
     }
 
+    private void withLease(Consumer<Lease> work) {
+      Lease lease = tenant.kv().lease(Duration.ofSeconds(20));
+      try {
+        work.accept(lease);
+      } finally {
+        tenant.despiteDrops(lease::close);
+      }
+    }
+
     @Override
     public void round(String id) {
+      mayLeaveEntry = true;
       Bytes value = value(id);
-      try (Lease lease = tenant.kv().lease(Duration.ofSeconds(20))) {
-        whileLocked(lease, () -> lease.put(KEYSPACE, key, value));
-        assertThat(keyspace.get(key).map(Entry::value)).contains(value);
-      }
+      withLease(
+          lease -> {
+            whileLocked(lease, () -> lease.put(KEYSPACE, key, value));
+            assertThat(keyspace.get(key).map(Entry::value)).contains(value);
+          });
       assertThat(keyspace.get(key)).as("the entry of a closed lease").isEmpty();
+    }
+
+    /** The first call precedes the drop, and leaves an entry for it. */
+    @Override
+    public void stopWriting() {
+      if (mayLeaveEntry) {
+        mayLeaveEntry = false;
+        outlasting = tenant.kv().lease(Duration.ofHours(1));
+        outlasting.put(KEYSPACE, utf8("Locks/outlasting"), utf8("1"));
+      }
+    }
+
+    @Override
+    public void read() {
+      if (outlasting != null && !tenant.kv().keyspaces().contains(KEYSPACE)) {
+        tenant.despiteDrops(outlasting::close);
+        outlasting = null;
+      }
+      assertThat(keyspace.get(utf8("Locks/absent"))).isEmpty();
     }
 
     @Override
     public boolean contend() {
-      try (Lease lease = tenant.kv().lease(Duration.ofSeconds(20))) {
-        whileLocked(lease, super::contend);
-      }
+      withLease(lease -> whileLocked(lease, super::contend));
       return true;
     }
   }

@@ -43,7 +43,7 @@ final class PairsTest {
     reasons.put(new Pair("tasks", "BUSY_KEY"), "only its own workers write the keys of a task");
     for (String event : List.of("ABSENT_KEYSPACE", "EVENTUAL_REFILL")) {
       reasons.put(new Pair("quiet-client", event), "it must keep its old map for the refill");
-      for (String call : List.of("swaps", "locks", "sequences", "tasks")) {
+      for (String call : List.of("swaps", "sequences", "tasks")) {
         reasons.put(new Pair(call, event), "it only writes, which would create the keyspace");
       }
     }

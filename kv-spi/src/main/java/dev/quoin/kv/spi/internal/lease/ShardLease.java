@@ -234,7 +234,7 @@ final class ShardLease extends Renewable {
       Edit.Lease release = new Edit.Lease(Action.RELEASE, recordId.id(), 0);
       try {
         RunningLease.uninterrupted(
-            () -> store.edit(recordId.keyspace(), key, release, Duration.ofNanos(left)));
+            () -> store.remove(recordId.keyspace(), key, release, Duration.ofNanos(left)));
       } catch (KvException e) {
         // After a timeout, the end of the lease removes the entry or reports the failure.
         if (!e.code().isRetryable()) {

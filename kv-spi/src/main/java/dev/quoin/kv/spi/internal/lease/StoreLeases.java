@@ -1,8 +1,11 @@
 package dev.quoin.kv.spi.internal.lease;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
@@ -141,6 +144,32 @@ final class StoreLeases {
     return lastNumber(store.commit(request(keyspace, key, edit), Arguments.nanos(timeout)));
   }
 
+  /** Like {@link #edit}, for a removal. It finds nothing in a keyspace that was dropped. */
+  long remove(String keyspace, Bytes key, Edit.Lease edit, Duration timeout) {
+    try {
+      return edit(keyspace, key, edit, timeout);
+    } catch (KvException e) {
+      if (!isDropped(e)) {
+        throw e;
+      }
+      return 0;
+    }
+  }
+
+  private CompletableFuture<Long> removeAsync(
+      String keyspace, Bytes key, Edit.Lease edit, Duration timeout) {
+    return editAsync(keyspace, key, edit, timeout)
+        .exceptionallyCompose(
+            failure ->
+                isDropped(failure)
+                    ? CompletableFuture.completedFuture(0L)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private static boolean isDropped(Throwable failure) {
+    return Futures.unwrap(failure) instanceof KvException e && e.code() == ErrorCode.NOT_FOUND;
+  }
+
   CompletableFuture<Long> editAsync(String keyspace, Bytes key, Edit.Lease edit, Duration timeout) {
     return store
         .commitAsync(
@@ -171,13 +200,13 @@ final class StoreLeases {
         removed -> removed != 0 || untilNanos - lease.nanos() <= 0);
   }
 
-  /** Repeats an edit until its result is final. See {@link Cleanups#run}. */
+  /** Repeats a removal until its result is final. See {@link Cleanups#run}. */
   void cleanUp(String keyspace, Bytes key, Edit.Lease edit, Duration wait, LongPredicate isFinal) {
     lease
         .cleanups()
         .run(
             wait,
-            timeout -> isFinal.test(edit(keyspace, key, edit, timeout)),
-            timeout -> editAsync(keyspace, key, edit, timeout).thenApply(isFinal::test));
+            timeout -> isFinal.test(remove(keyspace, key, edit, timeout)),
+            timeout -> removeAsync(keyspace, key, edit, timeout).thenApply(isFinal::test));
   }
 }

@@ -177,6 +177,18 @@ public final class OrdinaryTenant {
     return failures.hasMet(Cause.EVENTUAL_POOL, nanos);
   }
 
+  /** Runs a call that no drop excuses, because it only removes what a drop would have removed. */
+  public void despiteDrops(Runnable removal) {
+    try {
+      removal.run();
+    } catch (KvException e) {
+      if (e.code() == ErrorCode.NOT_FOUND) {
+        cluster.world().defect(e);
+      }
+      throw e;
+    }
+  }
+
   /** Waits for work in the background, which a drop since {@code beganNanos} may have deleted. */
   public void await(String what, long beganNanos, BooleanSupplier condition) {
     for (int polls = 0; !condition.getAsBoolean(); polls++) {
