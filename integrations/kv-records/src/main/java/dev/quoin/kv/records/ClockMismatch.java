@@ -12,8 +12,8 @@ import java.util.WeakHashMap;
 
 /**
  * Warns a test that has given its clock to the store, but not to the record store, and would wait
- * in vain for a delayed job. Taking the store's clock instead would stop the jobs of tests in which
- * it stands still.
+ * in vain for a delayed job, or run a real thread inside a simulation. Taking the store's clock
+ * instead would stop the jobs of tests in which it stands still.
  */
 final class ClockMismatch {
   private static final Logger LOG = System.getLogger(Workers.class.getName());
@@ -31,7 +31,7 @@ final class ClockMismatch {
         && WARNED.add(context.kv())) {
       LOG.log(
           Level.WARNING,
-          "The store has its own clock, but the jobs and tasks of record store %s follow the system's. To use that clock for them, call RecordStore.withPlatform."
+          "The store has its own clock, but the jobs, tasks and index builds of record store %s use the system's clock and threads. Call RecordStore.withPlatform with the platform of your TestClock or VirtualCluster."
               .formatted(context.name()));
     }
   }

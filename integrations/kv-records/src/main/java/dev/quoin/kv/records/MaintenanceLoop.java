@@ -47,6 +47,10 @@ record MaintenanceLoop(Kv kv, Platform platform) {
 
   private Map<Target, IndexMaintenance> start(StoreContext context) {
     Map<Target, IndexMaintenance> work = new LinkedHashMap<>();
+    if (!context.isEmbedded()) {
+      // A real thread would break a simulation. An embedded store's clock does no harm here.
+      ClockMismatch.warnOnce(context);
+    }
     platform.scheduler().executeBlocking(() -> run(context, work.values()));
     return work;
   }

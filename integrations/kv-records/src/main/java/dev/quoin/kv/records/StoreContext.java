@@ -77,7 +77,7 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform) {
         isEmbedded());
   }
 
-  private boolean isEmbedded() {
+  boolean isEmbedded() {
     return keyspace instanceof StoreMember && !(keyspace instanceof RemoteKeyspace);
   }
 

@@ -74,6 +74,9 @@ class TestClockTest {
                 EmbeddedOptions.defaults().platform(clock.platform()))) {
       startAndClose(RecordStore.of(ordinary, "shop"));
       startAndClose(RecordStore.of(kv, "shop").withPlatform(clock.platform()));
+      RecordStore shop = RecordStore.of(kv, "shop");
+      shop.table("orders", Long.class, Order.CODEC).insert(1L, Order.of("ann", "r1"));
+      shop.table("orders", Long.class, Order.CODEC, Order.CUSTOMER).put(2L, Order.of("bob", "r2"));
       assertThat(warnings.messages()).isEmpty();
 
       startAndClose(RecordStore.of(kv, "shop"));

@@ -39,6 +39,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A deterministic simulated cluster into which a test can inject faults. Simulated time passes only
@@ -79,6 +80,9 @@ public final class VirtualCluster implements AutoCloseable {
   private long evaluatedEpoch = -1;
 
   private boolean settled;
+
+  /** Created on first use, so that it does not change the runs of seeds that never need it. */
+  private @Nullable SimulatedApplication application;
 
   private VirtualCluster(
       SimulationOptions options,
@@ -220,6 +224,18 @@ public final class VirtualCluster implements AutoCloseable {
    */
   public Kv client() {
     return new SimulatedKv(builder(world.network().client()).failFast(false).build(), this);
+  }
+
+  /**
+   * Returns the simulation's clock, scheduler and source of randomness, for application code that
+   * works in the background. Pass it to {@code RecordStore.withPlatform}, so that the seed also
+   * determines index builds, jobs and tasks. Its files are the real ones.
+   */
+  public Platform platform() {
+    if (application == null) {
+      application = new SimulatedApplication(this);
+    }
+    return application.platform;
   }
 
   /** Returns a keyspace of a new client, whose calls are checked against their deadlines. */
@@ -521,6 +537,9 @@ public final class VirtualCluster implements AutoCloseable {
   @Override
   public void close() {
     threads.forEach(SimulatedThread::end);
+    if (application != null) {
+      application.end();
+    }
     nodes.values().forEach(SimulatedNode::abortThreads);
   }
 
