@@ -1,6 +1,10 @@
 package dev.quoin.kv.records;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.records.QueueLayout.Slot;
 import dev.quoin.kv.records.QueuedJob.Status;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.time.Duration;
@@ -10,7 +14,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the stored state of a recurring task says, for its metrics and the {@code kv} command.
+ * What the stored state of a recurring task says, for its metrics and the {@code kv} command. A
+ * task whose claim has ended counts as waiting since then, and that attempt as failed.
  *
  * @param occurrence the occurrence that is running or waiting
  * @param nextRun when a waiting task is due, which after a failure is its retry. For a running task
@@ -52,12 +57,29 @@ public record TaskStatus(
       return new TaskStatus(
           occurrence, Instant.ofEpochMilli(state.millis()), state.attempts(), null);
     }
+    long now = layout.context.wallMillis();
     // The state holds the first end of the claim, which extensions do not change.
+    Instant claimEnd = state.millis() > now ? null : endOfLostClaim(layout, state, now);
+    if (claimEnd != null) {
+      return new TaskStatus(occurrence, claimEnd, state.attempts(), null);
+    }
     long startMillis = Math.max(occurrenceMillis, state.millis() - claimTime.toMillis());
     return new TaskStatus(
         occurrence,
         following.apply(occurrenceMillis),
         state.attempts() - 1,
-        Duration.ofMillis(Math.max(0, layout.context.wallMillis() - startMillis)));
+        Duration.ofMillis(Math.max(0, now - startMillis)));
+  }
+
+  /** Returns when the claim of a running task ended, or null if its worker still extends it. */
+  private static @Nullable Instant endOfLostClaim(QueueLayout layout, JobState state, long now) {
+    Scan due = Scan.range(KeyRange.of(layout.dueList, layout.dueListAt(now + 1))).keysOnly();
+    for (Entry entry : layout.context.reads().list(due.limit(QueueStatus.COUNT_LIMIT))) {
+      Slot slot = layout.slot(entry.key());
+      if (slot != null && slot.token() == state.token()) {
+        return Instant.ofEpochMilli(slot.dueMillis());
+      }
+    }
+    return null;
   }
 }
