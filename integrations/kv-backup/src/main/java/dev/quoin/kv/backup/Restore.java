@@ -187,7 +187,7 @@ public final class Restore implements Image {
       if (keys.test(key)) {
         throw KvException.notApplied(
             ErrorCode.CONDITION_FAILED,
-            "keyspace %s is not empty (it has the key %s); restore under another name"
+            "keyspace %s is not empty (it has the key %s), and a restore overwrites nothing"
                 .formatted(target.name(), key));
       }
     }

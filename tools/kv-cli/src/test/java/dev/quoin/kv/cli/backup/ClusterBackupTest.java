@@ -378,7 +378,8 @@ final class ClusterBackupTest {
                   restore((Object[]) (options + " --endpoints " + nodes.endpoints()).split(" ")));
 
       assertThat(restore.apply("--keyspace shop").err())
-          .contains("not empty", "stop the application");
+          .contains("not empty", "stop the application")
+          .containsOnlyOnce("another name");
       assertThat(restore.apply("--keyspace shop --route tag").err())
           .contains("route cannot change", "stop the application");
       nodes.client.admin().dropKeyspace("shop");
