@@ -49,6 +49,7 @@ module dev.quoin.kv.spi {
       dev.quoin.kv.testkit,
       dev.quoin.kv.transport.netty;
   exports dev.quoin.kv.spi.internal.annotation to
+      dev.quoin.kv.backup,
       dev.quoin.kv.client,
       dev.quoin.kv.consensus,
       dev.quoin.kv.core,

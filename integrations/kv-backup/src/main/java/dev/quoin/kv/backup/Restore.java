@@ -115,6 +115,10 @@ public final class Restore implements Image {
     return new Restore(repository, route, layout, layoutProblem, skipped);
   }
 
+  Repository repository() {
+    return repository;
+  }
+
   /** Returns the point in time that is restored. */
   public Instant moment() {
     return Instant.ofEpochMilli(layout.millis());
@@ -133,7 +137,7 @@ public final class Restore implements Image {
    * Returns the pool, route and limits that a keyspace had at the restored moment.
    *
    * @throws KvException NOT_FOUND if the keyspace did not exist then; the message gives the last
-   *     moment at which it did, if known
+   *     moment before a drop, if it finds one
    */
   public KeyspaceRoute keyspace(String name) {
     checkLayout();
@@ -146,7 +150,7 @@ public final class Restore implements Image {
                   name,
                   moment(),
                   layout.routes().keySet(),
-                  new DroppedKeyspace(repository, name).describeDrops(layout.millis())));
+                  DroppedKeyspace.describeDrops(repository, name, layout.millis())));
     }
     return found;
   }

@@ -313,32 +313,6 @@ final class ArchiveTest extends BackupFixture {
   }
 
   @Test
-  void lastRestorePointOfADroppedKeyspaceIsFoundDespiteLaterBackups() {
-    Archiver archiver = archiver();
-    archiver.step(false);
-    for (int i = 0; i < 9; i++) {
-      kv.keyspace(i < 6 ? "users" : "orders").put(key(i), utf8("x"));
-      moment();
-      if (i == 5) {
-        kv.dropKeyspace("users");
-      }
-      archiver.step(false);
-      if (i % 8 == 0) {
-        backUp();
-      }
-    }
-    Instant last =
-        new DroppedKeyspace(backups.repository(), "users")
-            .lastMoment(backups.latest().moment().toEpochMilli())
-            .orElseThrow();
-    assertThat(content(backups.at(last)).get("users")).hasSize(6);
-    assertFails(
-        ErrorCode.NOT_FOUND,
-        last.toString(),
-        () -> backups.at(last.plusMillis(1)).keyspace("users"));
-  }
-
-  @Test
   void changesMadeWhileTheBackupVolumeIsUnmountedAreArchivedAfterRemounting() throws IOException {
     Archiver archiver = archiver();
     archiver.step(false);

@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.backup.Backups;
+import dev.quoin.kv.backup.DroppedKeyspace;
 import dev.quoin.kv.backup.Restore;
 import dev.quoin.kv.cli.command.AdminCommand;
 import dev.quoin.kv.cli.command.DurationConverter;
@@ -141,6 +142,9 @@ public final class RestoreCommand extends AdminCommand {
                   terminal().err().println("kv: skipped: " + problem);
                 });
       }
+      if (at == null && keyspace != null) {
+        warnIfCreatedAgain(restore, keyspace);
+      }
       String destination =
           keyspace == null
               ? restoreAll(routes.applyTo(restore), Objects.requireNonNull(store.data))
@@ -178,6 +182,18 @@ public final class RestoreCommand extends AdminCommand {
           ? ArchiveLag.latest(backups, client, keyspace, terminal().err())
           : backups.latest();
     }
+  }
+
+  /** A stopped application archives nothing, so its backups may end before a second drop. */
+  private void warnIfCreatedAgain(Restore restore, String name) {
+    DroppedKeyspace.replacedIn(restore, name)
+        .ifPresent(
+            moment ->
+                terminal()
+                    .err()
+                    .printf(
+                        "kv: warning: keyspace %s was dropped after %s and created again; this restores only the new one, and the dropped one needs --at with that moment%n",
+                        name, moment));
   }
 
   private String restoreAll(Image image, Path directory) {

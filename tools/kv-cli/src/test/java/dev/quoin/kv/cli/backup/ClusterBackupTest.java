@@ -216,7 +216,7 @@ final class ClusterBackupTest {
       assertThat(kv.succeed("status", "--endpoints", nodes.endpoints()).out())
           .contains("backup archived until");
       assertThat(kv.run(restore("--keyspace", "users", "--endpoints", nodes.endpoints())).err())
-          .contains("the last moment before it was dropped");
+          .contains("it was dropped after");
       kv.succeed(
           restore(
               "--at",
@@ -384,7 +384,7 @@ final class ClusterBackupTest {
           .contains("route cannot change", "stop the application");
       nodes.client.admin().dropKeyspace("shop");
       String drops = restore.apply("--keyspace shop").err();
-      String hint = "the last moment before that drop is ";
+      String hint = "an earlier keyspace of that name was dropped after ";
       assertThat(drops).contains(hint);
       String at =
           " --at "
@@ -414,7 +414,7 @@ final class ClusterBackupTest {
       users.put(utf8("late"), utf8("2"));
       nodes.client.admin().dropKeyspace("users");
 
-      String hint = "the last moment before it was dropped is ";
+      String hint = "it was dropped after ";
       String err = kv.run(restore("--keyspace", "users", "--endpoints", nodes.endpoints())).err();
       assertThat(err).contains("waiting", hint);
       String moment = err.substring(err.indexOf(hint) + hint.length(), err.lastIndexOf('Z') + 1);
