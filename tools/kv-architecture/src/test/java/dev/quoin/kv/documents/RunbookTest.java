@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -43,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Causes each failure of the runbook, runs the commands of its entry as they stand there, and
  * checks the promised result. Only file names and endpoints are replaced, and credentials added.
+ * Entry 4 has {@link MistakeRunbookTest}.
  */
 @Tag("campaign")
 final class RunbookTest {
@@ -164,19 +164,6 @@ final class RunbookTest {
     assertThat(next()).contains("(yes/no)");
     cluster.found("recovered", "");
     assertDone();
-  }
-
-  @Test
-  void documentedProcedureRestoresOverwrittenDataFromABackup() throws Exception {
-    cluster.clock.shiftWallTime(Duration.ofMinutes(-15));
-    open(4, backups());
-    awaitArchive();
-    cluster.clock.shiftWallTime(Duration.ofMinutes(15));
-    awaitArchive();
-    succeed("put user:1 mistake --keyspace users");
-    next();
-    assertThat(next()).contains("Alice").doesNotContain("mistake");
-    assertThat(remaining).isEmpty();
   }
 
   @Test
