@@ -45,8 +45,8 @@ final class DiskSpaceGuard {
   /** The bytes that may be written before the next check of the disk. */
   private long credit;
 
-  DiskSpaceGuard(LmdbOptions options, Supplier<EngineStatistics> statistics) {
-    this.disk = new EngineDisk(options.platform.files(), options.directory, options.readOnly);
+  DiskSpaceGuard(LmdbOptions options, EngineDisk disk, Supplier<EngineStatistics> statistics) {
+    this.disk = disk;
     this.directory = options.directory;
     this.margin = options.writeMap ? WRITE_MAP_MARGIN_BYTES : 0;
     this.isSparse = options.writeMap || !options.platform.files().canChangeMappedFiles();

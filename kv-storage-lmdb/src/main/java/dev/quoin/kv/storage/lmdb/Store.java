@@ -3,6 +3,7 @@ package dev.quoin.kv.storage.lmdb;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.disk.EngineDisk;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.NativeLibraries;
@@ -53,7 +54,12 @@ final class Store {
   private final AtomicBoolean closing = new AtomicBoolean();
 
   private Store(
-      LmdbOptions options, EngineDirectory directory, BootMarker bootMarker, Environment env) {
+      LmdbOptions options,
+      EngineDirectory directory,
+      BootMarker bootMarker,
+      Environment env,
+      EngineDisk disk,
+      int maxReaders) {
     this.options = options;
     this.files = options.platform.files();
     this.directory = directory;
@@ -62,11 +68,10 @@ final class Store {
     this.environment = env;
     this.dataFile = new DataFile(files, directory.path());
 
-    this.readers =
-        new ReaderPool(env, options.platform.clock(), options.maxReaders, options.readerWait);
+    this.readers = new ReaderPool(env, options.platform.clock(), maxReaders, options.readerWait);
     this.views =
         new Views(env, readers, options.platform.clock(), options.listener, options.longRead);
-    this.space = new DiskSpaceGuard(options, this::statistics);
+    this.space = new DiskSpaceGuard(options, disk, this::statistics);
     this.repacker = new Repacker(this, options, space);
     this.committer = new Committer(env, options, space, repacker::runSoon);
     this.tables = new Tables(env, options.maxTables, committer);
@@ -92,8 +97,10 @@ final class Store {
         // LMDB would create a file that is not sparse.
         files.open(options.directory.resolve(DataFile.NAME), FileStore.OpenMode.CREATE).close();
       }
-      environment = openEnvironment(options);
-      Store store = new Store(options, directory, bootMarker, environment);
+      EngineDisk disk = new EngineDisk(files, options.directory, options.readOnly);
+      int maxReaders = allocateReaders(options, disk);
+      environment = openEnvironment(options, maxReaders);
+      Store store = new Store(options, directory, bootMarker, environment, disk, maxReaders);
       store.initialize(leftUnsynced);
       opened = true;
       return store;
@@ -119,7 +126,21 @@ final class Store {
     return failure;
   }
 
-  private static Environment openEnvironment(LmdbOptions options) {
+  private static int allocateReaders(LmdbOptions options, EngineDisk disk) throws IOException {
+    if (options.readOnly) {
+      return options.maxReaders;
+    }
+    int allocated =
+        LockFile.allocate(options.platform.files(), options.directory, options.maxReaders, disk);
+    if (allocated < options.maxReaders) {
+      options.listener.hint(
+          "the disk that holds %s is full, so the store has only %s of its %s readers until it is reopened"
+              .formatted(options.directory, allocated, options.maxReaders));
+    }
+    return allocated;
+  }
+
+  private static Environment openEnvironment(LmdbOptions options, int maxReaders) {
     List<EnvFlags> flags = new ArrayList<>();
     flags.add(EnvFlags.MDB_NOTLS);
     flags.add(
@@ -145,7 +166,7 @@ final class Store {
         Env.create(NativeBytesProxy.INSTANCE)
             .setMapSize(mapBytes)
             .setMaxDbs(Tables.slots(options.maxTables))
-            .setMaxReaders(options.maxReaders)
+            .setMaxReaders(maxReaders)
             .open(NativeLibraries.utf8Name(options.directory), flags.toArray(EnvFlags[]::new));
     return new Environment(env, "engine at " + options.directory, env.info().mapSize);
   }

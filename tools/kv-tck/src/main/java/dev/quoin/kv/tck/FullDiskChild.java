@@ -13,8 +13,8 @@ import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
+import dev.quoin.kv.tck.internal.PrivateDisk;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -83,7 +83,7 @@ final class FullDiskChild {
     switch (scenario) {
       case FILLED_BY_WRITES -> {
         // The disk fills up at a different point in each round.
-        fill(disk, FILLER_BYTES + round * 1_234_567L % (16 << 20));
+        PrivateDisk.fill(disk.resolve("filler"), FILLER_BYTES + round * 1_234_567L % (16 << 20));
         new FullDiskChild(disk, subject).fillByWrites();
       }
       case OPENED_WHEN_FULL -> new FullDiskChild(disk, subject).openWhenFull();
@@ -120,7 +120,7 @@ final class FullDiskChild {
       put(Durability.BUFFERED);
     }
     engine.close();
-    fill(disk, Long.MAX_VALUE);
+    PrivateDisk.fill(disk.resolve("filler"), Long.MAX_VALUE);
     open();
     for (int opening = 0; opening < 3; opening++) {
       assertNothingIsLost();
@@ -220,17 +220,5 @@ final class FullDiskChild {
 
   private void removeFiller() throws IOException {
     Files.delete(disk.resolve("filler"));
-  }
-
-  /** Writes a file of this length, or until the disk is full. */
-  private static void fill(Path disk, long bytes) {
-    byte[] block = new byte[4096];
-    try (OutputStream filler = Files.newOutputStream(disk.resolve("filler"))) {
-      for (long written = 0; written < bytes; written += block.length) {
-        filler.write(block);
-      }
-    } catch (IOException full) {
-      System.out.println("the disk is full: " + full);
-    }
   }
 }

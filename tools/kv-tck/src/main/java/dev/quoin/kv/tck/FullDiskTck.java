@@ -1,9 +1,9 @@
 package dev.quoin.kv.tck;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.tck.internal.PrivateDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,9 +30,6 @@ public abstract class FullDiskTck {
   /** Small enough that a child finishes before the timeout of {@link ChildJvm}. */
   private static final int ROUNDS_PER_CHILD = 10;
 
-  private static final String MOUNT =
-      "mount -t tmpfs -o size=" + FullDiskChild.DISK_BYTES + " tmpfs \"$0\" && exec \"$@\"";
-
   @TempDir Path scratch;
 
   /** Constructor for subclasses. */
@@ -58,9 +55,7 @@ public abstract class FullDiskTck {
 
   private void run(FullDiskChild.Scenario scenario) throws IOException, InterruptedException {
     Path disk = Files.createDirectory(scratch.resolve("disk"));
-    List<String> mountCommand =
-        List.of("unshare", "--map-root-user", "--mount", "sh", "-c", MOUNT, disk.toString());
-    assumeTrue(succeeds(mountCommand), "the current user cannot mount a private file system");
+    List<String> mountCommand = PrivateDisk.mountCommand(disk, FullDiskChild.DISK_BYTES);
     int rounds = Seeds.rounds("quoin.disk.rounds", 1);
     for (int from = 0; from < rounds; from += ROUNDS_PER_CHILD) {
       int to = Math.min(rounds, from + ROUNDS_PER_CHILD);
@@ -84,21 +79,6 @@ public abstract class FullDiskTck {
       }
       assertThat(line).as(child.errors()).isEqualTo(FullDiskChild.DONE);
       assertThat(child.awaitEnd()).isZero();
-    }
-  }
-
-  private static boolean succeeds(List<String> mountCommand) throws InterruptedException {
-    List<String> command = new ArrayList<>(mountCommand);
-    command.add("true");
-    try {
-      return new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start()
-              .waitFor()
-          == 0;
-    } catch (IOException e) {
-      return false; // unshare is not installed
     }
   }
 }

@@ -55,6 +55,15 @@ public final class TestJvm {
     return this;
   }
 
+  /**
+   * Gives the JVM a small file system of its own at an existing directory. Skips the test if that
+   * is impossible, as it is without Linux's user namespaces.
+   */
+  public TestJvm withDisk(Path directory, long bytes) throws InterruptedException {
+    builder.command().addAll(0, PrivateDisk.mountCommand(directory, bytes));
+    return this;
+  }
+
   /** Starts the JVM, which the caller must destroy. Its output goes to a file. */
   public Process start(Path output) throws IOException {
     return builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
