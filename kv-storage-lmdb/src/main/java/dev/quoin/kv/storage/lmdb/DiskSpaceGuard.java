@@ -2,10 +2,12 @@ package dev.quoin.kv.storage.lmdb;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.disk.EngineDisk;
+import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SpaceReserve;
 import dev.quoin.kv.spi.storage.EngineStatistics;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -13,11 +15,19 @@ import java.util.function.Supplier;
  * rejected unless the free disk space and the unused pages of the data file together exceed the
  * headroom. If another process fills the disk, deletes use a {@link SpaceReserve}.
  *
- * <p>With {@code MDB_WRITEMAP} a full disk raises SIGBUS, so all writes also leave a margin free.
- * Only the writer may use this class, except for {@link #disableHeadroom}.
+ * <p>With {@code MDB_WRITEMAP} a full disk raises SIGBUS, so all writes also leave a margin free,
+ * and rely only on a recent measurement. Only the writer may use this class, except for {@link
+ * #disableHeadroom}.
  */
 final class DiskSpaceGuard {
   private static final long WRITE_MAP_MARGIN_BYTES = 128L << 20;
+
+  /** Too short for another program to write as much as the margin. */
+  private static final long WRITE_MAP_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** Creating a table dirties a few pages, and dropping one takes 8 bytes for each of its pages. */
+  private static final long TABLE_CHANGE_BYTES = 1 << 20;
+
   private static final long MAX_HEADROOM_BYTES = 64L << 20;
 
   /** The headroom of a small store is this fraction of its size. */
@@ -34,6 +44,7 @@ final class DiskSpaceGuard {
 
   private final EngineDisk disk;
   private final Path directory;
+  private final Clock clock;
   private final long margin;
 
   /** Whether the file is as long as the map, so that its length says nothing about disk space. */
@@ -45,9 +56,12 @@ final class DiskSpaceGuard {
   /** The bytes that may be written before the next check of the disk. */
   private long credit;
 
+  private long measuredNanos;
+
   DiskSpaceGuard(LmdbOptions options, EngineDisk disk, Supplier<EngineStatistics> statistics) {
     this.disk = disk;
     this.directory = options.directory;
+    this.clock = options.platform.clock();
     this.margin = options.writeMap ? WRITE_MAP_MARGIN_BYTES : 0;
     this.isSparse = options.writeMap || !options.platform.files().canChangeMappedFiles();
     this.statistics = statistics;
@@ -69,9 +83,11 @@ final class DiskSpaceGuard {
       onlyExpiries &= request.change().isExpiryChange() || !request.change().addsData();
     }
     credit -= bytes;
-    if (credit >= 0) {
+    if (credit >= 0 && (margin == 0 || clock.nanos() - measuredNanos < WRITE_MAP_INTERVAL_NANOS)) {
       return;
     }
+    credit = 0;
+    measuredNanos = clock.nanos();
     long spare = disk.usableBytes() - margin - bytes;
     if (margin > 0 && spare < 0) {
       throw noSpace(-spare);
@@ -93,6 +109,16 @@ final class DiskSpaceGuard {
       disk.restoreReserve();
     }
     credit = Math.min(surplus, WRITE_MAP_MARGIN_BYTES) / 4;
+  }
+
+  /** Throws NO_SPACE if creating or dropping a table might raise SIGBUS. */
+  void checkTableChange() {
+    if (margin > 0) {
+      long missing = TABLE_CHANGE_BYTES + statistics.get().diskBytes() / 512 - disk.usableBytes();
+      if (missing > 0) {
+        throw noSpace(missing);
+      }
+    }
   }
 
   /** Releases a portion of the reserve, and returns false if none is left. */

@@ -135,9 +135,9 @@ public final class LmdbOptions {
 
     /**
      * Sets whether LMDB writes pages through the memory map instead of with system calls ({@code
-     * MDB_WRITEMAP}). With {@link CrashSafety#POWER_LOSS}, puts are then slower. A full disk can
-     * crash the process, although the engine rejects writes while less than 128 MiB is free.
-     * Default: false.
+     * MDB_WRITEMAP}). With {@link CrashSafety#POWER_LOSS}, puts are then slower. A full disk would
+     * crash the process, so the engine rejects writes while less than 128 MiB is free. That does
+     * not protect against a program that takes all this space at once. Default: false.
      */
     public Builder writeMap(boolean value) {
       return with(WRITE_MAP, value);

@@ -244,6 +244,7 @@ final class Store {
 
   /** Creates or drops a table, and syncs if syncing is enabled. Only the writer may call this. */
   void changeTables(Runnable change, boolean essential) {
+    space.checkTableChange();
     committer.makeRoomFor(change, essential);
     if (syncs()) {
       committer.sync(0);

@@ -6,16 +6,19 @@ import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SpaceReserve;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.internal.PrivateDisk;
 import dev.quoin.kv.tck.internal.TestJvm;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +35,7 @@ class LmdbMappedPagesTest {
   enum Scenario {
     READ,
     CREATE,
+    WRITE_THROUGH_THE_MAP,
     OPEN_SPARSE_LOCK_FILE,
     OPEN_SPARSE_LOCK_FILE_WITHOUT_RESERVE,
     OPEN_READ_ONLY
@@ -45,7 +49,9 @@ class LmdbMappedPagesTest {
   void processSurvivesADiskThatAnotherProgramHasFilled(Scenario scenario) throws Exception {
     List<String> flags =
         List.of("-XX:-CreateCoredumpOnCrash", "-XX:ErrorFile=" + scratch.resolve("crash.log"));
-    new TestJvm(flags, Child.class, disk, scenario).withDisk(disk, 16 << 20).run(0);
+    new TestJvm(flags, Child.class, disk, scenario)
+        .withDisk(disk, (scenario == Scenario.WRITE_THROUGH_THE_MAP ? 160 : 16) << 20)
+        .run(0);
   }
 
   record Child(Path data, Path filler) {
@@ -53,6 +59,7 @@ class LmdbMappedPagesTest {
       Child child = new Child(Path.of(args[0], "data"), Path.of(args[0], "filler"));
       switch (Scenario.valueOf(args[1])) {
         case READ -> child.read();
+        case WRITE_THROUGH_THE_MAP -> child.writeThroughTheMap();
         case CREATE -> child.create();
         case OPEN_SPARSE_LOCK_FILE -> child.openSparse(true);
         case OPEN_SPARSE_LOCK_FILE_WITHOUT_RESERVE -> child.openSparse(false);
@@ -65,6 +72,27 @@ class LmdbMappedPagesTest {
         putOne(engine);
         fill();
         assertReaders(engine, ALL_SNAPSHOTS);
+      }
+    }
+
+    private void writeThroughTheMap() throws IOException {
+      FakeClock clock = new FakeClock();
+      LmdbOptions.Builder options =
+          options().writeMap(true).platform(Platform.system().withClock(clock));
+      try (LmdbEngine engine = LmdbEngine.open(options.build())) {
+        Table table = putOne(engine);
+        Runnable put = () -> engine.put(table, key(1), value(1, 100_000), Durability.BUFFERED);
+        fill();
+        clock.advance(Duration.ofMillis(10));
+
+        assertFails(ErrorCode.NO_SPACE, put::run);
+        assertFails(ErrorCode.NO_SPACE, put::run);
+        assertFails(ErrorCode.NO_SPACE, () -> engine.table("other"));
+        assertFails(ErrorCode.NO_SPACE, () -> engine.dropTable(table));
+        assertReaders(engine, 1);
+        Files.delete(filler);
+        put.run();
+        engine.dropTable(engine.table("other"));
       }
     }
 
