@@ -62,7 +62,15 @@ public final class MemoryBudget {
 
   /** Returns whether {@code bytes} more would currently fit. */
   boolean hasRoom(long bytes) {
-    return bytes <= limitBytes - held.get();
+    return bytes <= roomBytes(held.get());
+  }
+
+  /**
+   * Charges {@link ReadAhead} only up to half of the limit. Clients that never read thus leave the
+   * other half to those that do, even if they had taken more before anyone else needed it.
+   */
+  private long roomBytes(long heldBytes) {
+    return limitBytes - heldBytes + Math.max(0, readAhead.get() - limitBytes / 2);
   }
 
   /** Returns whether more than half of the budget is in use, not counting {@link ReadAhead}. */
@@ -77,7 +85,7 @@ public final class MemoryBudget {
   /** Reserves bytes; returns false if they do not fit. */
   boolean tryReserve(long bytes) {
     long now = held.get();
-    while (bytes <= limitBytes - now) {
+    while (bytes <= roomBytes(now)) {
       if (held.compareAndSet(now, now + bytes)) {
         return true;
       }

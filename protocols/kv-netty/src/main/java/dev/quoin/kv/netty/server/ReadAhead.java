@@ -6,8 +6,9 @@ package dev.quoin.kv.netty.server;
  *
  * <p>Jedis and redis-py send a whole pipeline before they read the first reply. If the node stopped
  * reading, both sides would block. It cannot distinguish such a client from one that will never
- * read, so these commands get only the memory that others do not need. They leave a part of the
- * {@link MemoryBudget} free, and do not shorten the timeouts of other clients.
+ * read, so these commands get only the memory that others do not need. They leave half of the
+ * {@link MemoryBudget} available to other purposes, and do not shorten the timeouts of other
+ * clients.
  */
 final class ReadAhead {
   /** A connection that holds less is not worth closing early: its unread replies take as much. */
@@ -43,6 +44,6 @@ final class ReadAhead {
   }
 
   private boolean isExhausted() {
-    return !memory.hasRoom(memory.limitBytes() / 8);
+    return memory.heldBytes() > memory.limitBytes() / 8 * 7;
   }
 }

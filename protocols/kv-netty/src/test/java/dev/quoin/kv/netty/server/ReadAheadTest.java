@@ -58,7 +58,7 @@ final class ReadAheadTest {
   }
 
   @Test
-  void clientsTogetherLeaveAnEighthFreeAndOnlyTheLargeOnesMustGiveWay() {
+  void clientsTogetherLeaveHalfToOthersAndOnlyTheLargeOnesMustGiveWay() {
     Client first = new Client();
     Client second = new Client();
     Client small = new Client();
@@ -66,7 +66,8 @@ final class ReadAheadTest {
     assertThat(second.hasSent(21 * MIB)).isFalse();
     assertThat(small.hasSent(64 << 10)).isFalse();
 
-    assertThat(memory.hasRoom(8 * MIB)).isTrue();
+    assertThat(memory.hasRoom(40 * MIB)).isTrue();
+    assertThat(memory.hasRoom(41 * MIB)).isFalse();
     assertThat(first.context.mustReadSoon()).isTrue();
     assertThat(small.context.mustReadSoon()).isFalse();
 
