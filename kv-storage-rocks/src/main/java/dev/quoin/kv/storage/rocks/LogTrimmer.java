@@ -75,6 +75,7 @@ final class LogTrimmer {
         && entries <= MAX_ENTRIES
         && engine.health().isWritable()
         && space.hasSpaceToFlush()) {
+      ResumeCheck.run(db);
       try (FlushOptions later =
           new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
         db.flush(later, table.handle);

@@ -143,6 +143,8 @@ record RocksDatabase(
         .setMaxBgErrorResumeCount(0)
         // Without a write-ahead log, tables stay consistent only if flushed together.
         .setAtomicFlush(options.externalLog())
+        // RocksDB would mistake the empty write of ResumeCheck for data that is in no log.
+        .setAvoidFlushDuringShutdown(!options.externalLog())
         .setMaxTotalWalSize(disk.shape(options).logBytes() + disk.keptLogBytes())
         .setMaxBackgroundJobs(options.backgroundJobs())
         .setMaxOpenFiles(options.maxOpenFiles())

@@ -196,6 +196,7 @@ final class RocksMaintenance {
     health.check();
     space.checkMarginFor(0);
     try (Checkpoint checkpoint = Checkpoint.create(db)) {
+      ResumeCheck.run(db);
       checkpoint.createCheckpoint(target.toString());
       EngineDirectory.mark(files, target, name, format);
       Path parent = target.toAbsolutePath().getParent();
@@ -234,6 +235,7 @@ final class RocksMaintenance {
   private void mergeFiles(RocksTable table) throws RocksDBException {
     try (CompactRangeOptions all =
         new CompactRangeOptions().setBottommostLevelCompaction(BottommostLevelCompaction.kForce)) {
+      ResumeCheck.run(db);
       db.compactRange(table.handle, null, null, all);
     }
   }
@@ -253,6 +255,7 @@ final class RocksMaintenance {
         compactions.add(all);
       }
       try {
+        ResumeCheck.run(db);
         db.compactRange(table.handle, from, to, all);
       } catch (RocksDBException e) {
         // The Java binding has no code for a compaction that RocksDB rejects as too large for the

@@ -74,7 +74,7 @@ final class RocksOpener {
   }
 
   private static RocksEngine open(RocksOptions options, EngineDirectory directory) {
-    WriteHealth health = new WriteHealth(directory, options.readOnly(), options.listener());
+    WriteHealth health = new WriteHealth(directory, options);
     RocksResources resources = RocksResources.acquire(options.resources());
     RocksDatabase database = null;
     boolean opened = false;

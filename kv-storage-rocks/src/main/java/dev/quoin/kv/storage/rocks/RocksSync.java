@@ -98,6 +98,7 @@ final class RocksSync {
     long sequence = db.getLatestSequenceNumber();
     long start = clock.nanos();
     try {
+      ResumeCheck.run(db);
       db.syncWal();
     } catch (RocksDBException e) {
       KvException failure = health.syncFailed(e);

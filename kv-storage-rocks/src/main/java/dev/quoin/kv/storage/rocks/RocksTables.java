@@ -94,6 +94,7 @@ final class RocksTables {
     if (handles.isEmpty()) {
       return;
     }
+    ResumeCheck.run(database.db());
     byName.values().forEach(table -> table.deletes.clear());
     try (FlushOptions wait = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
       database.db().flush(wait, handles);

@@ -99,7 +99,6 @@ final class RocksWriter {
   }
 
   private void syncIfRequested(Durability durability) {
-    health.writeSucceeded();
     syncs.syncLater();
     if (durability == Durability.SYNC) {
       syncs.sync();

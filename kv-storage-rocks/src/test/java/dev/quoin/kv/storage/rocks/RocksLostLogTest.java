@@ -134,6 +134,7 @@ class RocksLostLogTest {
     for (int i = 0; WriteAheadLogs.list(FILES, running).size() < 3; i++) {
       put("busy", "key-" + i, 50_000);
     }
+    put("busy", "last", 1); // a sync may have started the third log, which is then still empty
   }
 
   private void put(String table, String key, int bytes) {
