@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.internal.retry.Backoff;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transaction.TransactionalStore;
@@ -30,6 +31,12 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionRunner {
   private static final Duration FIRST_PAUSE = Duration.ofNanos(700_000);
   private static final Duration MAX_PAUSE = Duration.ofMillis(5);
+
+  /**
+   * Attempts that keep conflicting go on until the timeout, so the last commit would be sent too
+   * late for its response, and be in doubt. None is sent in this last part of the timeout.
+   */
+  private static final int MARGIN_DIVISOR = 20;
 
   /** More than one, because a nested transaction that creates a missing entry runs only once. */
   private static final int MAX_NESTED_CONFLICTS_PER_KEY = 3;
@@ -75,7 +82,8 @@ public final class TransactionRunner {
       for (int attempt = 0; ; attempt++) {
         RunningTransaction transaction = new RunningTransaction(store, platform.clock());
         Supplier<T> completion = attempt(transaction, work);
-        conflict = end(transaction, end - platform.clock().nanos(), conflict);
+        long leftNanos = end - platform.clock().nanos();
+        conflict = end(transaction, leftNanos, left.toNanos() / MARGIN_DIVISOR, conflict);
         if (conflict == null) {
           return completion.get();
         }
@@ -137,12 +145,18 @@ public final class TransactionRunner {
   /**
    * Commits an attempt. Returns the check that failed, or null on success.
    *
+   * @param marginNanos the least time in which to send a write after a conflict
    * @param earlier the check that failed in the previous attempt, if any
    */
-  private @Nullable Check end(RunningTransaction transaction, long nanos, @Nullable Check earlier) {
+  private @Nullable Check end(
+      RunningTransaction transaction, long nanos, long marginNanos, @Nullable Check earlier) {
     Request.Transact commit = transaction.end();
     if (commit == null) {
       return null;
+    } else if (earlier != null
+        && nanos < marginNanos
+        && !RequestType.isReadOnlyTransaction(commit)) {
+      throw conflictTimeout(earlier, null);
     }
     try {
       int failed = commit(commit, nanos).failedCheck();
