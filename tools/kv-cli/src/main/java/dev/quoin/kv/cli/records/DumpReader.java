@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the entries to dump, one page at a time. Scan results do not include expiry times, so these
  * are fetched with concurrent requests. Not thread-safe.
+ *
+ * <p>The dump ends at the key that was last when it began. It would otherwise follow a writer that
+ * appends faster than the output is written.
  */
 final class DumpReader {
   /** The maximum number of concurrent expiry lookups, equal to the concurrency of a load. */
@@ -28,6 +31,7 @@ final class DumpReader {
 
   private final Function<Scan, Page> reader;
   private @Nullable Scan next;
+  private boolean hasEnd;
   private @Nullable Function<Bytes, CompletableFuture<Optional<Instant>>> expiry;
 
   /** Creates a reader. {@code expiry} looks up a key's expiry, or is null to omit expiries. */
@@ -47,6 +51,10 @@ final class DumpReader {
     }
     Page page = reader.apply(next);
     next = page.next();
+    if (next != null && !hasEnd) {
+      hasEnd = true;
+      next = upToLastKey(next);
+    }
     List<Entry> entries = page.entries();
     List<Optional<Instant>> expiries = new ArrayList<>(entries.size());
     for (int from = 0; expiry != null && from < entries.size(); from += MAX_IN_FLIGHT) {
@@ -54,6 +62,19 @@ final class DumpReader {
       await(chunk.stream().map(Entry::key).map(expiry).toList(), expiries);
     }
     return expiry == null ? records(entries) : records(entries, expiries);
+  }
+
+  /** Returns the part of a scan that has entries now, or null if it has none. */
+  private @Nullable Scan upToLastKey(Scan rest) {
+    for (Scan back = rest.reversed().keysOnly().limit(1); back != null; ) {
+      Page page = reader.apply(back);
+      if (!page.entries().isEmpty()) {
+        Bytes last = page.entries().get(0).key();
+        return rest.within(new KeyRange(rest.range().from(), KeyRange.after(last)));
+      }
+      back = page.next();
+    }
+    return null;
   }
 
   private void await(

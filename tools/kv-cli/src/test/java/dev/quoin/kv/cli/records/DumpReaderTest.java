@@ -97,4 +97,27 @@ class DumpReaderTest {
     }
     return records;
   }
+
+  @Test
+  void dumpEndsBesideAWriterThatAppendsFasterThanItReads() {
+    Bytes large = utf8("v".repeat(600_000));
+    AtomicInteger events = new AtomicInteger(100);
+    Runnable appendFour =
+        () -> {
+          for (int i = 0; i < 4; i++) {
+            keyspace.put(utf8("event" + events.incrementAndGet()), large);
+          }
+        };
+    appendFour.run();
+    DumpReader dumped = new DumpReader(keyspace::scan, KeyRange.all(), null);
+    List<FileRecord> records = new ArrayList<>();
+
+    for (List<FileRecord> page = dumped.next(); page != null; page = dumped.next()) {
+      records.addAll(page);
+      assertThat(records).hasSizeLessThan(20);
+      appendFour.run();
+    }
+
+    assertThat(records).hasSize(7).last().extracting(FileRecord::key).isEqualTo(utf8("event104"));
+  }
 }
