@@ -109,7 +109,10 @@ public final class Selection<K, V> {
             decode(hits.subList(0, size)), Optional.of(window.token(hits.get(size - 1).position)));
   }
 
-  /** Returns a stream that fetches rows as it needs them. It need not be closed. */
+  /**
+   * Returns a stream that fetches rows as it needs them. It need not be closed. Outside a snapshot,
+   * it does not end while rows are added ahead of it faster than it is consumed.
+   */
   public Stream<Row<K, V>> stream() {
     return hits().map(hit -> layout.decode(hit.row));
   }
@@ -125,17 +128,19 @@ public final class Selection<K, V> {
 
   /**
    * Deletes the rows that still match when their turn comes, and returns their number. Outside a
-   * transaction, it deletes them in atomic batches, and a failure says how many were deleted.
+   * transaction, it deletes them in atomic batches, and a failure says how many were deleted. It
+   * does not follow writers that keep adding rows beyond the last one.
    *
    * @throws KvException with {@link ErrorCode#UNSUPPORTED} in a snapshot
    */
   public long deleteAll() {
     return table.deleteAll(
-        hits().map(Hit::row).iterator(), row -> finder.matches(row, window.range()));
+        StreamSupport.stream(new Batches(true), false).map(Hit::row).iterator(),
+        row -> finder.matches(row, window.range()));
   }
 
   private Stream<Hit<V>> hits() {
-    return StreamSupport.stream(new Batches(), false);
+    return StreamSupport.stream(new Batches(false), false);
   }
 
   private List<Row<K, V>> decode(List<Hit<V>> hits) {
@@ -159,8 +164,24 @@ public final class Selection<K, V> {
     private @Nullable ScanWindow rest = window;
     private long count = FIRST_BATCH;
 
-    Batches() {
+    /** How many more rows to fetch before {@link #end} is fixed, which costs a lookup. */
+    private long untilEndIsFixed;
+
+    private ScanWindow.@Nullable Position end;
+
+    /** Creates batches that, if {@code isBounded}, do not follow rows that are added at the end. */
+    Batches(boolean isBounded) {
       super(Long.MAX_VALUE, ORDERED | NONNULL);
+      this.untilEndIsFixed = isBounded ? RecordReads.BATCH : Long.MAX_VALUE;
+    }
+
+    private void fixEndIfDue(ScanWindow.Position reached) {
+      untilEndIsFixed -= fetched.size();
+      if (end == null && untilEndIsFixed <= 0) {
+        ScanWindow backward = new ScanWindow(window.range(), !window.isReverse(), null);
+        List<Hit<V>> last = finder.find(backward, 1, Long.MAX_VALUE).hits;
+        end = last.isEmpty() ? reached : last.get(0).position;
+      }
     }
 
     @Override
@@ -169,6 +190,11 @@ public final class Selection<K, V> {
         Found<V> found = finder.find(rest, count, RecordReads.BATCH_BYTES);
         fetched.addAll(found.hits);
         rest = found.mayHaveMore ? window.after(fetched.getLast().position) : null;
+        if (end != null && fetched.removeIf(hit -> window.order().compare(hit.position, end) > 0)) {
+          rest = null;
+        } else if (rest != null) {
+          fixEndIfDue(fetched.getLast().position);
+        }
         long bytes = fetched.stream().mapToLong(Hit::bytes).sum();
         if (fetched.size() < count) {
           count = fetched.size();

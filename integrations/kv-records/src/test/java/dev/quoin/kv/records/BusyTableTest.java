@@ -115,4 +115,34 @@ class BusyTableTest {
 
     assertThat(plain.by(CUSTOMER).equalTo("bob").count()).isZero();
   }
+
+  @Test
+  void deleteAllEndsBesideAppendsThatOutpaceIt() {
+    long[] next = {ROWS};
+    Runnable append =
+        () -> {
+          assertThat(next[0]).as("the rows that were added").isLessThan(20 * ROWS);
+          plain.insertAll(
+              LongStream.range(next[0], next[0] + 400)
+                  .mapToObj(key -> new Row<>(key, Order.of("ann", "r" + key)))
+                  .toList());
+          next[0] += 400;
+        };
+    Index<Order, String> appending =
+        Index.of(
+            "customer",
+            String.class,
+            order -> {
+              if (++rowsIndexed % 300 == 0) {
+                cluster.runOnThread("append", append);
+              }
+              return order.customer();
+            });
+
+    long deleted = orders(job, appending).by(appending).equalTo("ann").deleteAll();
+
+    assertThat(deleted).isBetween((long) ROWS, next[0] - 1);
+    assertThat(plain.count()).isEqualTo(next[0] - deleted);
+    assertThat(plain.by(CUSTOMER).equalTo("ann").first(1).get(0).key()).isEqualTo(deleted);
+  }
 }
