@@ -62,11 +62,13 @@ final class IndexMaintenance {
    * later.
    */
   void step() throws InterruptedException {
+    boolean hasPassEnded = false;
     try {
       if (pass.step()) {
         isFailing = false;
         return;
       }
+      hasPassEnded = true;
       sweeps.passEnded(pass.stuck());
       if (pass.hasResolvedNotes()) {
         pause = MIN_PAUSE;
@@ -89,7 +91,8 @@ final class IndexMaintenance {
       hasLoggedLag = true;
       LOG.log(Level.WARNING, pass.lag().get());
     }
-    pass = pass.next();
+    // After a failure the pass goes on. A new one would move its end to the rows appended since.
+    pass = hasPassEnded ? pass.next() : pass;
     dueNanos = indexer.layout.context.nanos() + pause.toNanos();
     pause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
   }

@@ -439,4 +439,36 @@ class IndexChangeTest {
       assertThat(warnings.messages()).singleElement().asString().contains("table is being dropped");
     }
   }
+
+  @Test
+  void backgroundBuildKeepsItsEndAcrossFailuresBesideInsertsThatOutpaceIt(@TestKv Kv kv)
+      throws Exception {
+    fill(oldVersion(kv), 1_000);
+    int[] commits = new int[1];
+    Kv overloaded =
+        Intercepted.beforeEachCommit(
+            kv,
+            request -> {
+              if (++commits[0] % 3 == 0) {
+                throw KvException.notApplied(ErrorCode.OVERLOADED, "too many calls");
+              }
+            });
+    var orders = manual(overloaded).table("orders", Long.class, Order.CODEC, CUSTOMER);
+    var writer = manual(kv).table("orders", Long.class, Order.CODEC, CUSTOMER);
+    IndexMaintenance build =
+        new IndexMaintenance(requireNonNull(orders.layout.indexers.get(CUSTOMER.id)));
+
+    for (int step = 1; !build.isOver(); step++) {
+      assertThat(step).isLessThan(25);
+      build.step();
+      long first = 1_000L * step;
+      writer.insertAll(
+          LongStream.range(first, first + 600)
+              .mapToObj(key -> new Row<>(key, Order.of("late", "")))
+              .toList());
+    }
+
+    assertThat(commits[0]).isGreaterThan(3);
+    assertThat(writer.verify()).isEmpty();
+  }
 }
