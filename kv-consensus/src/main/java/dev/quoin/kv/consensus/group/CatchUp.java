@@ -16,6 +16,10 @@ public final class CatchUp {
   private long target;
 
   private long beganNanos;
+  private long lastRoundNanos = Long.MAX_VALUE;
+
+  /** The number of consecutive long rounds that were no shorter than the one before. */
+  private int growingRounds;
 
   /**
    * Returns whether the replica has just completed a short round.
@@ -28,9 +32,18 @@ public final class CatchUp {
       return false;
     }
     boolean wasShort = target != 0 && nowNanos - beganNanos <= SHORT_ROUND.toNanos();
+    if (target != 0) {
+      growingRounds = !wasShort && nowNanos - beganNanos >= lastRoundNanos ? growingRounds + 1 : 0;
+      lastRoundNanos = nowNanos - beganNanos;
+    }
     target = committed;
     beganNanos = nowNanos;
     return wasShort || reached >= committed;
+  }
+
+  /** Returns whether the rounds keep getting longer, because the writes are faster. */
+  public boolean isFallingBehind() {
+    return growingRounds >= 2;
   }
 
   /** Returns whether the current round has already lasted too long to be short. */

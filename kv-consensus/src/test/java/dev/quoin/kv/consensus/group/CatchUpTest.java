@@ -23,4 +23,18 @@ class CatchUpTest {
     assertThat(catchUp.isDone(10_000, 50_000, 5 * SHORT)).isFalse();
     assertThat(catchUp.isDone(50_000, 60_000, 6 * SHORT)).isTrue();
   }
+
+  @Test
+  void replicaFallsBehindOnlyWhileItsRoundsKeepGettingLonger() {
+    assertThat(catchUp.isDone(0, 100, 0)).isFalse();
+    assertThat(catchUp.isDone(100, 200, 2 * SHORT)).isFalse();
+    assertThat(catchUp.isDone(200, 400, 5 * SHORT)).isFalse();
+    assertThat(catchUp.isFallingBehind()).isFalse();
+
+    assertThat(catchUp.isDone(400, 800, 10 * SHORT)).isFalse();
+    assertThat(catchUp.isFallingBehind()).isTrue();
+
+    assertThat(catchUp.isDone(800, 900, 14 * SHORT)).isFalse();
+    assertThat(catchUp.isFallingBehind()).isFalse();
+  }
 }

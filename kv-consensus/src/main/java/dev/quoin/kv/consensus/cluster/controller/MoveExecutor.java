@@ -56,6 +56,7 @@ final class MoveExecutor {
   private final class Progress {
     final EventualMoveTracker eventual = new EventualMoveTracker(replication.eventual(), clock);
     final CatchUp catchUp = new CatchUp();
+    boolean hasWarnedOfWrites;
     CompletableFuture<?> step = CompletableFuture.completedFuture(null);
 
     /** When the target node was last live. */
@@ -234,6 +235,13 @@ final class MoveExecutor {
     if (!leader.voters().contains(added)) {
       // Only a learner reports what it has applied.
       reached = Math.min(reached, heartbeat.catchingUp().getOrDefault(leader.id(), 0L));
+    }
+    if (progress.catchUp.isFallingBehind() && !progress.hasWarnedOfWrites) {
+      progress.hasWarnedOfWrites = true;
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the new replica of group %s on node %s is not keeping up with the writes; slow them down, or cancel the move"
+              .formatted(leader.id(), added.name()));
     }
     return progress.catchUp.isDone(
         reached, leader.consensus().commitIndexAsLeader(leader.term()), clock.nanos());

@@ -40,6 +40,12 @@ final class SplitExecutor {
   private static final int MAX_CALLS = 64;
   private static final System.Logger LOG = System.getLogger(SplitExecutor.class.getName());
 
+  /** Longer than a burst of writes or an election, which a split rides out by itself. */
+  private static final Duration MIN_OVERDUE = Duration.ofSeconds(30);
+
+  private static final String OVERDUE =
+      "is overdue. If its nodes are healthy, it is not keeping up with the writes; slow them down, or cancel it";
+
   private final Remote remote;
   private final Duration retention;
   private final Admission admission;
@@ -56,6 +62,13 @@ final class SplitExecutor {
     long hadRoomAtNanos;
     CompletableFuture<?> yielding = CompletableFuture.completedFuture(null);
 
+    /** When this node began to copy, and when its scan last got further. */
+    long beganNanos;
+
+    long advancedNanos;
+    long scannedBytes;
+    volatile boolean isOverdue;
+
     /** Why the last step failed, or empty. */
     volatile String failure = "";
 
@@ -63,6 +76,8 @@ final class SplitExecutor {
       this.nextStepNanos = nowNanos;
       this.nextCutoverNanos = nowNanos;
       this.hadRoomAtNanos = nowNanos;
+      this.beganNanos = nowNanos;
+      this.advancedNanos = nowNanos;
     }
   }
 
@@ -92,6 +107,7 @@ final class SplitExecutor {
         progress.isRetained = true;
         progress.nextStepNanos = remote.nanos() + retention.toNanos();
       }
+      checkProgress(split, progress, leadsCatalog);
       if (leadsCatalog && progress.yielding.isDone()) {
         giveWayIfShort(state, split, progress);
       }
@@ -99,6 +115,29 @@ final class SplitExecutor {
         progress.step =
             step(split, progress).whenComplete((done, failure) -> ended(split, progress, failure));
       }
+    }
+  }
+
+  /**
+   * Warns if the copy has only followed writes, or retried, for longer than its scan had taken. It
+   * goes on, and ends once the writes slow down.
+   */
+  private void checkProgress(Split split, Progress progress, boolean leadsCatalog) {
+    long now = remote.nanos();
+    SplitAttempt attempt = progress.attempt;
+    if (!leadsCatalog || split.stage() != Split.Stage.COPYING || attempt == null) {
+      progress.beganNanos = now;
+      progress.advancedNanos = now;
+      progress.isOverdue = false;
+    } else if (!attempt.hasScanned() && attempt.copiedBytes() > progress.scannedBytes) {
+      progress.scannedBytes = attempt.copiedBytes();
+      progress.advancedNanos = now;
+      progress.isOverdue = false;
+    } else if (!progress.isOverdue
+        && now - progress.advancedNanos
+            > Math.max(MIN_OVERDUE.toNanos(), progress.advancedNanos - progress.beganNanos)) {
+      progress.isOverdue = true;
+      LOG.log(System.Logger.Level.WARNING, "the split of pool {0} {1}", split.pool(), OVERDUE);
     }
   }
 
@@ -248,6 +287,7 @@ final class SplitExecutor {
               "was split into %s shards; groups %s are kept for a few minutes"
                   .formatted(split.children().size(), split.parents());
         };
-    return progress.failure.isEmpty() ? stage : stage + "; retrying after: " + progress.failure;
+    String status = progress.isOverdue ? stage + "; the split " + OVERDUE : stage;
+    return progress.failure.isEmpty() ? status : status + "; retrying after: " + progress.failure;
   }
 }

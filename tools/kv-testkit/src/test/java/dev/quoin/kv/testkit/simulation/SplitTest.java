@@ -463,4 +463,39 @@ class SplitTest {
     ending.set(true);
     return (done.get() - before) / 8;
   }
+
+  @Test
+  @Tag("integration")
+  void splitThatIsSlowerThanTheWritesSaysSoAndEndsAfterThem() {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(
+            SimulationOptions.defaults().shards(1),
+            new NodeLimits(64 << 20, ClusterOptions.DEFAULT_SNAPSHOT_EVERY),
+            3,
+            Seeds.next("a simulated cluster"))) {
+      cluster.run(Duration.ofSeconds(1));
+      administer(cluster, Action.SPLIT_POOL, POOL, 1);
+      cluster
+          .nodes()
+          .forEach(node -> cluster.node(node).slowSyncs(Duration.ofMillis(400).toNanos()));
+      AsyncKeyspace keyspace = cluster.connect().keyspace(Kv.DEFAULT_KEYSPACE).async();
+      Bytes large = Bytes.copyOf(new byte[1_000_000]);
+      AtomicBoolean ending = new AtomicBoolean();
+      for (int i = 0; i < 8; i++) {
+        Bytes own = utf8("key-" + i);
+        repeat(ending, () -> keyspace.put(own, large));
+      }
+
+      cluster.until(
+          "the status to name the writes",
+          () ->
+              cluster.nodes().stream()
+                  .flatMap(node -> cluster.node(node).cluster().splits().values().stream())
+                  .anyMatch(status -> status.contains("is not keeping up with the writes")));
+
+      ending.set(true);
+      cluster.nodes().forEach(node -> cluster.node(node).slowSyncs(0));
+      cluster.until("the cutover", () -> groups(cluster, POOL).size() == 2);
+    }
+  }
 }
