@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An iterator over all entries of a scan. It fetches pages on demand, so {@link #hasNext} and
  * {@link #next} may block and may throw {@link KvException}. Each page is read at a different point
- * in time, so the iteration is not a snapshot. The iterator holds no resources and is not
- * thread-safe.
+ * in time, so the iteration is not a snapshot, and does not end while entries are appended faster
+ * than it reads; see {@link Kv#read}. The iterator holds no resources and is not thread-safe.
  */
 public final class ScanIterator implements Iterator<Entry> {
   private static final int FIRST_PAGE_BYTES = 4 << 10;

@@ -265,7 +265,8 @@ public final class TypedKeyspace<K, V> {
    *
    * <p>The stream is weakly consistent, because each page is read at a different time. An entry
    * that exists throughout the scan appears exactly once, and a concurrent write is visible if it
-   * affects a page that has not been fetched yet. For one consistent state, use {@link Kv#read}.
+   * affects a page that has not been fetched yet. It therefore does not end while entries are
+   * appended faster than it is consumed. For one consistent state, use {@link Kv#read}.
    *
    * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} for a keys-only scan; use {@link
    *     #keys}
