@@ -27,6 +27,7 @@ import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.internal.call.AcceptedCalls;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.spi.trace.Tracer;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Credentials;
@@ -38,6 +39,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +67,7 @@ public final class KvClientBuilder {
   private @Nullable Duration hedgeAfter;
   private boolean sessions = true;
   private boolean countsOverloads = true;
+  private LongSupplier writeBudgetBytes = ProcessMemory::limitBytes;
   Tracer tracer = Tracer.NONE;
   @Nullable Supplier<Credentials> credentials;
 
@@ -330,7 +333,8 @@ public final class KvClientBuilder {
                     hasAlternative,
                     retry.attempts() > 1));
     Router router = new Router(nodes, effective.name(), tokens, platform);
-    AcceptedCalls accepted = new AcceptedCalls("client", Bulkhead.queuesAll(bulkhead), platform);
+    AcceptedCalls accepted =
+        new AcceptedCalls("client", Bulkhead.queuesAll(bulkhead), writeBudgetBytes, platform);
     Bulkhead admission =
         new Bulkhead(chain(router, effective, listener), bulkhead, router::lacksLeader, platform);
     Interceptor guarded =
@@ -387,6 +391,18 @@ public final class KvClientBuilder {
     public static KvClientBuilder giveUpAfter(int attempts, KvClientBuilder builder) {
       builder.countsOverloads = false;
       return builder.retry(RetryOptions.defaults().attempts(attempts));
+    }
+  }
+
+  /** The options that only the simulation needs, whose processes share one JVM. */
+  @Internal
+  public static final class ForSimulation {
+    private ForSimulation() {}
+
+    /** Gives the results of writes as much room as in a process with this memory budget. */
+    public static KvClientBuilder limitWriteResults(long budgetBytes, KvClientBuilder builder) {
+      builder.writeBudgetBytes = () -> budgetBytes;
+      return builder;
     }
   }
 }

@@ -36,6 +36,16 @@ final class PairsTest {
           entry("jobs", RecordCallers.Jobs::new),
           entry("tasks", RecordCallers.Tasks::new));
 
+  /** These are conditions, not kinds of calls, so they are not part of the table. */
+  private static final Map<String, Function<OrdinaryTenant, Caller>> LOADS =
+      Map.of(
+          "appends-in-the-middle", LastingLoads.Appends::inTheMiddle,
+          "appends-at-the-end", LastingLoads.Appends::atTheEnd,
+          "busy-counter", LastingLoads.BusyCounter::new,
+          "counter-reader", LastingLoads.CounterReader::new,
+          "full-neighbor", LastingLoads.FullNeighbor::new,
+          "overload", LastingLoads.Overload::new);
+
   private static final Map<Pair, String> EXCLUDED = exclusions();
 
   private static Map<Pair, String> exclusions() {
@@ -53,7 +63,7 @@ final class PairsTest {
   @Test
   @Tag("integration")
   void committedSeedReachesEveryPairThatIsNotExcluded() {
-    Set<Pair> met = OrdinaryTenant.run(1, CALLS);
+    Set<Pair> met = run(1, true);
 
     assertThat(
             CALLS.keySet().stream()
@@ -66,6 +76,16 @@ final class PairsTest {
 
   @SeedSearch(seeds = 5)
   void everyCallSurvivesEveryEvent(long seed) {
-    assertThat(OrdinaryTenant.run(seed, CALLS)).isNotEmpty();
+    // Some faults need an idle shard, so every fourth seed has no lasting loads.
+    assertThat(run(seed, seed % 4 != 0)).isNotEmpty();
+  }
+
+  private static Set<Pair> run(long seed, boolean hasLastingLoads) {
+    Map<String, Function<OrdinaryTenant, Caller>> callers = new HashMap<>(CALLS);
+    if (hasLastingLoads) {
+      callers.putAll(LOADS);
+      callers.put("jobs", RecordCallers.Jobs::sharedWithAFullTenant);
+    }
+    return OrdinaryTenant.run(seed, callers);
   }
 }

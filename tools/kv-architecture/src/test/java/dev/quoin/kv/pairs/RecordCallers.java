@@ -212,6 +212,7 @@ final class RecordCallers {
     private final WorkQueue<String> queue;
     private final Table<String, Long> effects;
     private final Map<String, Integer> starts = new HashMap<>();
+    private int stuckJobs;
 
     Jobs(OrdinaryTenant tenant) {
       this.tenant = tenant;
@@ -221,7 +222,18 @@ final class RecordCallers {
       queue.start(2, OPTIONS, this::handle);
     }
 
+    /** Returns a caller whose queue also has the jobs of a tenant that stays at its quota. */
+    static Jobs sharedWithAFullTenant(OrdinaryTenant tenant) {
+      Jobs jobs = new Jobs(tenant);
+      jobs.stuckJobs = 3;
+      return jobs;
+    }
+
     private void handle(Job<String> job) {
+      if (job.payload().equals(LastingLoads.FULL_KEYSPACE)) {
+        tenant.kv().keyspace(LastingLoads.FULL_KEYSPACE).put(utf8("report"), utf8(job.id()));
+        return;
+      }
       starts.merge(job.id(), 1, Integer::sum);
       tenant
           .kv()
@@ -235,6 +247,9 @@ final class RecordCallers {
     @Override
     public void round(String id) {
       long began = tenant.nanos();
+      for (int i = 0; i < stuckJobs; i++) {
+        var unused = queue.addIfAbsent("stuck-" + i, LastingLoads.FULL_KEYSPACE);
+      }
       assertThat(queue.addIfAbsent(id, tenant.value(id))).isTrue();
       tenant.await("job " + id, began, () -> queue.get(id).isEmpty());
       assertThat(effects.get(id)).contains(1L);

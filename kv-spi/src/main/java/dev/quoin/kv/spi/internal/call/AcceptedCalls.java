@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,12 @@ public final class AcceptedCalls {
    * @param limitsBytes false if the application has limited the number of calls instead
    */
   public AcceptedCalls(String owner, boolean limitsBytes, Platform platform) {
+    this(owner, limitsBytes, ProcessMemory::limitBytes, platform);
+  }
+
+  /** Creates an instance whose room for the results of writes is a share of another budget. */
+  public AcceptedCalls(
+      String owner, boolean limitsBytes, LongSupplier writeBudgetBytes, Platform platform) {
     this.owner = owner;
     this.limitsBytes = limitsBytes;
     this.platform = platform;
@@ -78,7 +85,7 @@ public final class AcceptedCalls {
     this.largeResults = new LargeResults(callbacks, platform.scheduler());
     this.writeResults =
         new WriteResults(
-            () -> Share.WRITE_RESULTS.of(ProcessMemory.limitBytes()),
+            () -> Share.WRITE_RESULTS.of(writeBudgetBytes.getAsLong()),
             platform.clock(),
             platform.scheduler()::schedule);
     this.transactions = new BoundedExecutor(platform.scheduler()::execute, MAX_TRANSACTION_THREADS);

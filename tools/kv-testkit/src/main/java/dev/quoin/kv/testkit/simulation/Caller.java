@@ -32,6 +32,11 @@ public interface Caller {
     return false;
   }
 
+  /** Returns the longest pause after a step. A load that never ends makes short ones. */
+  default int maxPauseMillis() {
+    return OrdinaryTenant.MAX_PAUSE_MILLIS;
+  }
+
   /** Returns whether the calls depend on one replica, and so may fail when that stops or moves. */
   default boolean usesSnapshots() {
     return false;

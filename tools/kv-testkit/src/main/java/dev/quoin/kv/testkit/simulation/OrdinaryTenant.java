@@ -13,8 +13,10 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.backup.Backups;
+import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.testkit.simulation.CallFailures.Cause;
 import dev.quoin.kv.testkit.simulation.CallFailures.Kind;
 import dev.quoin.kv.testkit.simulation.RoutineEvents.Event;
@@ -40,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A call may fail only as {@link CallFailures} allows. After each event, every caller must
  * complete a new round. A caller has met an event only if it called the cluster while the event's
  * condition held.
+ *
+ * <p>Some callers are loads that never end, so no event and no round can wait for a quiet moment.
+ * The calls of all clients are checked by {@link CallAccounts} and {@link ShownVersions}.
  */
 @Internal
 public final class OrdinaryTenant {
@@ -63,13 +68,14 @@ public final class OrdinaryTenant {
   private final Set<Pair> met = new HashSet<>();
   private boolean mayWrite = true;
   private boolean hasLargeValues;
+  private boolean outrunsBackups;
 
   /** When the current event's condition ended; the maximum while it holds, the minimum before. */
   private long conditionEndNanos = Long.MIN_VALUE;
 
   private OrdinaryTenant(VirtualCluster cluster) {
     this.cluster = cluster;
-    this.process = new Testbed(cluster).startProcess(transport -> transport);
+    this.process = new Testbed(cluster).startAccountedProcess();
     this.random = cluster.world().random().split();
     this.failures = new CallFailures(cluster.world());
   }
@@ -102,6 +108,7 @@ public final class OrdinaryTenant {
 
   private Set<Pair> run(Map<String, Function<OrdinaryTenant, Caller>> callers) {
     RoutineEvents events = RoutineEvents.of(cluster, failures, this);
+    ShownVersions.check(this, cluster.world(), kv());
     callers.keySet().stream()
         .sorted()
         .forEach(name -> loops.add(new Loop(name, requireNonNull(callers.get(name)).apply(this))));
@@ -144,7 +151,53 @@ public final class OrdinaryTenant {
 
   /** Returns a client for one caller to keep. No other caller's calls refresh its shard map. */
   public Kv newKv() {
-    return cluster.client();
+    return checkedKv(newBuilder());
+  }
+
+  /**
+   * Returns the client of a process that runs the continuations of asynchronous calls only once in
+   * each {@code period}, and has room for {@code resultBytes} of the values that its writes return.
+   */
+  public Kv newSlowKv(Duration period, long resultBytes) {
+    Platform prompt = platform();
+    Scheduler slow =
+        new Scheduler() {
+          @Override
+          public void execute(Runnable task) {
+            long untilNextTurn = period.toNanos() - nanos() % period.toNanos();
+            var unused = cluster.world().time().schedule(task, Duration.ofNanos(untilNextTurn));
+          }
+
+          @Override
+          public Cancellable schedule(Runnable task, Duration after) {
+            return cluster.world().time().schedule(task, after);
+          }
+        };
+    KvClientBuilder builder =
+        newBuilder()
+            .platform(new Platform(cluster.world().time(), slow, prompt.random(), prompt.files()));
+    return checkedKv(KvClientBuilder.ForSimulation.limitWriteResults(4 * resultBytes, builder));
+  }
+
+  private KvClientBuilder newBuilder() {
+    return cluster.builder(cluster.world().network().client()).failFast(false);
+  }
+
+  private Kv checkedKv(KvClientBuilder builder) {
+    Kv kv = new SimulatedKv(CallAccounts.keep(cluster.world(), builder).build(), cluster);
+    ShownVersions.check(this, cluster.world(), kv);
+    return kv;
+  }
+
+  /** Creates a keyspace whose quota is, and stays, used up. */
+  public void createFullKeyspace(String name) {
+    kv().keyspace(name).put(utf8("first"), utf8("x".repeat(1_000)));
+    new Testbed(cluster).reach(Testbed.Limit.QUOTA, name);
+  }
+
+  /** Returns whether appends must now be faster than the lowest rate of a backup. */
+  public boolean outrunsBackups() {
+    return outrunsBackups;
   }
 
   public Platform platform() {
@@ -240,6 +293,14 @@ public final class OrdinaryTenant {
     }
   }
 
+  /** Runs a step once the appends are fast, and have left a backlog of several pages. */
+  void whileOutrunningBackups(Runnable step) {
+    outrunsBackups = true;
+    cluster.run(Duration.ofSeconds(1));
+    step.run();
+    outrunsBackups = false;
+  }
+
   void writeLargeValues() {
     hasLargeValues = true;
     awaitProgress();
@@ -302,7 +363,7 @@ public final class OrdinaryTenant {
         }
         CompletableFuture<Boolean> over = new CompletableFuture<>();
         pause = over;
-        cluster.after(random.nextInt(1, MAX_PAUSE_MILLIS), () -> over.complete(true));
+        cluster.after(random.nextInt(1, caller.maxPauseMillis()), () -> over.complete(true));
         cluster.await(over);
       }
     }

@@ -4,6 +4,7 @@ import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.backup.Backup;
+import dev.quoin.kv.backup.BackupInfo;
 import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.LayoutOptions;
@@ -25,7 +26,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +86,11 @@ final class RoutineEvents {
   private static final int MAX_SHARDS = 4;
   private static final int MAX_REFILLS = 12;
   private static final int MAX_DOWN_MILLIS = 3_000;
+  private static final Duration WORK_TIMEOUT = Duration.ofMinutes(2);
+
+  /** The time of a backup that does not depend on its size, such as that of its seals. */
+  private static final Duration BACKUP_OVERHEAD = Duration.ofSeconds(3);
+
   private static final LayoutOptions LAYOUT =
       new LayoutOptions("", Duration.ofSeconds(8), Duration.ofSeconds(2));
 
@@ -165,7 +173,7 @@ final class RoutineEvents {
       case LONG_ABSENCE -> meet(() -> disturb(() -> crash(node, WebShop.GRACE.multipliedBy(2))));
       case REPLACEMENT -> meet(() -> disturb(() -> replace(node)));
       case SPLIT -> meet(() -> disturb(this::split));
-      case BACKUP -> meet(this::backUp);
+      case BACKUP -> meet(tenant == null ? this::backUp : this::backUpBesideAppends);
       case FULL_DISK ->
           jobs.inNewKeyspaces(keyspaces -> meet(() -> disturb(() -> fillDisk(node, keyspaces))));
       case LARGE_DROP -> meet(() -> jobs.inNewKeyspaces(jobs::loadManyKeys));
@@ -400,23 +408,43 @@ final class RoutineEvents {
     command(new Request.Administer(Action.SPLIT_POOL, pool, shards(pool)));
   }
 
+  /** The time of a backup must follow from the size of the store at its start. */
+  private void backUpBesideAppends() {
+    tenant()
+        .whileOutrunningBackups(
+            () -> {
+              long bytes = backUp(Backup.DEFAULT_RATE, WORK_TIMEOUT).bytes();
+              backUp(Backup.MIN_RATE, BACKUP_OVERHEAD.plusMillis(2_000 * bytes / Backup.MIN_RATE));
+            });
+  }
+
   private void backUp() {
+    backUp(Backup.DEFAULT_RATE, WORK_TIMEOUT);
+  }
+
+  private BackupInfo backUp(long rate, Duration limit) {
     try (Backups backups = BackupTaker.newLocation(cluster.world())) {
       Set<Bytes> keys = new HashSet<>();
-      cluster.runOnThread(
-          "backup",
-          () ->
-              backups
-                  .at(Backup.of(cluster.client()).to(backups).moment())
-                  .replay(
-                      row -> {
-                        if (row.stored() == null) {
-                          keys.remove(row.key());
-                        } else {
-                          keys.add(row.key());
-                        }
-                      }));
+      Supplier<BackupInfo> backUpAndReplay =
+          () -> {
+            BackupInfo info = Backup.of(cluster.client()).rate(rate).to(backups);
+            backups
+                .at(info.moment())
+                .replay(
+                    row -> {
+                      if (row.stored() == null) {
+                        keys.remove(row.key());
+                      } else {
+                        keys.add(row.key());
+                      }
+                    });
+            return info;
+          };
+      CompletableFuture<BackupInfo> done =
+          CompletableFuture.supplyAsync(backUpAndReplay, task -> cluster.thread("backup", task));
+      BackupInfo info = cluster.await(cluster.world().deadlines().track("a backup", limit, done));
       shop.checkProducts("the backup", keys.stream());
+      return info;
     }
   }
 

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * the thread that drives the simulation and by simulated threads.
  */
 final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final KvClient client;
   private final VirtualCluster cluster;

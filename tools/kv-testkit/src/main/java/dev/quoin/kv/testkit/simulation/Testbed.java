@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.consensus.space.Fullness;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.Request;
@@ -32,9 +33,12 @@ public final class Testbed implements AutoCloseable {
         new SimulatedProcess(cluster.world().time(), random.split(), cluster.world()::defect);
     private final Kv kv;
 
-    private ClientProcess(UnaryOperator<ClientTransport> decorator) {
+    private ClientProcess(
+        UnaryOperator<ClientTransport> decorator, UnaryOperator<KvClientBuilder> options) {
       ClientTransport transport = decorator.apply(cluster.world().network().client());
-      this.kv = new SimulatedKv(cluster.builder(transport).failFast(false).build(), cluster);
+      this.kv =
+          new SimulatedKv(
+              options.apply(cluster.builder(transport)).failFast(false).build(), cluster);
     }
 
     /** Returns the client, which waits for an unreachable cluster instead of failing fast. */
@@ -190,7 +194,13 @@ public final class Testbed implements AutoCloseable {
 
   /** Starts a process whose client uses the transport that {@code decorator} returns. */
   public ClientProcess startProcess(UnaryOperator<ClientTransport> decorator) {
-    return new ClientProcess(decorator);
+    return new ClientProcess(decorator, builder -> builder);
+  }
+
+  /** Starts a process whose client has its calls {@linkplain CallAccounts accounted for}. */
+  ClientProcess startAccountedProcess() {
+    return new ClientProcess(
+        transport -> transport, builder -> CallAccounts.keep(cluster.world(), builder));
   }
 
   /** Returns faults of nodes and links, which cause failovers and lost responses. */
