@@ -168,7 +168,7 @@ final class LastingLoads {
     private static final Bytes DOCUMENT = Bytes.copyOf(new byte[4 << 10]);
     private static final int RESULTS_PER_TURN = 4;
     private static final Duration TURN = Duration.ofSeconds(3);
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int TURNS_PER_TIMEOUT = 4;
 
     private record Removal(Bytes key, long beganNanos, CompletableFuture<Optional<Entry>> result) {}
 
@@ -190,7 +190,6 @@ final class LastingLoads {
           tenant
               .newSlowKv(TURN, (long) RESULTS_PER_TURN * DOCUMENT.length())
               .keyspace(SPOOL)
-              .withTimeout(TIMEOUT)
               .async();
       this.lastSuccessNanos = tenant.nanos();
       this.lastExcessNanos = lastSuccessNanos;
@@ -207,7 +206,15 @@ final class LastingLoads {
       if (key.equals(utf8(id))) {
         producer.put(key, DOCUMENT);
       }
-      pending.add(new Removal(key, now, consumer.getAndDelete(key)));
+      pending.add(new Removal(key, now, consumer.withTimeout(timeout()).getAndDelete(key)));
+    }
+
+    /** Ends within a round trip after a turn, which is the worst time for a write to be sent. */
+    private Duration timeout() {
+      long now = tenant.nanos();
+      long withinTwoMillis = now % Duration.ofMillis(2).toNanos();
+      return TURN.multipliedBy(TURNS_PER_TIMEOUT)
+          .minusNanos(now % TURN.toNanos() - withinTwoMillis);
     }
 
     private boolean hasEnded(Removal removal) {
