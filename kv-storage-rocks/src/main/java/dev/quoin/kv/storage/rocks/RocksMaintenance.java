@@ -95,7 +95,7 @@ final class RocksMaintenance {
     }
     if (!space.hasSpaceToFlush()) {
       if (!options.externalLog()) {
-        syncs.sync();
+        syncs.syncOnClose();
       }
       return;
     }

@@ -83,6 +83,26 @@ final class RocksSync {
     group.syncTo(written.incrementAndGet());
   }
 
+  /**
+   * Like {@link #sync}, for an engine that is closing. RocksDB need not resume any more, so the log
+   * is synced even while it waits for space. That succeeds if only a flush has failed.
+   */
+  void syncOnClose() {
+    try {
+      sync();
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.NO_SPACE) {
+        throw e;
+      }
+      try {
+        db.syncWal();
+      } catch (RocksDBException logHasFailed) {
+        e.addSuppressed(logHasFailed);
+        throw e;
+      }
+    }
+  }
+
   /** Fails the engine if its directory was removed or replaced. */
   void checkDirectory() {
     try {

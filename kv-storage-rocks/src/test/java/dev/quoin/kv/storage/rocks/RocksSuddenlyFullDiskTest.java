@@ -45,6 +45,36 @@ class RocksSuddenlyFullDiskTest {
     new TestJvm(List.of(), Child.class, disk, true).withDisk(disk, DISK_BYTES).run(0);
   }
 
+  @Test
+  void storeClosesWithoutAnErrorIfOnlyAFlushHasFailed() throws Exception {
+    new TestJvm(List.of(), FailedFlush.class, disk).withDisk(disk, DISK_BYTES).run(0);
+  }
+
+  static final class FailedFlush {
+    private FailedFlush() {}
+
+    public static void main(String[] args) throws Exception {
+      Path filler = Path.of(args[0], "filler");
+      StaleMeasurement files = new StaleMeasurement();
+      RocksOptions options =
+          RocksOptions.builder(Path.of(args[0], "data"))
+              .platform(Platform.system().withFiles(files))
+              .syncInterval(Duration.ZERO)
+              .build();
+      try (RocksEngine engine = RocksEngine.open(options)) {
+        engine.put(engine.table("t"), utf8("before"), VALUE, Durability.BUFFERED);
+        files.isStale = true;
+        PrivateDisk.fill(filler, Long.MAX_VALUE);
+        assertFails(ErrorCode.NO_SPACE, engine::compact);
+        files.isStale = false;
+      }
+      Files.delete(filler);
+      try (RocksEngine engine = RocksEngine.open(options)) {
+        assertThat(engine.get(engine.table("t"), utf8("before"))).isEqualTo(VALUE);
+      }
+    }
+  }
+
   static final class Child {
     private Child() {}
 
