@@ -398,11 +398,6 @@ public final class ConnectionContext {
     return shared.memory().isLow();
   }
 
-  /** Returns whether the client has only a short time to read its responses. */
-  boolean mustReadSoon() {
-    return isMemoryLow() || readAhead.isInTheWay();
-  }
-
   /** Charges the bytes that are waiting to be sent to the memory budget. */
   void countUnread() {
     ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();

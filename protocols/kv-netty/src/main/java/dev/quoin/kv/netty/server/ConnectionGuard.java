@@ -151,7 +151,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     }
     long timeout = context.options().writeStallTimeout().toNanos();
     return now - stalledSince
-        >= (context.mustReadSoon() ? Math.min(timeout, LOW_MEMORY_STALL_NANOS) : timeout);
+        >= (context.isMemoryLow() ? Math.min(timeout, LOW_MEMORY_STALL_NANOS) : timeout);
   }
 
   /** Sends an error in the client's protocol, if known, and closes the connection. */

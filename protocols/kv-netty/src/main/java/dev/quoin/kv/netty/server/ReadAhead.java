@@ -5,15 +5,11 @@ package dev.quoin.kv.netty.server;
  * thread-safe: used on the connection's event loop.
  *
  * <p>Jedis and redis-py send a whole pipeline before they read the first reply. If the node stopped
- * reading, both sides would block. It cannot distinguish such a client from one that will never
- * read, so these commands get only the memory that others do not need. They leave half of the
- * {@link MemoryBudget} available to other purposes, and do not shorten the timeouts of other
- * clients.
+ * reading, both sides would block. It cannot distinguish such a client from one that reads slowly,
+ * or never will. These commands therefore leave half of the {@link MemoryBudget} available to other
+ * purposes, and shorten no timeout, not even that of their own connection.
  */
 final class ReadAhead {
-  /** A connection that holds less is not worth closing early: its unread replies take as much. */
-  private static final long LARGE_BYTES = 256 << 10;
-
   private final MemoryBudget memory;
   private long bytes;
 
@@ -33,17 +29,8 @@ final class ReadAhead {
     return bytes == 0;
   }
 
-  /** Returns whether the connection may read more. By itself, it never exhausts the memory. */
+  /** Returns whether the connection may read more. By itself, it leaves room for a second. */
   boolean hasRoom() {
-    return bytes < memory.limitBytes() / 4 * 3 && !isExhausted();
-  }
-
-  /** Returns whether the connection holds memory that others are short of. */
-  boolean isInTheWay() {
-    return bytes > LARGE_BYTES && isExhausted();
-  }
-
-  private boolean isExhausted() {
-    return memory.heldBytes() > memory.limitBytes() / 8 * 7;
+    return bytes < memory.limitBytes() / 4 * 3 && memory.heldBytes() <= memory.limitBytes() / 8 * 7;
   }
 }

@@ -47,18 +47,16 @@ final class ReadAheadTest {
   @Test
   void oneClientMaySendThreeQuartersOfTheBudgetAndShortensNoTimeout() {
     Client jedis = new Client();
-    Client slowReader = new Client();
     jedis.context.requestStarted(50 * MIB);
 
     assertThat(jedis.hasSent(59 * MIB)).isTrue();
     assertThat(jedis.hasSent(60 * MIB)).isFalse();
 
-    assertThat(jedis.context.mustReadSoon()).isFalse();
-    assertThat(slowReader.context.mustReadSoon()).isFalse();
+    assertThat(memory.isLow()).isFalse();
   }
 
   @Test
-  void clientsTogetherLeaveHalfToOthersAndOnlyTheLargeOnesMustGiveWay() {
+  void clientsTogetherLeaveHalfToOthersAndShortenNoTimeout() {
     Client first = new Client();
     Client second = new Client();
     Client small = new Client();
@@ -68,12 +66,10 @@ final class ReadAheadTest {
 
     assertThat(memory.hasRoom(40 * MIB)).isTrue();
     assertThat(memory.hasRoom(41 * MIB)).isFalse();
-    assertThat(first.context.mustReadSoon()).isTrue();
-    assertThat(small.context.mustReadSoon()).isFalse();
+    assertThat(memory.isLow()).isFalse();
 
     first.context.release();
     assertThat(small.hasSent(64 << 10)).isTrue();
-    assertThat(second.context.mustReadSoon()).isFalse();
   }
 
   @Test

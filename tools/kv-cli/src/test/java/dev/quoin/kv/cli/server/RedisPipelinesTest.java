@@ -40,7 +40,7 @@ final class RedisPipelinesTest {
     String text =
         """
         quoin.store { engine = mmap, data = "%s" }
-        quoin.listeners.main.endpoint = "127.0.0.1:%d"
+        quoin.listeners.main { endpoint = "127.0.0.1:%d", write-stall-timeout = 8s }
         """
             .formatted(directory.resolve("data"), port);
     String cluster =
