@@ -14,8 +14,9 @@ package dev.quoin.kv.client;
  * leader for 500 ms fail with {@code UNAVAILABLE}, to make room for calls to other shards.
  *
  * @param maxCalls the maximum number of calls in flight; 4,096 by default
- * @param maxWaiting how many further calls may wait for a free slot, each until its deadline; calls
- *     beyond that fail immediately with {@code OVERLOADED}; {@link Integer#MAX_VALUE} by default
+ * @param maxWaiting how many further calls may wait for a free slot, a read until its deadline and
+ *     a write until shortly before; calls beyond that fail immediately with {@code OVERLOADED};
+ *     {@link Integer#MAX_VALUE} by default
  */
 public record BulkheadOptions(int maxCalls, int maxWaiting) {
   private static final BulkheadOptions DEFAULTS = new BulkheadOptions(4096, Integer.MAX_VALUE);

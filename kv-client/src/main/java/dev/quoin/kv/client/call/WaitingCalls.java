@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A FIFO queue of calls that cannot be sent yet. A call that reaches its deadline in the queue
- * fails with the outcome {@code NOT_APPLIED}. The thread that removes a call from the queue is
+ * A FIFO queue of calls that cannot be sent yet. A call that runs out of time in the queue fails
+ * with the outcome {@code NOT_APPLIED}. The thread that removes a call from the queue is
  * responsible for starting or failing it. Thread-safe.
  */
 public final class WaitingCalls {
@@ -161,8 +161,7 @@ public final class WaitingCalls {
   private KvException expired() {
     return recentFailures.explain(
         KvException.notApplied(
-            ErrorCode.DEADLINE_EXCEEDED,
-            "the deadline passed while the call was waiting for " + awaited));
+            ErrorCode.DEADLINE_EXCEEDED, "the call ran out of time while waiting for " + awaited));
   }
 
   private KvException cancelled() {

@@ -220,4 +220,20 @@ class BulkheadTest {
         .hasSizeBetween(1_000, 1_200)
         .allSatisfy(write -> assertFailed(write, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED));
   }
+
+  @Test
+  void burstThatNeedsMostOfItsTimeoutSucceeds() {
+    fixture.builder.bulkhead(new BulkheadOptions(1, 100));
+    Scheduler scheduler = fixture.time.platform().scheduler();
+    fixture.node.behaviour =
+        call -> scheduler.schedule(() -> ClientFixture.answer(call), Duration.ofMillis(25));
+    AsyncKeyspace keyspace = fixture.withTimeout(Duration.ofSeconds(3));
+
+    var writes = IntStream.range(0, 100).mapToObj(i -> keyspace.put(KEY, KEY)).toList();
+    fixture.advanceMillis(2_500);
+    assertThat(writes.get(99)).isNotDone();
+    fixture.advanceMillis(500);
+
+    writes.forEach(ClientFixture::assertAnswered);
+  }
 }

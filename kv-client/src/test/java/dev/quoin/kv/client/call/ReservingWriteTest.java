@@ -132,12 +132,12 @@ class ReservingWriteTest {
     CompletableFuture<?> hurried = users.withTimeout(Duration.ofSeconds(2)).getAndDelete(KEY);
     CompletableFuture<?> patient = users.withTimeout(Duration.ofSeconds(9)).getAndDelete(KEY);
 
-    fixture.advanceMillis(1_499);
+    fixture.advanceMillis(1_749);
     assertThat(hurried).isNotDone();
     fixture.advanceMillis(2);
     assertFailed(hurried, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
 
-    fixture.advanceMillis(6_400);
+    fixture.advanceMillis(6_300);
     answerAll();
     ClientFixture.assertAnswered(patient);
   }

@@ -180,7 +180,7 @@ final class BacklogTest {
     arrived(8);
 
     KvException failure =
-        CallResult.of(connection, GET_AND_DELETE, Duration.ofSeconds(4)).failure();
+        CallResult.of(connection, GET_AND_DELETE, Duration.ofSeconds(8)).failure();
 
     assertThat(failure.code()).isEqualTo(ErrorCode.OVERLOADED);
     assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);

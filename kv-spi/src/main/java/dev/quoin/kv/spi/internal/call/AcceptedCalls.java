@@ -255,7 +255,7 @@ public final class AcceptedCalls {
       if (waitedNanos >= maxWaitNanos) {
         throw KvException.notApplied(
             ErrorCode.DEADLINE_EXCEEDED,
-            "the deadline passed while the transaction was waiting for a thread");
+            "the transaction ran out of time while waiting for a thread; start fewer at a time");
       }
       if (!future.isDone()) {
         T result = continueWith(() -> transaction.apply(Duration.ofNanos(leftNanos)));

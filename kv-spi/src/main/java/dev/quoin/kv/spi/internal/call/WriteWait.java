@@ -12,14 +12,16 @@ import java.time.Duration;
  */
 public final class WriteWait {
   private static final long MAX_MARGIN_NANOS = Duration.ofSeconds(1).toNanos();
-
-  /** A short timeout keeps this part for the response, so a burst may wait for the rest. */
-  private static final int MARGIN_DIVISOR = 4;
+  private static final long MIN_MARGIN_NANOS = Duration.ofMillis(250).toNanos();
 
   private WriteWait() {}
 
-  /** Returns the longest wait of a write whose deadline is {@code remainingNanos} away. */
+  /**
+   * Returns the longest wait of a write whose deadline is {@code remainingNanos} away. It leaves a
+   * tenth of that time, within fixed bounds. A burst may always wait for three quarters.
+   */
   public static long limitNanos(long remainingNanos) {
-    return remainingNanos - Math.min(remainingNanos / MARGIN_DIVISOR, MAX_MARGIN_NANOS);
+    long margin = Math.min(Math.max(remainingNanos / 10, MIN_MARGIN_NANOS), MAX_MARGIN_NANOS);
+    return remainingNanos - Math.min(margin, remainingNanos / 4);
   }
 }

@@ -65,7 +65,7 @@ final class WaitingWritesTest {
       }
       Awaits.until("the room is taken", () -> arrivals.size() == FITTING);
 
-      KvException failure = failureWithin(Duration.ofSeconds(4), connection).get();
+      KvException failure = failureWithin(Duration.ofSeconds(8), connection).get();
 
       assertThat(failure.code()).isEqualTo(ErrorCode.OVERLOADED);
       assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
