@@ -56,7 +56,6 @@ public final class ConnectionContext {
   private long bytes;
   private int requests;
   private boolean paused;
-  private boolean pausedForMemory;
   private boolean readsAhead;
   private boolean established;
   private boolean draining;
@@ -82,7 +81,7 @@ public final class ConnectionContext {
     this.shared = shared;
     this.arrivals = arrivals;
     this.inbound = new InboundBudget(shared);
-    this.readAhead = new ReadAhead(shared.memory());
+    this.readAhead = new ReadAhead(shared.memory(), shared.clock());
     this.unread = new MemoryReservation(shared.memory());
     this.queued = new MemoryReservation(shared.memory());
     this.subscribed = new MemoryReservation(shared.memory());
@@ -238,8 +237,7 @@ public final class ConnectionContext {
   /** Records that no request bytes are buffered, and stops the receive timeout. */
   public void clearInbound() {
     inbound.clearInbound();
-    readAhead.record(0);
-    setMemoryPause(false);
+    clearReadAhead();
   }
 
   /**
@@ -251,20 +249,17 @@ public final class ConnectionContext {
    */
   public boolean reservePartial(int partBytes) {
     boolean hasRoom = inbound.reservePartial(partBytes);
-    readAhead.record(0);
-    setMemoryPause(false);
+    clearReadAhead();
     return hasRoom;
   }
 
   /**
-   * Sets the memory used by pipelined requests that have not been started. If this exceeds the
-   * budget, reading is paused until the connection uses less.
+   * Sets the memory used by pipelined requests that have not been started. Reading is paused while
+   * {@link ReadAhead} has no room.
    */
   public void trackPipelined(int waitingBytes) {
-    pausedForMemory = !inbound.trackPipelined(waitingBytes);
-    if (hasReadAhead() || !channel.isWritable()) {
-      readAhead.record(waitingBytes);
-    }
+    inbound.trackPipelined(waitingBytes);
+    readAhead.record(waitingBytes);
     updateReading();
   }
 
@@ -277,8 +272,9 @@ public final class ConnectionContext {
     readsAhead = true;
   }
 
-  boolean hasReadAhead() {
-    return !readAhead.isEmpty();
+  /** Returns whether more commands are waiting than a connection with a prompt reader holds. */
+  boolean hasLongPipeline() {
+    return readAhead.bytes() > MAX_BYTES;
   }
 
   /**
@@ -297,9 +293,9 @@ public final class ConnectionContext {
     return subscribed.resize(subscribedBytes);
   }
 
-  private void setMemoryPause(boolean isLow) {
-    if (isLow != pausedForMemory) {
-      pausedForMemory = isLow;
+  private void clearReadAhead() {
+    if (readAhead.bytes() > 0) {
+      readAhead.record(0);
       updateReading();
     }
   }
@@ -417,8 +413,8 @@ public final class ConnectionContext {
   void updateReading() {
     boolean pause =
         channel.isWritable()
-            ? bytes > MAX_BYTES || pausedForMemory
-            : !(readsAhead && readAhead.hasRoom());
+            ? bytes > MAX_BYTES || !readAhead.hasRoom()
+            : !(readsAhead && readAhead.hasRoomWhileStalled());
     if (pause == paused) {
       return;
     }
@@ -530,11 +526,10 @@ public final class ConnectionContext {
       return reservation.resize(bytes);
     }
 
-    /** Records the size of pipelined requests; returns false if the budget is exceeded. */
-    boolean trackPipelined(int bytes) {
+    /** Records the size of pipelined requests. */
+    void trackPipelined(int bytes) {
       incomplete = false;
       reservation.record(bytes);
-      return bytes <= MemoryBudget.SMALL_BYTES || shared.memory().hasRoom(0);
     }
 
     /** Restarts the receive timeout after a pause, during which the request could not arrive. */

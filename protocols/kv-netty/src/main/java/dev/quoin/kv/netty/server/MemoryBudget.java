@@ -20,13 +20,14 @@ public final class MemoryBudget {
   private final AtomicLong held = new AtomicLong();
 
   /** The part of {@link #held} that is {@link ReadAhead}. */
-  private final AtomicLong readAhead = new AtomicLong();
+  private final ReadAhead.Total readAhead;
 
   /** Less than the half at which slow clients are disconnected. */
   private final PostponedReads.Limit readResponses;
 
   public MemoryBudget(long limitBytes) {
     this.limitBytes = limitBytes;
+    this.readAhead = new ReadAhead.Total(limitBytes);
     this.readResponses = new PostponedReads.Limit(limitBytes / 8 * 3);
   }
 
@@ -70,16 +71,16 @@ public final class MemoryBudget {
    * other half to those that do, even if they had taken more before anyone else needed it.
    */
   private long roomBytes(long heldBytes) {
-    return limitBytes - heldBytes + Math.max(0, readAhead.get() - limitBytes / 2);
+    return limitBytes - heldBytes + readAhead.excessBytes();
   }
 
   /** Returns whether more than half of the budget is in use, not counting {@link ReadAhead}. */
   boolean isLow() {
-    return held.get() - readAhead.get() > limitBytes / 2;
+    return held.get() - readAhead.bytes() > limitBytes / 2;
   }
 
-  void addReadAhead(long bytes) {
-    readAhead.addAndGet(bytes);
+  ReadAhead.Total readAhead() {
+    return readAhead;
   }
 
   /** Reserves bytes; returns false if they do not fit. */

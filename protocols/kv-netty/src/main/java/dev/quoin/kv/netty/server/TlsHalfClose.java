@@ -91,7 +91,7 @@ final class TlsHalfClose extends ChannelInboundHandlerAdapter {
 
   private void check(ChannelHandlerContext ctx, int count) {
     // The write stall timeout bounds the wait for a client that does not read.
-    boolean isBehind = !ctx.channel().isWritable() || context.hasReadAhead();
+    boolean isBehind = !ctx.channel().isWritable() || context.hasLongPipeline();
     if (isBehind || (context.hasRequests() && count < MAX_HOLDS)) {
       hold(ctx, isBehind ? count : count + 1);
       return;

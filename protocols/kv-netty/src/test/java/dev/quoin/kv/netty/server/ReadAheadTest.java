@@ -2,22 +2,24 @@ package dev.quoin.kv.netty.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
+import dev.quoin.kv.tck.internal.FakeClock;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a connection reads on although its client leaves the replies unread. */
 final class ReadAheadTest {
   private static final int MIB = 1 << 20;
 
+  private final FakeClock clock = new FakeClock();
   private final MemoryBudget memory = new MemoryBudget(80 * MIB);
   private final ListenerContext listener =
       new ListenerContext(
           (context, request, responder) -> {},
           ListenOptions.at(new Endpoint("localhost", 0)),
-          Platform.system().clock(),
+          clock,
           "default",
           memory);
 
@@ -93,5 +95,33 @@ final class ReadAheadTest {
     channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
     new ConnectionContext(channel, listener).updateReading();
     assertThat(channel.config().isAutoRead()).isFalse();
+  }
+
+  @Test
+  void pipelineThatBeginsBesideStuckClientsHasAShareOfItsOwn() {
+    Client early = new Client();
+    assertThat(new Client().hasSent(50 * MIB)).isTrue();
+    assertThat(new Client().hasSent(21 * MIB)).isFalse();
+    assertThat(early.hasSent(MIB)).isFalse();
+    clock.advance(Duration.ofSeconds(2));
+
+    Client late = new Client();
+    assertThat(late.hasSent(9 * MIB)).isTrue();
+    assertThat(late.hasSent(10 * MIB)).isFalse();
+    assertThat(early.hasSent(MIB)).isFalse();
+    assertThat(new Client().hasSent(9 * MIB)).isTrue();
+    assertThat(new Client().hasSent(9 * MIB)).isTrue();
+    assertThat(new Client().hasSent(MIB)).as("the share is used up").isFalse();
+    assertThat(memory.hasRoom(40 * MIB)).isTrue();
+  }
+
+  @Test
+  void commandsThatWaitForASlowStoreAlsoLeaveHalfToOthers() {
+    for (int i = 0; i < 12; i++) {
+      Client writer = new Client();
+      writer.setReads(true);
+      assertThat(writer.hasSent(7 * MIB)).isEqualTo(i < 10);
+    }
+    assertThat(memory.hasRoom(40 * MIB)).isTrue();
   }
 }
