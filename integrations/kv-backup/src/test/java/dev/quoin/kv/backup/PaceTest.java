@@ -33,7 +33,7 @@ class PaceTest extends BackupFixture {
   private static final int FIRST_EVENTS = 2 * MIB / EVENT_BYTES;
   private static final int OTHER_ROWS = 6 * MIB / EVENT_BYTES;
 
-  /** Ends a test whose backup would run for ever. */
+  /** Ends a test whose backup would run forever. */
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
   private final FakeClock time = new FakeClock();

@@ -91,7 +91,7 @@ final class IndexMaintenance {
       hasLoggedLag = true;
       LOG.log(Level.WARNING, pass.lag().get());
     }
-    // After a failure the pass goes on. A new one would move its end to the rows appended since.
+    // After a failure the pass continues. A new one would move its end to the rows appended since.
     pass = hasPassEnded ? pass.next() : pass;
     dueNanos = indexer.layout.context.nanos() + pause.toNanos();
     pause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));

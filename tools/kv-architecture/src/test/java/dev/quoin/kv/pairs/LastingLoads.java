@@ -26,7 +26,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The loads that go on through all events. Each has a client of its own, like another service. */
+/**
+ * The loads that continue through all events. Each has a client of its own, like another service.
+ */
 final class LastingLoads {
   /** The keyspace that is always at its quota. */
   static final String FULL_KEYSPACE = "neighbor";

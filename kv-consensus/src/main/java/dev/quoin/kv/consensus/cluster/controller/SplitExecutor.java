@@ -120,7 +120,7 @@ final class SplitExecutor {
 
   /**
    * Warns if the copy has only followed writes, or retried, for longer than its scan had taken. It
-   * goes on, and ends once the writes slow down.
+   * continues, and ends once the writes slow down.
    */
   private void checkProgress(Split split, Progress progress, boolean leadsCatalog) {
     long now = remote.nanos();

@@ -33,7 +33,7 @@ public final class TransactionRunner {
   private static final Duration MAX_PAUSE = Duration.ofMillis(5);
 
   /**
-   * Attempts that keep conflicting go on until the timeout, so the last commit would be sent too
+   * Attempts that keep conflicting continue until the timeout, so the last commit would be sent too
    * late for its response, and be in doubt. None is sent in this last part of the timeout.
    */
   private static final int MARGIN_DIVISOR = 20;
