@@ -7,6 +7,7 @@ import dev.quoin.kv.cli.NodeProcess;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,7 +115,7 @@ final class RedisPipelinesTest {
 
   private void sendUntilDisconnected() {
     byte[] commands = "GET page\r\n".repeat(5_000).getBytes(UTF_8);
-    try (Socket socket = new Socket("127.0.0.1", port)) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       while (true) {
         socket.getOutputStream().write(commands);
       }
