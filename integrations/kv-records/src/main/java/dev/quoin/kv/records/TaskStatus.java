@@ -14,8 +14,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the stored state of a recurring task says, for its metrics and the {@code kv} command. A
- * task whose claim has ended counts as waiting since then, and that attempt as failed.
+ * What the stored state of a recurring task says, for its metrics and the {@code kv} command. For
+ * the command, a task whose claim has ended counts as waiting since then, and that attempt as
+ * failed.
  *
  * @param occurrence the occurrence that is running or waiting
  * @param nextRun when a waiting task is due, which after a failure is its retry. For a running task
@@ -39,11 +40,27 @@ public record TaskStatus(
   /** Reads a task whose workers have the default claim time. Returns null if it is not stored. */
   public static @Nullable TaskStatus read(RecordStore store, String name) {
     return read(
-        QueueLayout.ofTask(store.context, name), WorkerOptions.DEFAULT.claimTime, unknown -> null);
+        QueueLayout.ofTask(store.context, name),
+        WorkerOptions.DEFAULT.claimTime,
+        unknown -> null,
+        false);
   }
 
+  /** Reads a task for the metrics of a process that runs it. */
   static @Nullable TaskStatus read(
       QueueLayout layout, Duration claimTime, LongFunction<@Nullable Instant> following) {
+    return read(layout, claimTime, following, true);
+  }
+
+  /**
+   * Reads a task. If {@code hasWorker}, an ended claim still counts as running, because that worker
+   * is about to extend it or take it over. A run that hangs must not look like a waiting task.
+   */
+  private static @Nullable TaskStatus read(
+      QueueLayout layout,
+      Duration claimTime,
+      LongFunction<@Nullable Instant> following,
+      boolean hasWorker) {
     Draft draft = Draft.reading(layout.context, layout.context.reads());
     draft.prefetch(layout.payloadKey(Series.ID));
     JobState state = layout.state(draft, Series.ID);
@@ -59,7 +76,8 @@ public record TaskStatus(
     }
     long now = layout.context.wallMillis();
     // The state holds the first end of the claim, which extensions do not change.
-    Instant claimEnd = state.millis() > now ? null : endOfLostClaim(layout, state, now);
+    Instant claimEnd =
+        hasWorker || state.millis() > now ? null : endOfLostClaim(layout, state, now);
     if (claimEnd != null) {
       return new TaskStatus(occurrence, claimEnd, state.attempts(), null);
     }
