@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** An asynchronous read. If its result does not fit, it runs once more when there is room. */
 final class AsyncRead<T> extends AsyncCall<T> {
   /** Set before the read is repeated. */
-  private LargeResults.@Nullable Reservation reservation;
+  private LargeResults.@Nullable ReadRoom room;
 
   AsyncRead(
       EmbeddedStore store,
@@ -25,7 +25,7 @@ final class AsyncRead<T> extends AsyncCall<T> {
 
   @Override
   void succeeded(Runnable completion, long resultBytes) {
-    if (resultBytes <= LargeResults.MAX_SMALL_BYTES || reservation != null) {
+    if (resultBytes <= LargeResults.MAX_SMALL_BYTES || room != null) {
       end(completion, resultBytes);
       return;
     }
@@ -42,17 +42,17 @@ final class AsyncRead<T> extends AsyncCall<T> {
     finish();
   }
 
-  private void repeat(LargeResults.Reservation granted) {
-    reservation = granted;
+  private void repeat(LargeResults.ReadRoom granted) {
+    room = granted;
     resume();
   }
 
   @Override
   void queue(Runnable completion, long resultBytes) {
-    if (reservation == null) {
+    if (room == null) {
       store.callbacks.execute(completion, resultBytes);
     } else {
-      reservation.complete(completion);
+      room.complete(completion);
     }
   }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An asynchronous write, which runs at most once. If it returns values, it first reserves room. */
 final class AsyncWrite<T> extends AsyncCall<T> {
-  private final WriteResults.@Nullable Reservation room;
+  private final WriteResults.@Nullable WriteRoom room;
 
   AsyncWrite(
       EmbeddedStore store,
@@ -18,7 +18,7 @@ final class AsyncWrite<T> extends AsyncCall<T> {
       boolean returnsValues,
       Function<EmbeddedKeyspace, T> operation) {
     super(store, keyspace, bytes, values, operation);
-    this.room = returnsValues ? store.accepted.writeResults().newReservation() : null;
+    this.room = returnsValues ? store.accepted.writeResults().newRoom() : null;
   }
 
   /** Reserves only now, so that the calls in the executor's queue hold no room. */

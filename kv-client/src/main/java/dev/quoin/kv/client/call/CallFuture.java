@@ -63,10 +63,10 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   private @Nullable Function<Reply, Pending> reader;
 
   /** Set before a read is repeated. */
-  private volatile LargeResults.@Nullable Reservation reservation;
+  private volatile LargeResults.@Nullable ReadRoom readRoom;
 
   /** Set before the call starts, if it is an asynchronous write that returns values. */
-  private WriteResults.@Nullable Reservation writeRoom;
+  private WriteResults.@Nullable WriteRoom writeRoom;
 
   /** Set before the call starts, if it {@linkplain #reportsItself reports itself}. */
   private @Nullable CallReport report;
@@ -121,7 +121,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     if (accepted == null || callbacks == Calls.DIRECT || !WriteResults.appliesTo(request)) {
       return chain;
     }
-    writeRoom = accepted.writeResults().newReservation();
+    writeRoom = accepted.writeResults().newRoom();
     return new ReservingWrite(writeRoom, chain, Objects.requireNonNull(clock));
   }
 
@@ -200,7 +200,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     Runnable completion = () -> complete(result);
     AcceptedCalls calls = accepted;
     boolean mayWait =
-        reader != null && reservation == null && Thread.currentThread() != startingThread;
+        reader != null && readRoom == null && Thread.currentThread() != startingThread;
 
     if (calls != null && writeRoom != null && Thread.currentThread() != startingThread) {
       reportAnswer(response);
@@ -225,8 +225,8 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     return entry == null ? List.of() : SharedValues.of(entry.value());
   }
 
-  private void repeat(LargeResults.Reservation granted) {
-    reservation = granted;
+  private void repeat(LargeResults.ReadRoom granted) {
+    readRoom = granted;
     if (isDone()) {
       failed(
           KvException.notApplied(
@@ -265,7 +265,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
 
   private void end(Runnable completion, long bytes) {
     releaseWriteRoom();
-    LargeResults.Reservation reserved = reservation;
+    LargeResults.ReadRoom reserved = readRoom;
     if (reserved != null) {
       reserved.complete(completion);
     } else if (Thread.currentThread() == startingThread) {

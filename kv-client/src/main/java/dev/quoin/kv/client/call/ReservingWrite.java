@@ -10,7 +10,7 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.Clock;
 
 /** Holds back one write until there is room for its result. The caller releases that room. */
-record ReservingWrite(WriteResults.Reservation room, Interceptor next, Clock clock)
+record ReservingWrite(WriteResults.WriteRoom room, Interceptor next, Clock clock)
     implements Interceptor {
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {

@@ -114,10 +114,8 @@ public final class AcceptedCalls {
     return largeResults.waiting() + writeResults.waiting();
   }
 
-  /**
-   * Queues the completion of a write, whose result takes up the reservation until it begins to run.
-   */
-  public void complete(WriteResults.Reservation room, Runnable completion, long resultBytes) {
+  /** Queues the completion of a write, whose result takes up its room until it begins to run. */
+  public void complete(WriteResults.WriteRoom room, Runnable completion, long resultBytes) {
     room.settle(resultBytes);
     callbacks.execute(
         () -> {

@@ -31,7 +31,7 @@ public final class LargeResults {
   private final SharedValues shared = new SharedValues();
 
   // Guarded by this.
-  private final Set<Reservation> waiting = new LinkedHashSet<>();
+  private final Set<ReadRoom> waiting = new LinkedHashSet<>();
   private long heldBytes;
 
   LargeResults(Callbacks callbacks, Scheduler scheduler) {
@@ -58,17 +58,16 @@ public final class LargeResults {
   /**
    * Lets a read whose result was refused wait for room.
    *
-   * @param repeat starts the read again without blocking. The read must end through the reservation
+   * @param repeat starts the read again without blocking. The read must end through that room
    * @param fail ends the read if its time runs out first
    */
   public void await(
-      long bytes, long timeoutNanos, Consumer<Reservation> repeat, Consumer<KvException> fail) {
-    Reservation reservation = new Reservation(bytes, repeat);
+      long bytes, long timeoutNanos, Consumer<ReadRoom> repeat, Consumer<KvException> fail) {
+    ReadRoom room = new ReadRoom(bytes, repeat);
     synchronized (this) {
-      reservation.timer =
-          scheduler.schedule(
-              () -> expire(reservation, fail), Duration.ofNanos(Math.max(0, timeoutNanos)));
-      waiting.add(reservation);
+      room.timer =
+          scheduler.schedule(() -> expire(room, fail), Duration.ofNanos(Math.max(0, timeoutNanos)));
+      waiting.add(room);
     }
     release(0, List.of());
   }
@@ -95,22 +94,22 @@ public final class LargeResults {
   }
 
   private void release(long bytes, List<Bytes> values) {
-    List<Reservation> granted = new ArrayList<>(0);
+    List<ReadRoom> granted = new ArrayList<>(0);
     synchronized (this) {
       heldBytes -= bytes - shared.release(values);
-      for (Iterator<Reservation> first = waiting.iterator(); first.hasNext() && hasRoom(); ) {
-        Reservation reservation = first.next();
+      for (Iterator<ReadRoom> first = waiting.iterator(); first.hasNext() && hasRoom(); ) {
+        ReadRoom room = first.next();
         first.remove();
-        heldBytes += reservation.bytes;
-        granted.add(reservation);
+        heldBytes += room.bytes;
+        granted.add(room);
       }
     }
-    granted.forEach(Reservation::start);
+    granted.forEach(ReadRoom::start);
   }
 
-  private void expire(Reservation reservation, Consumer<KvException> fail) {
+  private void expire(ReadRoom room, Consumer<KvException> fail) {
     synchronized (this) {
-      if (!waiting.remove(reservation)) {
+      if (!waiting.remove(room)) {
         return;
       }
     }
@@ -122,12 +121,12 @@ public final class LargeResults {
   }
 
   /** The room for the result of a repeated read. */
-  public final class Reservation {
+  public final class ReadRoom {
     private final long bytes;
-    private final Consumer<Reservation> repeat;
+    private final Consumer<ReadRoom> repeat;
     private Scheduler.@Nullable Cancellable timer;
 
-    private Reservation(long bytes, Consumer<Reservation> repeat) {
+    private ReadRoom(long bytes, Consumer<ReadRoom> repeat) {
       this.bytes = bytes;
       this.repeat = repeat;
     }

@@ -53,10 +53,10 @@ public final class WriteResults {
   private final SerialTask admit = new SerialTask(this::startWaiting);
 
   // The remaining fields are guarded by this.
-  private final Set<Reservation> waiting = new LinkedHashSet<>();
+  private final Set<WriteRoom> waiting = new LinkedHashSet<>();
 
   /** The writes in flight that have not stalled, oldest first. */
-  private final Set<Reservation> recent = new LinkedHashSet<>();
+  private final Set<WriteRoom> recent = new LinkedHashSet<>();
 
   private int inFlight;
   private long heldBytes;
@@ -106,9 +106,9 @@ public final class WriteResults {
     return request.needsLeases() || Leases.KEYSPACE.equals(request.keyspace());
   }
 
-  /** Returns the reservation of one write, which holds no room yet. */
-  public Reservation newReservation() {
-    return new Reservation();
+  /** Returns the room for one write, which holds no bytes yet. */
+  public WriteRoom newRoom() {
+    return new WriteRoom();
   }
 
   /** Returns the number of writes that wait for room. */
@@ -124,7 +124,7 @@ public final class WriteResults {
   }
 
   private synchronized boolean hasRoom(long nowNanos) {
-    for (Iterator<Reservation> oldest = recent.iterator();
+    for (Iterator<WriteRoom> oldest = recent.iterator();
         oldest.hasNext() && nowNanos - oldest.next().startedNanos >= STALL.toNanos(); ) {
       oldest.remove();
     }
@@ -139,17 +139,17 @@ public final class WriteResults {
   }
 
   private void startWaiting() {
-    for (Reservation next = grantNext(); next != null; next = grantNext()) {
+    for (WriteRoom next = grantNext(); next != null; next = grantNext()) {
       next.timeout.cancel();
       next.start.run();
     }
   }
 
-  private synchronized @Nullable Reservation grantNext() {
+  private synchronized @Nullable WriteRoom grantNext() {
     if (waiting.isEmpty()) {
       return null;
     }
-    Reservation first = waiting.iterator().next();
+    WriteRoom first = waiting.iterator().next();
     if (grant(first)) {
       waiting.remove(first);
       return first;
@@ -161,26 +161,26 @@ public final class WriteResults {
     return null;
   }
 
-  private synchronized boolean grant(Reservation reservation) {
+  private synchronized boolean grant(WriteRoom room) {
     long now = clock.nanos();
     if (!hasRoom(now)) {
       return false;
     }
-    reservation.startedNanos = now;
-    reservation.isInFlight = true;
-    recent.add(reservation);
+    room.startedNanos = now;
+    room.isInFlight = true;
+    recent.add(room);
     inFlight++;
     return true;
   }
 
-  private synchronized void hold(Reservation reservation, long bytes) {
-    if (reservation.isInFlight) {
-      reservation.isInFlight = false;
+  private synchronized void hold(WriteRoom room, long bytes) {
+    if (room.isInFlight) {
+      room.isInFlight = false;
       inFlight--;
-      recent.remove(reservation);
+      recent.remove(room);
     }
-    heldBytes += bytes - reservation.bytes;
-    reservation.bytes = bytes;
+    heldBytes += bytes - room.bytes;
+    room.bytes = bytes;
   }
 
   private void checkForStalls() {
@@ -191,7 +191,7 @@ public final class WriteResults {
   }
 
   /** The room for the result of one write. Its fields are guarded by the enclosing instance. */
-  public final class Reservation implements ResultRoom {
+  public final class WriteRoom implements ResultRoom {
     private Runnable start = () -> {};
     private Scheduler.Cancellable timeout = NO_TIMEOUT;
     private long startedNanos;
@@ -199,7 +199,7 @@ public final class WriteResults {
     private boolean isInFlight;
     private boolean isReleased;
 
-    private Reservation() {}
+    private WriteRoom() {}
 
     /** Returns whether the write may start now. If not, follow with {@link #await}. */
     public boolean tryAcquire() {
@@ -209,7 +209,7 @@ public final class WriteResults {
     }
 
     /**
-     * Waits for room in the caller's process, until the reservation is released.
+     * Waits for room in the caller's process, until {@link #release} is called.
      *
      * @param onRoom starts the write, on any thread; must neither block nor throw
      * @param onTimeout ends the write with {@code DEADLINE_EXCEEDED} after {@code maxWaitNanos}

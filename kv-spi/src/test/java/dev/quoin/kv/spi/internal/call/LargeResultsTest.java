@@ -26,7 +26,7 @@ class LargeResultsTest {
   private final long budgetBytes = ProcessMemory.limitBytes();
   private final Queue<Runnable> workers = new ArrayDeque<>();
   private final List<Runnable> timeouts = new ArrayList<>();
-  private final List<LargeResults.Reservation> repeated = new ArrayList<>();
+  private final List<LargeResults.ReadRoom> repeated = new ArrayList<>();
   private final List<KvException> failures = new ArrayList<>();
   private final Scheduler scheduler =
       new Scheduler() {

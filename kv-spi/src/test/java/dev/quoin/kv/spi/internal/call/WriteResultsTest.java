@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.spi.internal.call.WriteResults.Reservation;
+import dev.quoin.kv.spi.internal.call.WriteResults.WriteRoom;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ class WriteResultsTest {
   private static final Duration TIMEOUT = Duration.ofHours(1);
 
   private final Map<Runnable, Long> timers = new HashMap<>();
-  private final List<Reservation> started = new ArrayList<>();
+  private final List<WriteRoom> started = new ArrayList<>();
   private final List<KvException> failures = new ArrayList<>();
   private long nowNanos;
   private final WriteResults results =
@@ -55,7 +55,7 @@ class WriteResultsTest {
 
   private void start(int writes) {
     for (int i = 0; i < writes; i++) {
-      Reservation room = results.newReservation();
+      WriteRoom room = results.newRoom();
       if (room.tryAcquire()) {
         started.add(room);
       } else {
@@ -67,7 +67,7 @@ class WriteResultsTest {
   private void completeSmallWrites() {
     for (int i = 0; i < 100; i++) {
       start(1);
-      Reservation room = started.remove(0);
+      WriteRoom room = started.remove(0);
       room.settle(100);
       room.release();
     }
@@ -122,7 +122,7 @@ class WriteResultsTest {
     start(5);
 
     advance(TIMEOUT);
-    List.copyOf(started).forEach(Reservation::release);
+    List.copyOf(started).forEach(WriteRoom::release);
 
     assertThat(started).hasSize(4);
     assertThat(failures).extracting(KvException::code).containsExactly(ErrorCode.DEADLINE_EXCEEDED);
@@ -132,9 +132,9 @@ class WriteResultsTest {
   @Test
   void writesThatFailAsTheyStartDoNotOverflowTheStack() {
     start(4);
-    List<Reservation> ended = new ArrayList<>();
+    List<WriteRoom> ended = new ArrayList<>();
     for (int i = 0; i < 50_000; i++) {
-      Reservation room = results.newReservation();
+      WriteRoom room = results.newRoom();
       room.await(
           TIMEOUT.toNanos(),
           () -> {

@@ -68,7 +68,7 @@ abstract class CallResponder<R extends Request, A extends Message> implements Re
     if (connection == null) {
       return true;
     }
-    WriteResults.Reservation write = connection.writes().newReservation();
+    WriteResults.WriteRoom write = connection.writes().newRoom();
     room = write;
     reservation.attach(write);
     if (write.tryAcquire()) {
@@ -88,7 +88,7 @@ abstract class CallResponder<R extends Request, A extends Message> implements Re
       room = created;
       reservation.attach(created);
     }
-    if (room instanceof WriteResults.Reservation write) {
+    if (room instanceof WriteResults.WriteRoom write) {
       write.settle(size);
     } else if (room instanceof PostponedReads.Read read && !read.tryKeep(size)) {
       read.await(this::resume);

@@ -218,14 +218,13 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     if (!WriteResults.appliesTo(arrival.request())) {
       return true;
     }
-    WriteResults.Reservation reservation = connection.backlog().writes.newReservation();
-    room = reservation;
-    if (reservation.tryAcquire()) {
+    WriteResults.WriteRoom write = connection.backlog().writes.newRoom();
+    room = write;
+    if (write.tryAcquire()) {
       return true;
     }
     if (beginWaiting()) {
-      reservation.awaitOnNode(
-          arrival.context(), () -> connection.execute(this::resume), this::fail);
+      write.awaitOnNode(arrival.context(), () -> connection.execute(this::resume), this::fail);
     }
     return false;
   }
@@ -277,8 +276,8 @@ final class NativeResponder extends Mailbox.Task implements Responder {
       held.release();
       return;
     }
-    if (held instanceof WriteResults.Reservation reservation) {
-      reservation.settle(ResponseSize.payloadBytes(response));
+    if (held instanceof WriteResults.WriteRoom write) {
+      write.settle(ResponseSize.payloadBytes(response));
     } else {
       backlog.largeResponseWritten();
     }
