@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * The responder of one native call. It doubles as the mailbox task that carries the final result to
  * the event loop, so a call with a single response needs no further allocation.
  *
- * <p>A call whose response has no room waits in the connection's {@link Backlog}: a read after its
- * response has been dropped, and a write before it is dispatched.
+ * <p>A call whose response has no room waits in the connection's {@link WaitingResponses}: a read
+ * after its response has been dropped, and a write before it is dispatched.
  *
  * <p>Each field has one writer at a time: the handler's threads write {@code ended}, {@code end},
  * {@code produced} and a read's {@code room}, and the event loop writes the others.
@@ -124,7 +124,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
   private boolean keep(Response response) {
     long size = ResponseSize.payloadBytes(response);
     if (room == null && produced == 0 && size > PostponedReads.MAX_SMALL_BYTES) {
-      room = connection.backlog().reads.newRead(arrival.request());
+      room = connection.waitingResponses().reads.newRead(arrival.request());
     }
     if (room instanceof PostponedReads.Read read && !read.tryKeep(size)) {
       connection.execute(() -> postpone(read));
@@ -208,7 +208,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
 
   @Override
   public boolean isSheddable() {
-    return !hasWaited && !connection.backlog().reads.isBackedUp();
+    return !hasWaited && !connection.waitingResponses().reads.isBackedUp();
   }
 
   // ---- called on the event loop
@@ -218,7 +218,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     if (!WriteResults.appliesTo(arrival.request())) {
       return true;
     }
-    WriteResults.WriteRoom write = connection.backlog().writes.newRoom();
+    WriteResults.WriteRoom write = connection.waitingResponses().writes.newRoom();
     room = write;
     if (write.tryAcquire()) {
       return true;
@@ -238,7 +238,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
   private boolean beginWaiting() {
     if (cancelled) {
       failAsCancelled();
-    } else if (connection.backlog().add(this)) {
+    } else if (connection.waitingResponses().add(this)) {
       return true;
     } else {
       fail(connection.context().overloaded());
@@ -247,7 +247,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
   }
 
   private void resume() {
-    if (!connection.backlog().remove(this)) {
+    if (!connection.waitingResponses().remove(this)) {
       return;
     }
     // The client was slow, not the node, so the wait must not look like overload.
@@ -270,8 +270,8 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     if (held == null) {
       return;
     }
-    Backlog backlog = connection.backlog();
-    backlog.remove(this);
+    WaitingResponses waiting = connection.waitingResponses();
+    waiting.remove(this);
     if (response == null) {
       held.release();
       return;
@@ -279,11 +279,11 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     if (held instanceof WriteResults.WriteRoom write) {
       write.settle(ResponseSize.payloadBytes(response));
     } else {
-      backlog.largeResponseWritten();
+      waiting.largeResponseWritten();
     }
     Channel channel = connection.ctx().channel();
     if (channel.isActive() && !channel.isWritable()) {
-      backlog.keep(held);
+      waiting.keep(held);
     } else {
       held.release();
     }
@@ -371,7 +371,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
   void cancel() {
     cancelled = true;
     withheld = null;
-    if (room != null && connection.backlog().remove(this)) {
+    if (room != null && connection.waitingResponses().remove(this)) {
       connection.execute(this::failAsCancelled);
     }
     if (end != null && ended == 1 && !delivered) {

@@ -49,7 +49,7 @@ final class NativeServerHandler extends FrameHandler {
   private final int clientFrameBytes;
   private final boolean wantsHeartbeats;
   private final UploadHeartbeat heartbeat;
-  private final Backlog backlog;
+  private final WaitingResponses waitingResponses;
 
   /** The in-flight calls by ID. */
   private final IntObjectHashMap<NativeResponder> calls = new IntObjectHashMap<>(2);
@@ -69,7 +69,7 @@ final class NativeServerHandler extends FrameHandler {
     this.clientFrameBytes = client.maxFrameBytes();
     this.wantsHeartbeats = (client.features() & Hello.HEARTBEATS) != 0;
     this.heartbeat = new UploadHeartbeat(context.clock());
-    this.backlog = new Backlog(context);
+    this.waitingResponses = new WaitingResponses(context);
   }
 
   @Override
@@ -170,7 +170,7 @@ final class NativeServerHandler extends FrameHandler {
     int id = frame.id();
     int bytes = frame.remaining();
     RequestContext requestContext = RequestCodec.readContext(frame, context.arrivedNanos());
-    long arrived = backlog.arrivedNanos();
+    long arrived = waitingResponses.arrivedNanos();
     boolean isLarge = bytes >= LARGE_REQUEST_BYTES;
     long decodingBegan = isLarge ? context.clock().nanos() : 0;
     Request request;
@@ -257,8 +257,8 @@ final class NativeServerHandler extends FrameHandler {
     return context;
   }
 
-  Backlog backlog() {
-    return backlog;
+  WaitingResponses waitingResponses() {
+    return waitingResponses;
   }
 
   /** Runs a task on the event loop: immediately if called there, or else through the mailbox. */
@@ -360,7 +360,7 @@ final class NativeServerHandler extends FrameHandler {
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext handlerContext) {
     if (handlerContext.channel().isWritable()) {
-      backlog.drained();
+      waitingResponses.drained();
       for (NativeResponder call : calls.values()) {
         call.signal();
       }
@@ -386,7 +386,7 @@ final class NativeServerHandler extends FrameHandler {
       context.requestAbandoned();
     }
     calls.clear();
-    backlog.drained();
+    waitingResponses.drained();
     arrivals.clear();
     outbox().release();
   }

@@ -318,7 +318,7 @@ public final class ConnectionContext {
    * to send instead.
    */
   public Response admit(Response response) {
-    return ResponseBudget.admit(shared.memory(), response, this::overloaded);
+    return ResponseFilter.admit(shared.memory(), response, this::overloaded);
   }
 
   /** Returns the error for a request that does not fit in the memory budget. */

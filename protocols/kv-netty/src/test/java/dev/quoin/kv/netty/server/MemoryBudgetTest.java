@@ -50,19 +50,19 @@ final class MemoryBudgetTest {
   @Test
   void responseOverTheMemoryBudgetIsReplacedByAnOverloadError() {
     MemoryBudget memory = new MemoryBudget(10_000);
-    assertThat(ResponseBudget.admit(memory, found(9_000), MemoryBudgetTest::refusal))
+    assertThat(ResponseFilter.admit(memory, found(9_000), MemoryBudgetTest::refusal))
         .isEqualTo(found(9_000));
     Response refused = Response.Failed.of(refusal());
-    assertThat(ResponseBudget.admit(memory, found(10_000), MemoryBudgetTest::refusal))
+    assertThat(ResponseFilter.admit(memory, found(10_000), MemoryBudgetTest::refusal))
         .isEqualTo(refused);
     Response written = new Response.Written(new Version(1, 0));
     assertThat(
-            ResponseBudget.admit(
+            ResponseFilter.admit(
                 memory,
                 new Response.Many(List.of(written, found(9_000), found(9_000), found(10))),
                 MemoryBudgetTest::refusal))
         .isEqualTo(new Response.Many(List.of(written, found(9_000), refused, found(10))));
-    assertThat(ResponseBudget.admit(memory, transacted(found(10_000)), MemoryBudgetTest::refusal))
+    assertThat(ResponseFilter.admit(memory, transacted(found(10_000)), MemoryBudgetTest::refusal))
         .isEqualTo(refused);
   }
 
@@ -72,9 +72,9 @@ final class MemoryBudgetTest {
     Response wrote = transacted(Response.Done.INSTANCE, found(10_000));
     for (Response response : List.of(wrote, new Response.Many(List.of(wrote)))) {
       Response withToken = new Response.Seen(response, Bytes.utf8("token"));
-      assertThat(ResponseBudget.admit(memory, response, MemoryBudgetTest::refusal))
+      assertThat(ResponseFilter.admit(memory, response, MemoryBudgetTest::refusal))
           .isEqualTo(response);
-      assertThat(ResponseBudget.admit(memory, withToken, MemoryBudgetTest::refusal))
+      assertThat(ResponseFilter.admit(memory, withToken, MemoryBudgetTest::refusal))
           .isEqualTo(withToken);
     }
   }

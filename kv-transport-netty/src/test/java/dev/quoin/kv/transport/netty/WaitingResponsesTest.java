@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests bursts of calls whose responses are many times the memory of the listener. */
-final class BacklogTest {
+final class WaitingResponsesTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int CALLS = 200;
   private static final Bytes KEY = Bytes.utf8("k");

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
  * Replaces the results of reads that do not fit in the memory budget with failures. The result of a
  * transaction that writes is never replaced, because it may hold the only copy of a value.
  */
-final class ResponseBudget {
-  private ResponseBudget() {}
+final class ResponseFilter {
+  private ResponseFilter() {}
 
   static Response admit(MemoryBudget memory, Response response, Supplier<KvException> overloaded) {
     long bytes = ResponseSize.payloadBytes(response);
@@ -39,7 +39,7 @@ final class ResponseBudget {
     if (response instanceof Response.Seen seen) {
       return hasWrites(seen.response());
     } else if (response instanceof Response.Many many) {
-      return many.responses().stream().anyMatch(ResponseBudget::hasWrites);
+      return many.responses().stream().anyMatch(ResponseFilter::hasWrites);
     }
     return response instanceof Response.Transacted transacted
         && !transacted.responses().stream().allMatch(part -> part instanceof Response.Found);

@@ -13,7 +13,7 @@ import java.util.Set;
  * The large responses that the socket of a connection has yet to take, and the calls that wait for
  * room behind them. Methods must be called on the event loop.
  */
-final class Backlog {
+final class WaitingResponses {
   /** The approximate size of the objects of a waiting call. */
   private static final int CALL_BYTES = 512;
 
@@ -26,7 +26,7 @@ final class Backlog {
   private boolean hasLargeResponses;
   private long lastLargeNanos;
 
-  Backlog(ConnectionContext context) {
+  WaitingResponses(ConnectionContext context) {
     this.context = context;
     this.reads = context.newPostponedReads();
     this.writes = context.newWriteResults();
