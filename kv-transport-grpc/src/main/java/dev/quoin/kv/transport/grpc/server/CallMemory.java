@@ -118,7 +118,7 @@ public final class CallMemory extends ServerStreamTracer {
     ConnectionGuard guard = ConnectionGate.guardOf(call.getAttributes());
     connection = guard;
     if (guard != null) {
-      reservation.open(guard.share());
+      reservation.open(guard.account());
     }
   }
 

@@ -65,17 +65,17 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
       refuse(connection);
       return;
     }
-    MemoryBudget.Share share = budget.share();
+    MemoryBudget.Account account = budget.openAccount();
     ConnectionGuard guard =
         new ConnectionGuard(
-            options, grpcOptions.platform().clock(), grpcOptions.keepAlive().toNanos(), share);
+            options, grpcOptions.platform().clock(), grpcOptions.keepAlive().toNanos(), account);
     guards.put(remote, guard);
     connection
         .closeFuture()
         .addListener(
             closed -> {
               guards.remove(remote, guard);
-              share.close();
+              account.close();
               connections.decrementAndGet();
             });
     connection.pipeline().addFirst(guard);

@@ -40,7 +40,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
   private final ListenOptions options;
   private final Clock clock;
   private final long silenceNanos;
-  private final MemoryBudget.Share share;
+  private final MemoryBudget.Account account;
   private final PostponedReads reads;
   private final WriteResults writes;
   private final UploadHeartbeat heartbeat;
@@ -54,24 +54,25 @@ final class ConnectionGuard extends ChannelDuplexHandler {
    * Creates a guard for a newly accepted connection.
    *
    * @param silenceNanos how long the client may be silent before it is pinged
-   * @param share the connection's share of the memory budget
+   * @param account the connection's account in the memory budget
    */
-  ConnectionGuard(ListenOptions options, Clock clock, long silenceNanos, MemoryBudget.Share share) {
+  ConnectionGuard(
+      ListenOptions options, Clock clock, long silenceNanos, MemoryBudget.Account account) {
     this.options = options;
     this.clock = clock;
     this.silenceNanos = Math.min(silenceNanos, options.writeStallTimeout().toNanos() / 2);
-    this.share = share;
-    this.reads = share.newPostponedReads();
+    this.account = account;
+    this.reads = account.newPostponedReads();
     this.writes =
         new WriteResults(
-            share::writeResultBytes,
+            account::writeResultBytes,
             clock,
             (task, delay) -> WriteResults.timerOf(loop()).apply(task, delay));
     this.heartbeat = new UploadHeartbeat(clock);
   }
 
-  MemoryBudget.Share share() {
-    return share;
+  MemoryBudget.Account account() {
+    return account;
   }
 
   PostponedReads reads() {
@@ -96,7 +97,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
   boolean hasBuffersFor(long requestBytes) {
     ChannelHandlerContext known = context;
     return known == null
-        || share.isMostOfTheBudget(requestBytes)
+        || account.isMostOfTheBudget(requestBytes)
         || !(known.alloc() instanceof PooledByteBufAllocator pool)
         || pool.pinnedDirectMemory() <= HeapShare.directBytes() / 3;
   }

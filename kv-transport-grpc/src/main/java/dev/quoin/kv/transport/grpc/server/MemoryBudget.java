@@ -1,8 +1,7 @@
 package dev.quoin.kv.transport.grpc.server;
 
-import static dev.quoin.kv.spi.internal.Share.GRPC_LISTENER;
-
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.internal.call.PostponedReads;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,7 +19,7 @@ public final class MemoryBudget {
 
   private final long limit;
   private final AtomicLong taken = new AtomicLong();
-  private final AtomicInteger shares = new AtomicInteger();
+  private final AtomicInteger accounts = new AtomicInteger();
 
   /** Leaves a quarter for requests and small responses. */
   private final PostponedReads.Limit readResponses;
@@ -32,15 +31,15 @@ public final class MemoryBudget {
 
   /** Returns a budget sized for a node's heap and for requests of up to {@code maxFrameBytes}. */
   public static MemoryBudget of(int maxFrameBytes, HeapShare heap) {
-    // Halved, because the shares may add as much again. The rest is for the overhead of calls.
+    // Halved, because the fair shares may add as much again. The rest is for the overhead of calls.
     long minBytes = HeapShare.minListenerBytes(maxFrameBytes) / 2 + (1 << 20);
-    return new MemoryBudget(Math.max(minBytes, GRPC_LISTENER.of(heap)));
+    return new MemoryBudget(Math.max(minBytes, Share.GRPC_LISTENER.of(heap)));
   }
 
-  /** Returns a share for a new connection. Close it when the connection closes. */
-  Share share() {
-    shares.incrementAndGet();
-    return new Share();
+  /** Returns an account for a new connection. Close it when the connection closes. */
+  Account openAccount() {
+    accounts.incrementAndGet();
+    return new Account();
   }
 
   long taken() {
@@ -48,7 +47,7 @@ public final class MemoryBudget {
   }
 
   /** The memory reserved by one connection. */
-  final class Share {
+  final class Account {
     private final AtomicLong own = new AtomicLong();
 
     PostponedReads newPostponedReads() {
@@ -73,7 +72,7 @@ public final class MemoryBudget {
     private boolean tryReserve(long bytes, long max) {
       long all = taken.addAndGet(bytes);
       long ownTotal = own.addAndGet(bytes);
-      if (all <= max || ownTotal <= max / Math.max(1, shares.get())) {
+      if (all <= max || ownTotal <= max / Math.max(1, accounts.get())) {
         return true;
       }
       release(bytes);
@@ -92,7 +91,7 @@ public final class MemoryBudget {
 
     /** Called when the connection has closed. Its calls release their own reservations. */
     void close() {
-      shares.decrementAndGet();
+      accounts.decrementAndGet();
     }
   }
 }

@@ -155,7 +155,7 @@ final class MultiplexStream extends ServerCall.Listener<CallParts> {
     long millis = part.getTimeoutMillis();
     long deadline = now + (millis == 0 ? defaultTimeoutNanos : Contexts.timeoutNanos(millis));
     MultiplexedCall call =
-        new MultiplexedCall(this, inFlight, connection.share(), part.getId(), deadline);
+        new MultiplexedCall(this, inFlight, connection.account(), part.getId(), deadline);
     calls.put(part.getId(), call);
     deadlines.add(call);
     try {

@@ -38,14 +38,14 @@ final class MultiplexedCall implements Deadlines.Timed {
   MultiplexedCall(
       MultiplexStream stream,
       InFlightCalls inFlight,
-      MemoryBudget.Share share,
+      MemoryBudget.Account account,
       long id,
       long deadlineNanos) {
     this.stream = stream;
     this.inFlight = inFlight;
     this.id = id;
     this.deadlineNanos = deadlineNanos;
-    reservation.open(share);
+    reservation.open(account);
   }
 
   long id() {

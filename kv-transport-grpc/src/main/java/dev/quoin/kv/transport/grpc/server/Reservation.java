@@ -4,10 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.spi.internal.call.ResultRoom;
 import org.jspecify.annotations.Nullable;
 
-/** The memory that one call holds of its connection's share of the budget. Thread-safe. */
+/** The memory that one call holds in its connection's account. Thread-safe. */
 final class Reservation {
   @GuardedBy("this")
-  private MemoryBudget.@Nullable Share share;
+  private MemoryBudget.@Nullable Account account;
 
   @GuardedBy("this")
   private long reserved;
@@ -15,9 +15,9 @@ final class Reservation {
   @GuardedBy("this")
   private @Nullable ResultRoom room;
 
-  /** Starts charging a share. Until then, and after {@link #close}, any size is granted. */
-  synchronized void open(MemoryBudget.Share charged) {
-    share = charged;
+  /** Starts charging an account. Until then, and after {@link #close}, any size is granted. */
+  synchronized void open(MemoryBudget.Account charged) {
+    account = charged;
   }
 
   /** Grows to at least this size. Returns false if the budget is exhausted. */
@@ -26,11 +26,11 @@ final class Reservation {
   }
 
   synchronized boolean growTo(long bytes, boolean useHeadroom) {
-    if (share == null || bytes <= reserved) {
+    if (account == null || bytes <= reserved) {
       return true;
     }
     long more = bytes - reserved;
-    boolean granted = useHeadroom ? share.tryReserveHeadroom(more) : share.tryReserve(more);
+    boolean granted = useHeadroom ? account.tryReserveHeadroom(more) : account.tryReserve(more);
     if (granted) {
       reserved = bytes;
     }
@@ -38,8 +38,8 @@ final class Reservation {
   }
 
   synchronized void shrinkTo(long bytes) {
-    if (share != null && bytes < reserved) {
-      share.release(reserved - bytes);
+    if (account != null && bytes < reserved) {
+      account.release(reserved - bytes);
       reserved = bytes;
     }
   }
@@ -47,7 +47,7 @@ final class Reservation {
   /** Releases the room for the call's response on {@link #close}, or now if that has happened. */
   void attach(ResultRoom attached) {
     synchronized (this) {
-      if (share != null) {
+      if (account != null) {
         room = attached;
         return;
       }
@@ -59,7 +59,7 @@ final class Reservation {
     ResultRoom held;
     synchronized (this) {
       shrinkTo(0);
-      share = null;
+      account = null;
       held = room;
       room = null;
     }

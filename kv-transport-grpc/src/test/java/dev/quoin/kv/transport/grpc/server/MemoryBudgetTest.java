@@ -61,10 +61,10 @@ final class MemoryBudgetTest {
 
   @Test
   void connectionGetsItsFairShareOfMemoryEvenIfAnotherUsedTheWholeBudget() {
-    MemoryBudget.Share greedy = budget.share();
+    MemoryBudget.Account greedy = budget.openAccount();
     assertThat(greedy.tryReserve(LIMIT)).isTrue();
     assertThat(greedy.tryReserve(1)).isFalse();
-    MemoryBudget.Share modest = budget.share();
+    MemoryBudget.Account modest = budget.openAccount();
     assertThat(modest.tryReserve(LIMIT / 2)).isTrue();
     assertThat(modest.tryReserve(1)).isFalse();
     greedy.release(LIMIT);
