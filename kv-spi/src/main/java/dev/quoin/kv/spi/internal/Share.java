@@ -82,6 +82,18 @@ public enum Share {
   /** The unsent messages of one connection or link. */
   NETTY_SEND_QUEUE(Kind.BUFFERS, 1, 16, 32 << 20),
 
+  /** The large responses to reads. Less than the half at which slow clients are disconnected. */
+  NETTY_READ_RESPONSES(Kind.OF_LISTENER, 3, 8),
+  /** The same for gRPC, which leaves the rest for requests and small responses. */
+  GRPC_READ_RESPONSES(Kind.OF_LISTENER, 3, 4),
+  /**
+   * One connection's part of either: a quarter of the listener's memory with Netty, and half with
+   * gRPC.
+   */
+  CONNECTION_READ_RESPONSES(Kind.OF_LISTENER, 2, 3),
+  /** The values that the writes of one connection return. */
+  CONNECTION_WRITE_RESULTS(Kind.OF_LISTENER, 1, 2),
+
   STANDALONE_SESSIONS(Kind.OF_BUDGET, 1, 4),
   /** The unfinished asynchronous calls of one client or store. */
   ASYNC_CALLS(Kind.OF_BUDGET, 1, 2),
@@ -122,6 +134,8 @@ public enum Share {
     SINGLE,
     /** Network buffers. A fraction of the heap or of the direct memory, whichever is smaller. */
     BUFFERS,
+    /** A fraction of a listener's memory, or of the part of it that the row names. */
+    OF_LISTENER,
     /** A fraction of the budget of the process. */
     OF_BUDGET,
     /** A fraction of what the stores leave of that budget. */
@@ -163,8 +177,8 @@ public enum Share {
       case STATE, SINGLE -> of(heap.heapBytes());
       case QUEUE -> of(shrunk(heap.heapBytes()));
       case BUFFERS -> of(Math.min(heap.heapBytes(), HeapShare.directBytes()));
-      case OF_BUDGET, OF_SPARE_BUDGET ->
-          throw new IllegalStateException(this + " is a share of the budget");
+      case OF_LISTENER, OF_BUDGET, OF_SPARE_BUDGET ->
+          throw new IllegalStateException(this + " is not a share of the heap");
     };
   }
 

@@ -1,5 +1,6 @@
 package dev.quoin.kv.spi.internal.call;
 
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.SerialTask;
@@ -33,7 +34,7 @@ public final class PostponedReads {
   /** Written under the lock, and read for every request. */
   private volatile boolean isBackedUp;
 
-  /** The room that the connections of a listener share. One may take two thirds of it. */
+  /** The room that the connections of a listener share. */
   public static final class Limit {
     private final long maxBytes;
     private final AtomicLong heldBytes = new AtomicLong();
@@ -70,7 +71,7 @@ public final class PostponedReads {
   }
 
   private synchronized boolean fits(long bytes) {
-    return heldBytes + bytes <= limit.maxBytes / 3 * 2
+    return heldBytes + bytes <= Share.CONNECTION_READ_RESPONSES.of(limit.maxBytes)
         && limit.heldBytes.get() + bytes <= limit.maxBytes;
   }
 

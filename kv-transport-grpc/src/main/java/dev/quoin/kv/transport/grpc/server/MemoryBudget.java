@@ -21,12 +21,11 @@ public final class MemoryBudget {
   private final AtomicLong taken = new AtomicLong();
   private final AtomicInteger accounts = new AtomicInteger();
 
-  /** Leaves a quarter for requests and small responses. */
   private final PostponedReads.Limit readResponses;
 
   MemoryBudget(long limit) {
     this.limit = limit;
-    this.readResponses = new PostponedReads.Limit(limit / 4 * 3);
+    this.readResponses = new PostponedReads.Limit(Share.GRPC_READ_RESPONSES.of(limit));
   }
 
   /** Returns a budget sized for a node's heap and for requests of up to {@code maxFrameBytes}. */
@@ -56,7 +55,7 @@ public final class MemoryBudget {
 
     /** Returns how much the values that this connection's writes return may take. */
     long writeResultBytes() {
-      return limit / 2;
+      return Share.CONNECTION_WRITE_RESULTS.of(limit);
     }
 
     /** Reserves more memory, or reserves nothing and returns false if over budget. */

@@ -2,6 +2,7 @@ package dev.quoin.kv.netty.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.internal.call.PostponedReads;
 import dev.quoin.kv.spi.internal.call.WriteResults;
 import dev.quoin.kv.spi.message.Request;
@@ -308,7 +309,7 @@ public final class ConnectionContext {
   /** Returns such a bound on the values that writes return. */
   public WriteResults newWriteResults() {
     return new WriteResults(
-        () -> shared.memory().limitBytes() / 2,
+        () -> Share.CONNECTION_WRITE_RESULTS.of(shared.memory().limitBytes()),
         shared.clock(),
         WriteResults.timerOf(channel.eventLoop()));
   }

@@ -22,13 +22,12 @@ public final class MemoryBudget {
   /** The part of {@link #held} that is {@link ReadAhead}. */
   private final ReadAhead.Total readAhead;
 
-  /** Less than the half at which slow clients are disconnected. */
   private final PostponedReads.Limit readResponses;
 
   public MemoryBudget(long limitBytes) {
     this.limitBytes = limitBytes;
     this.readAhead = new ReadAhead.Total(limitBytes);
-    this.readResponses = new PostponedReads.Limit(limitBytes / 8 * 3);
+    this.readResponses = new PostponedReads.Limit(Share.NETTY_READ_RESPONSES.of(limitBytes));
   }
 
   /**
