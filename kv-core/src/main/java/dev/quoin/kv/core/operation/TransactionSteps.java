@@ -3,6 +3,7 @@ package dev.quoin.kv.core.operation;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.spi.internal.call.WriteResults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -10,7 +11,7 @@ import java.util.OptionalLong;
 /** Executes the checks and steps of a transaction, or of one group's part of it. */
 public final class TransactionSteps {
   /** The maximum total size of the values that the steps may read. */
-  private static final long MAX_READ_BYTES = 256 << 10;
+  private static final long MAX_READ_BYTES = WriteResults.SHARD_RESULT_BYTES;
 
   /**
    * The maximum encoded size of the result of a check or step, without an entry's key and value.

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * shard without a leader would keep out those to all other shards.
  */
 public final class WriteResults {
-  /** The size of the values that a transaction may return from one shard. */
-  private static final long SHARD_RESULT_BYTES = 256 << 10;
+  /** The maximum total size of the values that a transaction may read from one shard. */
+  public static final long SHARD_RESULT_BYTES = 256 << 10;
 
   private static final long MIN_RESERVED_BYTES = SHARD_RESULT_BYTES / 2;
   private static final Duration STALL = Duration.ofSeconds(1);
