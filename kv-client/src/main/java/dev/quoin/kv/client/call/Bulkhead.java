@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.BulkheadOptions;
-import dev.quoin.kv.spi.internal.call.WriteResults;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -93,7 +92,7 @@ public final class Bulkhead implements Interceptor {
     }
     if (Renewals.isRenewal(request)
         || (queuesAll
-            && (WriteResults.isOfLease(request) || RequestType.of(request).isLongPoll()))) {
+            && (RequestType.isOfLease(request) || RequestType.of(request).isLongPoll()))) {
       common.take();
       return dispatch(common, next, context, request, reply);
     }

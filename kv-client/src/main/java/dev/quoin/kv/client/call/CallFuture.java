@@ -98,7 +98,7 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
   /** Counts the call until it ends and returns null, or returns why it must not start. */
   @Nullable KvException admit(AcceptedCalls calls, Request request) {
     long bytes =
-        callbacks == Calls.DIRECT || WriteResults.isOfLease(request)
+        callbacks == Calls.DIRECT || RequestType.isOfLease(request)
             ? AcceptedCalls.EXEMPT
             : AcceptedCalls.bytesOf(request);
     List<Bytes> values = bytes == AcceptedCalls.EXEMPT ? List.of() : SharedValues.of(request);

@@ -103,6 +103,9 @@ public enum RequestType {
     LONG_POLL
   }
 
+  /** The name of the keyspace that stores the locks of leases. */
+  public static final String LEASE_KEYSPACE = "locks";
+
   private static final Map<Class<?>, RequestType> BY_CLASS =
       Stream.of(values()).collect(Collectors.toMap(type -> type.record, type -> type));
 
@@ -250,5 +253,10 @@ public enum RequestType {
       }
     }
     return true;
+  }
+
+  /** Returns whether a request belongs to a lease or its locks, which a burst must not delay. */
+  public static boolean isOfLease(Request request) {
+    return request.needsLeases() || LEASE_KEYSPACE.equals(request.keyspace());
   }
 }

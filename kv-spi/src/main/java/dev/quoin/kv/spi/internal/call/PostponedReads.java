@@ -59,7 +59,7 @@ public final class PostponedReads {
 
   /** Returns the room for a large response, or null if the request must never be postponed. */
   public @Nullable Read newRead(Request request) {
-    return appliesTo(request) && !WriteResults.isOfLease(request) ? new Read() : null;
+    return appliesTo(request) && !RequestType.isOfLease(request) ? new Read() : null;
   }
 
   /**

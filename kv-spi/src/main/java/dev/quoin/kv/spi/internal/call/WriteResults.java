@@ -2,7 +2,6 @@ package dev.quoin.kv.spi.internal.call;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -98,12 +97,7 @@ public final class WriteResults {
       reads |= !part.isWrite();
       writes |= part.isWrite();
     }
-    return reads && writes && !isOfLease(request);
-  }
-
-  /** Returns whether a request belongs to a lease or its locks, which a burst must not delay. */
-  public static boolean isOfLease(Request request) {
-    return request.needsLeases() || Leases.KEYSPACE.equals(request.keyspace());
+    return reads && writes && !RequestType.isOfLease(request);
   }
 
   /** Returns the room for one write, which holds no bytes yet. */

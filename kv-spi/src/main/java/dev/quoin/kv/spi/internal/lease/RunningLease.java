@@ -14,6 +14,7 @@ import dev.quoin.kv.Semaphore;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.spi.event.ListenerGuard;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RunningLease implements Lease {
   /** The name of the keyspace that stores the tickets. */
-  public static final String KEYSPACE = "locks";
+  public static final String KEYSPACE = RequestType.LEASE_KEYSPACE;
 
   /** Renewals per lease time. Three allow one renewal to fail and the next to be slow. */
   private static final int RENEWALS_PER_LEASE = 3;
