@@ -9,7 +9,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The shares of the memory budget fit in the heap together, however full the indexes are. */
+/**
+ * The queues of a node fit in the heap together, however full the indexes are. The shares of the
+ * kind {@code OF_BUDGET} are separate limits, and their sum is not checked: those of one client add
+ * up to 1.5 budgets, which by default is three quarters of the heap.
+ */
 class ShareTest {
   private static long sum(Share.Kind kind, long baseBytes) {
     return Stream.of(Share.values())
