@@ -134,12 +134,10 @@ final class NativeClientHandler extends FrameHandler {
       RequestCodec.write(out, context, flags, now, call.request());
       outbox().end();
     } catch (KvException e) {
-      out.discard();
       call.markUnsent();
       call.failed(e);
       return;
     } catch (RuntimeException | OutOfMemoryError e) {
-      out.discard();
       call.markUnsent();
       call.failed(ErrorCode.INTERNAL, "cannot encode the request: " + e);
       return;
