@@ -2,17 +2,28 @@
  * The client for a Quoin server or cluster, with the same API as the embedded store. Start at
  * {@link dev.quoin.kv.client.KvClient}.
  *
- * <p>The subpackages are internal. {@link dev.quoin.kv.client.KvClientBuilder} assembles them into
- * a chain of interceptors, which a call passes in this order:
+ * <p>The subpackages are internal. {@code ClientKeyspace} turns an operation into a request, and
+ * {@code Calls} starts it on a chain of interceptors, most of which {@link
+ * dev.quoin.kv.client.KvClientBuilder} assembles. A call passes these stages in order, except those
+ * that its kind or the client's options do not need:
  *
  * <ol>
- *   <li>{@code keyspace} turns an operation into a request;
- *   <li>{@code call} traces and times it, and limits the number of concurrent calls;
- *   <li>{@code batching} combines the gets, puts and deletes that wait for one shard;
- *   <li>{@code session} gives a write a sequence number, so that it is applied only once;
- *   <li>{@code retry} retries failed calls and hedges slow reads;
- *   <li>{@code routing} chooses a node from the shard map;
- *   <li>{@code pool} checks the node's circuit breaker and picks a connection.
+ *   <li>{@code CallTracer} records its span;
+ *   <li>{@code ReservingWrite} holds back a write until there is room for the values it returns;
+ *   <li>{@code ObservedCalls} reports its result to the near caches;
+ *   <li>{@code SharedWatches} lets watches of the same range share a poll;
+ *   <li>{@code FirstUse} creates a registered keyspace before its first call;
+ *   <li>{@code CallTimer} reports its result and duration to the listener;
+ *   <li>{@code FailFast} fails it at once during a known outage;
+ *   <li>{@code Bulkhead} limits the number of calls in flight;
+ *   <li>{@code EventualCalls} sends a call in an eventual pool to any replica, without a batch or a
+ *       session;
+ *   <li>{@code Batcher} combines the gets, puts and deletes that wait for one shard;
+ *   <li>{@code Sessions} gives a write a sequence number, so that it is applied only once;
+ *   <li>{@code Retry} repeats a failed call;
+ *   <li>{@code Hedge} sends a slow read a second time;
+ *   <li>{@code Router} chooses a node from the shard map;
+ *   <li>{@code Node} checks that node's circuit breaker, and its {@code Pool} picks a connection.
  * </ol>
  *
  * <p>The module depends only on {@code kv-spi} and {@code kv-api}, never on an engine, a server or
