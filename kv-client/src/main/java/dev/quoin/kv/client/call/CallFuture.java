@@ -181,6 +181,22 @@ public final class CallFuture<T> extends CompletableFuture<T> implements Reply {
     return caller;
   }
 
+  /**
+   * Decodes a response, and decides where its result waits for the callback executor. A response is
+   * <em>immediate</em> if it arrives on the calling thread, before {@link #start} returns. The
+   * first case that applies decides:
+   *
+   * <pre>
+   * Case                                          The result
+   * A write with a WriteRoom, unless immediate    is queued, and counts in that room
+   * Immediate, small, not counted by the client,  goes to end(), which never drops it
+   *   or that of a write or a repeated read
+   * LargeResults has room for it                  is queued, and counts there
+   * Otherwise                                     is dropped; the read waits, and is repeated
+   * </pre>
+   *
+   * <p>The result of a blocking call counts as small, because it is never queued.
+   */
   @Override
   public void answered(Response response) {
     long bytes = callbacks == Calls.DIRECT ? 0 : ResponseSize.heapBytes(response);
