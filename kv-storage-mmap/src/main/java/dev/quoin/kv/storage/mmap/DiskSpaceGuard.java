@@ -17,8 +17,9 @@ import java.io.IOException;
  * writes to the tables that were registered with {@code StorageEngine.keepRoomFor}. Thread-safe.
  *
  * <p>A write that would use the engine's {@link Headroom} first compacts. If that frees nothing,
- * only an essential write proceeds, or a change of expiry that leaves half of the headroom for
- * deletes.
+ * only an essential write proceeds, or a step toward freeing space that leaves half of the headroom
+ * for deletes. Such a step is a change of expiry, or an exchange: a small write that deletes as
+ * many entries as it creates.
  *
  * <p>Another program can still fill the disk. Essential writes then use the {@link SpaceReserve},
  * and other writes are rejected until it can be refilled. Compaction can then free only the
@@ -103,7 +104,7 @@ final class DiskSpaceGuard {
 
   /** Returns whether there is room for a write that is not essential. */
   private static boolean fits(RecordBuffer records, Headroom headroom) {
-    return records.isExpiryChange()
+    return records.freesSpace()
         ? headroom.fitsInHalf(records.length())
         : headroom.surplusBytes() >= records.length();
   }

@@ -32,7 +32,7 @@ final class RecordBuffer {
   private boolean presumes;
   private boolean hasTombstones;
   private boolean restored;
-  private boolean expiryChange;
+  private boolean freesSpace;
   private int count;
   private int end;
 
@@ -216,11 +216,12 @@ final class RecordBuffer {
   }
 
   void markAsExpiryChange() {
-    expiryChange = true;
+    freesSpace = true;
   }
 
-  boolean isExpiryChange() {
-    return expiryChange;
+  /** Returns whether the records are a change of expiry or an exchange. */
+  boolean freesSpace() {
+    return freesSpace;
   }
 
   long hash(int i) {
@@ -238,6 +239,6 @@ final class RecordBuffer {
     end = 0;
     hasTombstones = false;
     restored = false;
-    expiryChange = false;
+    freesSpace = false;
   }
 }
