@@ -37,7 +37,7 @@ record IndexFinder<V>(Indexer<V> indexer, RecordReads reads, boolean isOneValue)
     if (count.isPresent()) {
       return count;
     }
-    IndexList list = layout.observe(layout.read(reads));
+    IndexList list = layout.startMaintenance(layout.read(reads));
     return list.isNewTable() ? OptionalLong.of(0) : countWhileReady(list, range);
   }
 

@@ -263,7 +263,7 @@ final class IndexPass<V> {
   /** Returns whether the list or the progress no longer fits a batch that was chosen with them. */
   private boolean isOutOfDate(Draft draft, IndexList list, @Nullable Bytes progress) {
     Entry storedList = draft.stored(layout.listKey);
-    State state = layout.parse(storedList).state(index);
+    State state = layout.accept(storedList).state(index);
     // The rows that a build has chosen may be those of a table that was dropped since.
     boolean isSameTable = state != State.BUILDING || Objects.equals(list.entry(), storedList);
     return state != list.state(index)
@@ -343,7 +343,7 @@ final class IndexPass<V> {
             .transact(
                 tx -> {
                   RecordReads txReads = layout.context.reads(tx);
-                  IndexList list = layout.parse(txReads.get(layout.listKey));
+                  IndexList list = layout.accept(txReads.get(layout.listKey));
                   if (list.state(index) != State.NOTED
                       || !txReads
                           .list(Scan.range(Keys.under(indexer.notes)).keysOnly().limit(1))

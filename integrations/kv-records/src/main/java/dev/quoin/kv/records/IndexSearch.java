@@ -76,13 +76,13 @@ final class IndexSearch<V> {
   Selection.Found<V> run() {
     IndexList list = layout.lastSeen();
     if (list.entry() == null || list.state(index) != State.READY) {
-      list = layout.observe(layout.read(reads));
+      list = layout.startMaintenance(layout.read(reads));
     }
     for (int restarts = 0; !search(list, restarts >= MAX_RESTARTS); restarts++) {
       found.clear();
       bytes = 0;
       cut = null;
-      list = layout.observe(layout.read(reads));
+      list = layout.startMaintenance(layout.read(reads));
     }
     return new Selection.Found<>(List.copyOf(found.values()), cut != null || found.size() == count);
   }
@@ -105,7 +105,7 @@ final class IndexSearch<V> {
           indexer.notes,
           MAX_NOTES,
           "is behind by more than " + MAX_NOTES + " rows, or cannot index them");
-      return scanEntries(now -> layout.parse(now).state(index) != State.DROPPED);
+      return scanEntries(now -> layout.accept(now).state(index) != State.DROPPED);
     }
     return scanEntries(now -> Objects.equals(now, list.entry()));
   }

@@ -104,7 +104,7 @@ final class RowChanges<V> {
 
   private IndexList storedList() {
     if (storedList == null) {
-      storedList = layout.observe(layout.read(draft));
+      storedList = layout.startMaintenance(layout.read(draft));
     }
     return storedList;
   }
@@ -121,7 +121,7 @@ final class RowChanges<V> {
     if (rows.size() > 1) {
       rows.forEach(row -> prefetch(row.id));
       // The stored list may ask for notes that the remembered one did not.
-      var unused = layout.parse(draft.stored(layout.listKey));
+      var unused = layout.accept(draft.stored(layout.listKey));
       rows.forEach(row -> prefetch(row.id));
     }
   }

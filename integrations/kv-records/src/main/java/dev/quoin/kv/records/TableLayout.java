@@ -186,7 +186,7 @@ final class TableLayout<K, V> {
   }
 
   /** Parses the list of indexes, checks it against the declared ones, and remembers it. */
-  IndexList parse(@Nullable Entry entry) {
+  IndexList accept(@Nullable Entry entry) {
     IndexList list = lastSeen();
     if (Objects.equals(entry, list.entry())) {
       return list;
@@ -215,19 +215,19 @@ final class TableLayout<K, V> {
     return null;
   }
 
-  /** Reads and {@linkplain #parse parses} the list. If there is none, this looks for a row. */
+  /** Reads and {@linkplain #accept accepts} the list. If there is none, this looks for a row. */
   IndexList read(RecordReads reads) {
-    IndexList list = parse(reads.get(listKey));
+    IndexList list = accept(reads.get(listKey));
     if (list.entry() != null) {
       return list;
     }
     // The row may be that of a concurrent first write, which has stored a list too.
-    return mayLackEntries(reads) ? parse(reads.get(listKey)) : IndexList.OF_NEW_TABLE;
+    return mayLackEntries(reads) ? accept(reads.get(listKey)) : IndexList.OF_NEW_TABLE;
   }
 
   /** Like {@link #read(RecordReads)}, for a draft that is then conditional on the list. */
   IndexList read(Draft draft) {
-    IndexList list = parse(draft.stored(listKey));
+    IndexList list = accept(draft.stored(listKey));
     return list.entry() != null || mayLackEntries(draft.reads()) ? list : IndexList.OF_NEW_TABLE;
   }
 
@@ -265,7 +265,7 @@ final class TableLayout<K, V> {
   }
 
   /** Starts the background work that the declared indexes need, and returns the list. */
-  IndexList observe(IndexList list) {
+  IndexList startMaintenance(IndexList list) {
     for (Indexer<V> indexer : indexers.values()) {
       if (list.needsWork(indexer.index.id)) {
         MaintenanceLoop.add(indexer);

@@ -89,7 +89,7 @@ class IndexChangeTest {
         () ->
             orders
                     .layout
-                    .parse(orders.layout.context.reads().get(orders.layout.listKey))
+                    .accept(orders.layout.context.reads().get(orders.layout.listKey))
                     .state(CUSTOMER.id)
                 == IndexList.State.READY);
     assertThat(orders.verify()).isEmpty();
