@@ -1,14 +1,10 @@
 package dev.quoin.kv.records;
 
-import dev.quoin.kv.Kv;
 import dev.quoin.kv.spi.internal.cache.PlatformKeyspace;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Collections;
-import java.util.Set;
-import java.util.WeakHashMap;
 
 /**
  * Warns a test that has given its clock to the store, but not to the record store, and would wait
@@ -18,9 +14,6 @@ import java.util.WeakHashMap;
 final class ClockMismatch {
   private static final Logger LOG = System.getLogger(Workers.class.getName());
 
-  private static final Set<Kv> WARNED =
-      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
-
   private ClockMismatch() {}
 
   static void warnOnce(StoreContext context) {
@@ -28,7 +21,7 @@ final class ClockMismatch {
     if (context.platform().clock().equals(system)
         && context.keyspace() instanceof PlatformKeyspace keyspace
         && !keyspace.platform().clock().equals(system)
-        && WARNED.add(context.kv())) {
+        && !context.shared().hasReportedClock.getAndSet(true)) {
       LOG.log(
           Level.WARNING,
           "The store has its own clock, but the jobs, tasks and index builds of record store %s use the system's clock and threads. Call RecordStore.withPlatform with the platform of your TestClock or VirtualCluster."

@@ -3,11 +3,8 @@ package dev.quoin.kv.records;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
-import dev.quoin.kv.Kv;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,20 +15,11 @@ import org.jspecify.annotations.Nullable;
 final class KnownLists {
   static final int MAX_TABLES = 4_096;
 
-  private static final Map<Kv, KnownLists> BY_STORE =
-      Collections.synchronizedMap(new WeakHashMap<>());
-
   private record Key(String keyspace, Bytes listKey) {}
 
   /** The least recently used list is first. */
   @GuardedBy("this")
   private final Map<Key, Entry> lists = new LinkedHashMap<>(16, 0.75f, true);
-
-  private KnownLists() {}
-
-  static KnownLists of(Kv kv) {
-    return BY_STORE.computeIfAbsent(kv, first -> new KnownLists());
-  }
 
   synchronized @Nullable Entry get(String keyspace, Bytes listKey) {
     return lists.get(new Key(keyspace, listKey));

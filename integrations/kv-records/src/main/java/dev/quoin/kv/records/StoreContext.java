@@ -17,29 +17,22 @@ import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Map;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Where a record store keeps its entries, and how it reads and writes them. */
-record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform) {
-  /**
-   * The keyspaces that were found to have no capacity. An application may get a tenant's record
-   * store for every call, so the answer is kept for as long as the {@code Kv} lives.
-   */
-  private static final Map<Kv, Set<String>> CHECKED =
-      Collections.synchronizedMap(new WeakHashMap<>());
-
+record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform, KvState shared) {
   /** The time limit for work that grows with a table. It is the longest life of a snapshot. */
   static final Duration BULK_TIMEOUT = Duration.ofHours(1);
 
   private static final int MAX_ATTEMPTS_IN_TRANSACTION = 1_000;
+
+  StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform) {
+    this(kv, keyspace, name, platform, KvState.of(kv));
+  }
 
   /** Returns the key that consists of this store's prefix and a first component. */
   Bytes key(String first) {
@@ -146,7 +139,7 @@ record StoreContext(Kv kv, Keyspace keyspace, String name, Platform platform) {
   }
 
   void checkNoCapacity() {
-    Set<String> checked = CHECKED.computeIfAbsent(kv, first -> ConcurrentHashMap.newKeySet());
+    Set<String> checked = shared.checkedKeyspaces;
     if (!checked.contains(keyspace.name())) {
       if (hasCapacity()) {
         throw KvException.notApplied(

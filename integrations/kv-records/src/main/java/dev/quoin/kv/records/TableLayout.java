@@ -7,21 +7,16 @@ import dev.quoin.kv.Codec;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.TupleCodec;
 import dev.quoin.kv.Version;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.WeakHashMap;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,10 +39,6 @@ final class TableLayout<K, V> {
   static final String LIST_SUFFIX = "#indexes";
 
   private static final Logger LOG = System.getLogger(Table.class.getName());
-
-  /** The dropped indexes that were reported. One warning stands for all tenants of a keyspace. */
-  private static final Map<Kv, Set<String>> REPORTED =
-      Collections.synchronizedMap(new WeakHashMap<>());
 
   /** The version with which a transaction sees its own writes. */
   private static final Version UNCOMMITTED = new Version(0, 0);
@@ -161,7 +152,7 @@ final class TableLayout<K, V> {
   IndexList lastSeen() {
     IndexList list = lastSeen;
     if (list == null) {
-      list = parseUndeclared(KnownLists.of(context.kv()).get(context.keyspace().name(), listKey));
+      list = parseUndeclared(context.shared().lists.get(context.keyspace().name(), listKey));
       // A guess must not fail a call. The stored list decides.
       list = contradiction(list) == null ? list : IndexList.ABSENT;
       lastSeen = list;
@@ -177,7 +168,7 @@ final class TableLayout<K, V> {
 
   private void remember(IndexList list) {
     lastSeen = list;
-    KnownLists.of(context.kv()).set(context.keyspace().name(), listKey, list.entry());
+    context.shared().lists.set(context.keyspace().name(), listKey, list.entry());
   }
 
   /** Parses the list of indexes without regard to the declared ones. */
@@ -239,8 +230,9 @@ final class TableLayout<K, V> {
     for (Indexer<V> indexer : indexers.values()) {
       Optional<String> lost = lostConstraint(indexer, list);
       if (lost.isPresent()
-          && REPORTED
-              .computeIfAbsent(context.kv(), first -> ConcurrentHashMap.newKeySet())
+          && context
+              .shared()
+              .reportedIndexes
               .add(context.keyspace().name() + "/" + name + "/" + indexer.index)) {
         LOG.log(Level.WARNING, lost.get());
       }

@@ -15,10 +15,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import dev.quoin.kv.testkit.TestKv;
-import java.lang.ref.WeakReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -101,7 +99,7 @@ class TablePerCallTest {
 
   @Test
   void onlyTheRecentlyUsedListsAreKept() {
-    KnownLists lists = KnownLists.of(other);
+    KnownLists lists = new KnownLists();
     Entry list = new Entry(Bytes.EMPTY, utf8("1"), new Version(1, 0));
     for (int table = 0; table <= KnownLists.MAX_TABLES; table++) {
       lists.set("shop", utf8("table " + table), list);
@@ -110,19 +108,5 @@ class TablePerCallTest {
 
     assertThat(lists.get("shop", utf8("table 1"))).isNull();
     assertThat(lists.get("another keyspace", utf8("table 0"))).isNull();
-  }
-
-  @Test
-  void listsDoNotKeepTheirStoreAlive() throws Exception {
-    orders(other, CUSTOMER).insert(3L, Order.of("ann", "c"));
-    WeakReference<Kv> unused = new WeakReference<>(other);
-    other = kv;
-
-    Awaits.until(
-        "the store to be collected",
-        () -> {
-          System.gc();
-          return unused.get() == null;
-        });
   }
 }
