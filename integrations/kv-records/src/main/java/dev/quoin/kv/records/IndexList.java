@@ -69,6 +69,12 @@ record IndexList(@Nullable Entry entry, Map<IndexId, Item> items, boolean isNewT
     }
   }
 
+  /** Returns whether a stored list has an index that is not dropped. Accepts an invalid list. */
+  static boolean hasIndex(Entry entry) {
+    String dropped = " " + State.DROPPED;
+    return entry.value().toUtf8().lines().skip(1).anyMatch(line -> !line.endsWith(dropped));
+  }
+
   Bytes encode() {
     StringBuilder text = new StringBuilder().append(FORMAT);
     items.forEach(

@@ -14,7 +14,7 @@ final class Keys {
   static final TupleCodec<Long> NUMBER = TupleCodec.ofComponent(Long.class);
 
   /** Excludes the separators "/" and "#" of the first component of a key. */
-  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+  static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
   /** Sorts after the first byte of every component. */
   private static final Bytes END = Bytes.copyOf(new byte[] {(byte) 0xFF});

@@ -42,11 +42,16 @@ final class QueueLayout {
   private static final String TASK_INFIX = "#task-";
   private static final String STATE = "state";
   private static final String DUE = "due";
+  private static final String PAYLOAD = "payload";
 
   /** What follows the name of a queue in the first component of its states' keys. */
   static final String QUEUE_STATE_SUFFIX = QUEUE_INFIX + STATE;
 
   static final String TASK_STATE_SUFFIX = TASK_INFIX + STATE;
+
+  /** A regular expression for what follows the name in the keys of a job that can run. */
+  static final String JOB_SUFFIXES =
+      "(?:%s|%s)(?:%s|%s|%s)".formatted(QUEUE_INFIX, TASK_INFIX, DUE, PAYLOAD, STATE);
 
   private static final int MAX_ID_BYTES = 160;
   private static final int MAX_ERROR_CHARS = 1_000;
@@ -93,7 +98,7 @@ final class QueueLayout {
     this.isTask = isTask;
     this.name = Keys.checkName(kind(), name);
     String prefix = name + (isTask ? TASK_INFIX : QUEUE_INFIX);
-    this.payloads = context.key(prefix + "payload");
+    this.payloads = context.key(prefix + PAYLOAD);
     this.states = context.key(prefix + STATE);
     this.dueList = context.key(prefix + DUE);
     this.dead = context.key(prefix + "dead");
