@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class QueueRound {
   private static final Logger LOG = System.getLogger(Workers.class.getName());
 
+  /** After fewer lost attempts, suspects start together unless one is on its last attempt. */
+  private static final int MIN_LOST_ATTEMPTS_FOR_TOSS = 3;
+
   /** The new claims. They are valid if the round commits, and may be if it is in doubt. */
   final List<Claim> claims = new ArrayList<>();
 
@@ -239,7 +242,11 @@ final class QueueRound {
   private boolean avoidsOtherSuspects(int attempts) {
     return runsLastAttemptOfSuspect
         || attempts + 1 >= options.maxAttempts
-        || (attempts > 2 && layout.random() < 0);
+        || (attempts >= MIN_LOST_ATTEMPTS_FOR_TOSS && tossCoin());
+  }
+
+  private boolean tossCoin() {
+    return layout.random() < 0;
   }
 
   private void addClaim(Slot slot, int attempt, boolean isSuspect) {
