@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
  * the limit.
  *
  * <p>That minimum ends for a write that has been in flight for a second. Otherwise the writes to a
- * shard without a leader would keep out those to all other shards.
+ * shard without a leader would keep out those to all other shards. If the values grow during such a
+ * stall, the results can exceed twice the limit, and so can those of transactions on several
+ * shards. Until the first result arrives, each write counts {@link #SHARD_RESULT_BYTES} for as long
+ * as it is in flight.
  */
 public final class WriteResults {
   /** The maximum total size of the values that a transaction may read from one shard. */
