@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,18 +50,53 @@ final class WaitingWritesTest {
 
   private final List<Responder> arrivals = new CopyOnWriteArrayList<>();
 
+  private GrpcListener listen() {
+    return new GrpcListener(
+        ListenOptions.at(new Endpoint("127.0.0.1", 0)),
+        GrpcOptions.defaults(),
+        (context, request, responder) -> arrivals.add(responder),
+        new MemoryBudget(2 << 20));
+  }
+
+  private static ClientTransport client(boolean isUnary) {
+    GrpcOptions options = GrpcOptions.defaults();
+    return isUnary ? GrpcTransport.unaryClient(options) : GrpcTransport.client(options);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void writesWaitBeforeTheyRunAndLoseNoResponse(boolean isUnary) throws Exception {
+    int calls = 10 * FITTING;
+    Entry large = new Entry(KEY, Bytes.copyOf(new byte[250_000]), new Version(1, 0));
+    Response removed =
+        new Response.Transacted(
+            Response.Transacted.SUCCEEDED,
+            List.of(new Response.Found(large), new Response.Counted(1)));
+    try (GrpcListener listener = listen();
+        ClientTransport client = client(isUnary)) {
+      Connection connection = client.connect(listener.endpoint(), Duration.ofSeconds(30)).get();
+      var results =
+          Stream.generate(() -> Calls.start(connection, GET_AND_DELETE)).limit(calls).toList();
+
+      for (int i = 0; i < calls; i++) {
+        int answered = i;
+        Awaits.until("the next write", () -> arrivals.size() > answered);
+        assertThat(arrivals).hasSizeLessThanOrEqualTo(answered + FITTING + 1);
+        arrivals.get(answered).answer(removed, true);
+      }
+
+      for (var result : results) {
+        assertThat(result.get()).isEqualTo(removed);
+      }
+      assertThat(arrivals).hasSize(calls);
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void writeWithoutRoomIsRejectedBeforeItsClientTimesOut(boolean isUnary) throws Exception {
-    GrpcOptions options = GrpcOptions.defaults();
-    try (GrpcListener listener =
-            new GrpcListener(
-                ListenOptions.at(new Endpoint("127.0.0.1", 0)),
-                options,
-                (context, request, responder) -> arrivals.add(responder),
-                new MemoryBudget(2 << 20));
-        ClientTransport client =
-            isUnary ? GrpcTransport.unaryClient(options) : GrpcTransport.client(options)) {
+    try (GrpcListener listener = listen();
+        ClientTransport client = client(isUnary)) {
       Connection connection = client.connect(listener.endpoint(), Duration.ofSeconds(30)).get();
       for (int i = 0; i < FITTING; i++) {
         var unused = Calls.start(connection, GET_AND_DELETE);
