@@ -44,6 +44,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -324,9 +326,22 @@ class SplitTest {
     }
   }
 
+  /** The gain differs by a fifth between seeds, so the test judges the median of five. */
   @Test
   @Tag("campaign")
   void doublingNodesAndShardsNearlyDoublesDiskBoundThroughput() {
+    long seed = Seeds.next("simulated clusters");
+
+    double[] gains =
+        LongStream.range(0, 5).mapToDouble(run -> gainFromDoubling(seed + run)).sorted().toArray();
+
+    assertThat(gains[gains.length / 2])
+        .as("the median of %s", Arrays.toString(gains))
+        .isGreaterThanOrEqualTo(1.7);
+  }
+
+  /** Returns the throughput of six nodes and shards, divided by that of three. */
+  private static double gainFromDoubling(long seed) {
     Map<String, Consumer<Integer>> disks = new HashMap<>();
     SimulationOptions usual = SimulationOptions.defaults().nodes(6).shards(3);
     SimulationOptions options =
@@ -340,12 +355,9 @@ class SplitTest {
                             .accept(bytes)));
     try (VirtualCluster cluster =
         VirtualCluster.start(
-            options,
-            new NodeLimits(256 << 20, ClusterOptions.DEFAULT_SNAPSHOT_EVERY),
-            3,
-            Seeds.next("a simulated cluster"))) {
+            options, new NodeLimits(256 << 20, ClusterOptions.DEFAULT_SNAPSHOT_EVERY), 3, seed)) {
       cluster.nodes().forEach(node -> disks.put(node, slowDisk(cluster, cluster.node(node))));
-      long before = writesPerSecond(cluster);
+      long before = writesPerSecond(cluster, seed);
       for (String node : List.of("n4", "n5", "n6")) {
         cluster.restart(node);
         cluster.until("the node to register", () -> cluster.catalog().nodes().containsKey(node));
@@ -355,9 +367,9 @@ class SplitTest {
       cluster.run(Duration.ofSeconds(1));
       split(cluster);
       cluster.until("the cluster to settle", cluster::isSettled);
-      long after = writesPerSecond(cluster);
+      long after = writesPerSecond(cluster, seed);
       System.out.printf("[split] %s writes/s on three nodes, %s on six%n", before, after);
-      assertThat(after).isGreaterThanOrEqualTo((long) (1.7 * before));
+      return (double) after / (double) before;
     }
   }
 
@@ -443,11 +455,11 @@ class SplitTest {
     };
   }
 
-  private static long writesPerSecond(VirtualCluster cluster) {
+  private static long writesPerSecond(VirtualCluster cluster, long seed) {
     AsyncKeyspace keyspace = cluster.connect().keyspace(Kv.DEFAULT_KEYSPACE).async();
     AtomicLong done = new AtomicLong();
     AtomicBoolean ending = new AtomicBoolean();
-    SplittableRandom random = new SplittableRandom(Seeds.next("random calls"));
+    SplittableRandom random = new SplittableRandom(seed);
     // With fewer callers per shard, their latency would limit the throughput before the disks do.
     for (int i = 0; i < 150 * groups(cluster, POOL).size(); i++) {
       repeat(
