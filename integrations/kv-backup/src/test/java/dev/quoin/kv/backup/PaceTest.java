@@ -20,6 +20,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -125,6 +126,7 @@ class PaceTest extends BackupFixture {
   }
 
   @Test
+  @Tag("integration")
   void backupThatNeverPassesTheWriterStartsAgainFromASnapshot() {
     backUp(StoreExport.live(busy), 0.75, 1.25);
 
@@ -133,6 +135,7 @@ class PaceTest extends BackupFixture {
   }
 
   @Test
+  @Tag("integration")
   void withoutSnapshotsSuchABackupFailsAndLeavesNoFiles() {
     Export source = new WithoutSnapshots(StoreExport.live(busy));
 

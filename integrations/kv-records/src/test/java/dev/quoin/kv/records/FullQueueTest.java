@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -226,6 +227,7 @@ class FullQueueTest {
     }
 
     @Test
+    @Tag("integration")
     void fewJobsAmongManyThatLackSpaceWaitAtMostAnHourAndTheOthersRepeatHourly() {
       addTenant("full", 500, true);
       addTenant("relieved", 5, true);

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -303,6 +304,7 @@ class IndexChangeTest {
   }
 
   @Test
+  @Tag("integration")
   void awaitCatchesUpWithTheWritesThatArriveMeanwhile(@TestKv Kv kv) {
     Table<Long, Order> orders = besideOldWriter(kv, 21_000, 0.5);
 
@@ -312,6 +314,7 @@ class IndexChangeTest {
   }
 
   @Test
+  @Tag("integration")
   void awaitThatCannotCatchUpSaysWhyAndLetsTheDeploymentGoOn(@TestKv Kv kv) {
     Table<Long, Order> orders = besideOldWriter(kv, 10_001, 1.1);
     try (LoggedWarnings warnings = new LoggedWarnings()) {
