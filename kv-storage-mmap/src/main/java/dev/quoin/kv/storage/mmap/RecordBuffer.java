@@ -235,6 +235,8 @@ final class RecordBuffer {
   void clear() {
     bytes.clear();
     Arrays.fill(keys, 0, count, Bytes.EMPTY);
+    // A pooled buffer outlives its engine, whose indexes a table would keep on the heap.
+    Arrays.fill(tables, 0, count, null);
     count = 0;
     end = 0;
     hasTombstones = false;
