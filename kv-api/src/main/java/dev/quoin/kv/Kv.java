@@ -78,12 +78,12 @@ public interface Kv extends AutoCloseable {
    * Runs a function as a strictly serializable transaction, which may span keys and keyspaces.
    *
    * <pre>{@code
-   * long balance = kv.transact(tx -> {
-   *   Entry source = tx.get("accounts", from).orElseThrow();
-   *   long left = Long.parseLong(source.value().toUtf8()) - amount;
-   *   tx.put("accounts", from, utf8(Long.toString(left)));
+   * boolean isPaid = kv.transact(tx -> {
+   *   if (!tx.tryDecrement("accounts", from, amount)) {
+   *     return false;
+   *   }
    *   tx.increment("accounts", to, amount);
-   *   return left;
+   *   return true;
    * });
    * }</pre>
    *

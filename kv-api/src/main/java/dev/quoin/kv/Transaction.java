@@ -69,4 +69,40 @@ public interface Transaction {
    * increment that a later put or delete of the key replaces is not executed, and so cannot fail.
    */
   void increment(String keyspace, Bytes key, long delta);
+
+  /**
+   * Subtracts {@code amount} from a counter if the counter is at least that large. An absent
+   * counter is 0. The counter keeps its expiry.
+   *
+   * <p>The commit validates only the result of this call, and not the counter's value or version.
+   * Concurrent changes of the counter therefore conflict with this transaction only if they change
+   * that result, or if the transaction also reads the key. A later put or delete of the key
+   * replaces the subtraction, but the result is still validated.
+   *
+   * <p>The default implementation calls {@link #get} and {@link #increment}. It has the same
+   * effect, but conflicts with every concurrent change of the counter.
+   *
+   * @return whether the counter was at least {@code amount}; if not, it is unchanged
+   * @throws IllegalArgumentException if {@code amount} is negative
+   * @throws KvException CONDITION_FAILED if the value is not a 64-bit decimal integer
+   */
+  default boolean tryDecrement(String keyspace, Bytes key, long amount) {
+    if (amount < 0) {
+      throw new IllegalArgumentException("amount: " + amount + " (expected: >= 0)");
+    }
+    long counter;
+    try {
+      counter = get(keyspace, key).map(entry -> Codec.int64().decode(entry.value())).orElse(0L);
+    } catch (NumberFormatException e) {
+      throw KvException.notApplied(
+          ErrorCode.CONDITION_FAILED,
+          "key %s: the value is not a 64-bit decimal integer".formatted(key),
+          e);
+    }
+    if (counter < amount) {
+      return false;
+    }
+    increment(keyspace, key, -amount);
+    return true;
+  }
 }

@@ -71,4 +71,12 @@ public final class TypedTransaction<K, V> {
   public void increment(K key, long delta) {
     transaction.increment(codecs.keyspace(), codecs.key(key), delta);
   }
+
+  /**
+   * Subtracts from a counter if it is at least {@code amount}, and returns whether it was; see
+   * {@link Transaction#tryDecrement} and {@link TypedKeyspace#increment}.
+   */
+  public boolean tryDecrement(K key, long amount) {
+    return transaction.tryDecrement(codecs.keyspace(), codecs.key(key), amount);
+  }
 }

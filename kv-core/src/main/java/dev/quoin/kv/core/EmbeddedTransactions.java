@@ -67,7 +67,7 @@ final class EmbeddedTransactions implements TransactionalStore {
       for (Check check : request.checks()) {
         KeyspaceRoute route = keyspace(check.keyspace());
         checks.add(Precondition.of(route, check, false));
-        if (check instanceof Check.Unchanged one) {
+        if (check instanceof Check.OfKey one) {
           stripes.set(StripedLocks.stripe(route.number(), one.key()));
         } else {
           stripes.or(store.locks.all());

@@ -116,6 +116,8 @@ record SampleRequests(String keyspace, Bytes key) {
     List<Check> fails = List.of(new Check.Unchanged(keyspace, key, STALE));
     return List.of(
         new Request.Transact(holds, List.of(), List.of()),
+        new Request.Transact(
+            List.of(new Check.CounterBetween(keyspace, key, 0, 1)), List.of(), List.of()),
         new Request.Transact(List.of(), List.of(get(), OWN.get()), List.of()),
         new Request.Transact(holds, List.of(OWN.put()), List.of()),
         new Request.Transact(holds, List.of(), List.of(put())),

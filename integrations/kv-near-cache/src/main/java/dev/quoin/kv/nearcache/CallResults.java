@@ -63,9 +63,9 @@ final class CallResults implements CallObserver {
         response instanceof Response.Transacted result
             && result.failedCheck() == Response.Transacted.SUCCEEDED;
     for (Check check : transaction.checks()) {
-      if (check instanceof Check.Unchanged one && slots.keyspace().equals(one.keyspace())) {
-        if (hasSucceeded) {
-          slots.observe(one.key(), one.version());
+      if (check instanceof Check.OfKey one && slots.keyspace().equals(one.keyspace())) {
+        if (hasSucceeded && one instanceof Check.Unchanged unchanged) {
+          slots.observe(one.key(), unchanged.version());
         } else {
           slots.invalidate(one.key());
         }

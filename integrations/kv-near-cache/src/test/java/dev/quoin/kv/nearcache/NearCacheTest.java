@@ -145,6 +145,7 @@ class NearCacheTest {
                     TransactionRequest.builder()
                         .then(TransactionRequest.Operation.increment("prices", utf8("apple"), 7))
                         .build()),
+            () -> kv.transact(transaction -> prices.in(transaction).tryDecrement("apple", 2)),
             () -> kv.admin().dropKeyspace("prices"));
 
     for (Runnable write : writes) {
@@ -174,6 +175,7 @@ class NearCacheTest {
             () -> prices.stream().forEach(entry -> {}),
             () -> prices.count(prices.prefix("app")),
             () -> prices.expiry("apple"),
+            () -> kv.transact(transaction -> prices.in(transaction).tryDecrement("apple", 1)),
             () ->
                 kv.transact(
                     transaction ->

@@ -149,7 +149,7 @@ public record TransactionPlan(SortedMap<Long, Part> parts) {
 
   private static List<Long> groups(RoutingContext routing, Check check) {
     KeyspaceRoute keyspace = routing.keyspace(check.keyspace());
-    return check instanceof Check.Unchanged one
+    return check instanceof Check.OfKey one
         ? List.of(group(routing, keyspace, one.key()))
         : routing.map().shards(keyspace, ((Check.RangeUnchanged) check).range()).stream()
             .map(ShardMap.Shard::group)

@@ -210,6 +210,13 @@ final class ShardCommands {
   private Precondition check() {
     if (choices.oneIn(8)) {
       return new Precondition.Before(HybridLogicalClock.millis(time()));
+    } else if (choices.oneIn(5)) {
+      return new Precondition.OfCounter(
+          choices.keyspace(),
+          choices.key(),
+          choices.orEdge(0),
+          choices.orEdge(2),
+          choices.oneIn(4));
     }
     return choices.oneIn(2)
         ? new Precondition.OfEntry(choices.keyspace(), choices.key(), condition(), choices.oneIn(4))

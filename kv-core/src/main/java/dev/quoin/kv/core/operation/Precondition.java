@@ -6,7 +6,9 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.spi.message.Check;
+import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import org.jspecify.annotations.Nullable;
 
 /** A check of a transaction, with its keyspace identified by number. Immutable. */
 public sealed interface Precondition {
@@ -18,6 +20,10 @@ public sealed interface Precondition {
       Condition condition =
           one.version() == null ? Condition.ABSENT : new Condition.VersionIs(one.version());
       return new OfEntry(keyspace.number(), one.key(), condition, isNegated);
+    } else if (check instanceof Check.CounterBetween counter) {
+      KeyspaceLimits.checkKey(keyspace, counter.key());
+      return new OfCounter(
+          keyspace.number(), counter.key(), counter.min(), counter.max(), isNegated);
     }
     Check.RangeUnchanged range = (Check.RangeUnchanged) check;
     if (range.count() < 0) {
@@ -33,9 +39,34 @@ public sealed interface Precondition {
    */
   record Before(long millis) implements Precondition {}
 
+  /** A check that reads one entry. */
+  sealed interface OfKey extends Precondition {
+    int keyspace();
+
+    Bytes key();
+  }
+
   /** A condition on one entry. If negated, the check passes when the condition does not hold. */
   record OfEntry(int keyspace, Bytes key, Condition condition, boolean isNegated)
-      implements Precondition {}
+      implements OfKey {}
+
+  /**
+   * Holds if an entry is a counter within inclusive bounds; see {@link Check.CounterBetween}. Needs
+   * {@link dev.quoin.kv.spi.message.Feature#COUNTER_CHECKS}.
+   */
+  record OfCounter(int keyspace, Bytes key, long min, long max, boolean isNegated)
+      implements OfKey {
+    /** Takes the entry's value, or null if it is absent. */
+    boolean holds(@Nullable Bytes value) {
+      long counter;
+      try {
+        counter = new Edit.Increment(0).addTo(key, value);
+      } catch (KvException notACounter) {
+        return isNegated;
+      }
+      return (counter >= min && counter <= max) != isNegated;
+    }
+  }
 
   /**
    * A condition on the entries of a range.

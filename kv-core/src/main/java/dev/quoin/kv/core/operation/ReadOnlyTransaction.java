@@ -40,7 +40,7 @@ public record ReadOnlyTransaction(TransactOperation operation) implements Compou
   public List<Query> reads() {
     List<Query> reads = new ArrayList<>();
     for (Precondition check : operation.checks()) {
-      if (check instanceof Precondition.OfEntry entry) {
+      if (check instanceof Precondition.OfKey entry) {
         reads.add(new Get(entry.keyspace(), entry.key()));
       } else if (check instanceof Precondition.OfRange range) {
         reads.add(new Count(range.keyspace(), range.range()));

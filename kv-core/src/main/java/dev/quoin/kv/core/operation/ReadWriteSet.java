@@ -47,7 +47,7 @@ public final class ReadWriteSet {
 
   void add(List<Precondition> checks, List<Operation> steps) {
     for (Precondition check : checks) {
-      if (check instanceof Precondition.OfEntry entry) {
+      if (check instanceof Precondition.OfKey entry) {
         read(entry.keyspace(), entry.key());
       } else if (check instanceof Precondition.OfRange range) {
         readRanges.add(new Range(range.keyspace(), range.range()));

@@ -11,6 +11,7 @@ final class TransactionCodec {
   private static final int OF_ENTRY = 0;
   private static final int OF_RANGE = 1;
   private static final int BEFORE = 2;
+  private static final int OF_COUNTER = 3;
 
   /** The modes that share a type number, in the order of their own numbers. */
   private static final List<PrepareMode> INSTANT_MODES =
@@ -124,6 +125,9 @@ final class TransactionCodec {
         out.flag(range.isNegated());
       } else if (check instanceof Precondition.Before before) {
         out.octet(BEFORE).number(before.millis());
+      } else if (check instanceof Precondition.OfCounter counter) {
+        out.octet(OF_COUNTER).number(counter.keyspace()).bytes(counter.key());
+        out.number(counter.min()).number(counter.max()).flag(counter.isNegated());
       }
     }
   }
@@ -145,7 +149,10 @@ final class TransactionCodec {
       case OF_RANGE ->
           new Precondition.OfRange(
               keyspace, CommandCodec.range(in), in.number(), in.number(), in.flag("negated"));
-      default -> throw in.malformed("check type: " + kind + " (expected: 0 to 2)");
+      case OF_COUNTER ->
+          new Precondition.OfCounter(
+              keyspace, CommandCodec.key(in), in.number(), in.number(), in.flag("negated"));
+      default -> throw in.malformed("check type: " + kind + " (expected: 0 to 3)");
     };
   }
 }

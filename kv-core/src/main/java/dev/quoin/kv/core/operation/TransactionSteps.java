@@ -115,6 +115,9 @@ public final class TransactionSteps {
     if (check instanceof Precondition.OfEntry one) {
       return one.condition().holds(StoredEntry.version(view.find(one.keyspace(), one.key())))
           != one.isNegated();
+    } else if (check instanceof Precondition.OfCounter counter) {
+      StoredEntry entry = view.find(counter.keyspace(), counter.key());
+      return counter.holds(entry == null ? null : entry.value());
     } else if (check instanceof Precondition.Before before) {
       return HybridLogicalClock.millis(view.stamp().timestamp()) < before.millis();
     }

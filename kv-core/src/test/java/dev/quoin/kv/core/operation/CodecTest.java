@@ -72,6 +72,11 @@ class CodecTest {
     golden.put(
         "0100" + "0907016b" + "8001" + "03" + "05",
         of(new ExpireOperation(7, K, 128, Edit.When.IF_LATER, 5)));
+    golden.put(
+        "0100" + "0c" + "01" + "0307016b" + "02" + "8001" + "01" + "00" + "00",
+        of(
+            new TransactOperation(
+                List.of(new Precondition.OfCounter(7, K, 2, 128, true)), List.of(), List.of())));
     golden.put("0100" + "2407016b", of(new ReadExpiryOperation(7, K)));
     golden.put("0100" + "0a8001", of(new Command.RemoveExpired(128)));
     golden.put("0100" + "178001", of(new Command.Advance(128)));

@@ -222,7 +222,7 @@ final class AuditLog implements AutoCloseable {
     if (isRejected) {
       for (Check check : transact.checks()) {
         List<Bytes> checked = keys.computeIfAbsent(check.keyspace(), name -> new ArrayList<>());
-        if (check instanceof Check.Unchanged one) {
+        if (check instanceof Check.OfKey one) {
           checked.add(one.key());
         }
       }

@@ -37,6 +37,9 @@ final class ReducedTransaction {
   }
 
   private static boolean holdsWithoutEntries(Check check) {
+    if (check instanceof Check.CounterBetween counter) {
+      return counter.min() <= 0 && counter.max() >= 0;
+    }
     return check instanceof Check.RangeUnchanged range
         ? range.count() == 0 && range.digest() == 0
         : ((Check.Unchanged) check).version() == null;

@@ -119,9 +119,9 @@ final class Rights {
         : Stream.empty();
   }
 
-  /** Returns the equivalent read: a check reveals as much about an entry as reading its version. */
+  /** Returns the equivalent read: checks reveal an entry's version, or a counter's value. */
   private static Request asRead(Check check) {
-    return check instanceof Check.Unchanged one
+    return check instanceof Check.OfKey one
         ? new Request.Get(one.keyspace(), one.key(), ReadOptions.DEFAULT)
         : new Request.Count(check.keyspace(), ((Check.RangeUnchanged) check).range());
   }

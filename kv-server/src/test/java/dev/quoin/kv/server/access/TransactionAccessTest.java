@@ -72,6 +72,15 @@ final class TransactionAccessTest {
   }
 
   @Test
+  void checkOfACounterNeedsReadPermission() {
+    Check counter = new Check.CounterBetween("a", utf8("x"), 1, Long.MAX_VALUE);
+    Request request = new Request.Transact(List.of(counter), List.of(), List.of());
+
+    assertThat(new Rights(List.of(Grant.parse("write:a"))).missing(request)).isEqualTo("read:a");
+    assertThat(new Rights(List.of(Grant.parse("read:a/x"))).missing(request)).isNull();
+  }
+
+  @Test
   void incrementInATransactionNeedsReadPermission() {
     Request add = new Request.Update("a", utf8("x"), new Edit.Increment(1));
     Rights rights = new Rights(List.of(Grant.parse("write:a")));

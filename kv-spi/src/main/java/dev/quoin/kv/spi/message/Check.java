@@ -11,6 +11,12 @@ public sealed interface Check {
   /** Returns the name of the keyspace. */
   String keyspace();
 
+  /** A check of one entry. */
+  sealed interface OfKey extends Check {
+    /** Returns the key of the entry. */
+    Bytes key();
+  }
+
   /**
    * Requires that an entry has a given version, or is absent.
    *
@@ -18,7 +24,19 @@ public sealed interface Check {
    * @param key the key
    * @param version the expected version, or null if the entry must be absent
    */
-  record Unchanged(String keyspace, Bytes key, @Nullable Version version) implements Check {}
+  record Unchanged(String keyspace, Bytes key, @Nullable Version version) implements OfKey {}
+
+  /**
+   * Requires that an entry is a counter within bounds. An absent entry counts as 0, and a value
+   * that is not a 64-bit decimal integer fails the check. Nodes of earlier releases, and clusters
+   * below feature level 21, reject this check with {@code UNSUPPORTED}.
+   *
+   * @param keyspace the name of the keyspace
+   * @param key the key
+   * @param min the least value that passes
+   * @param max the greatest value that passes
+   */
+  record CounterBetween(String keyspace, Bytes key, long min, long max) implements OfKey {}
 
   /**
    * Requires that no entry of a range was added, changed or deleted since the range was read.

@@ -59,7 +59,9 @@ public enum Feature {
   /** A read-only transaction or a snapshot of one shard is a query, without a log entry. */
   UNLOGGED_READS(19, 0, "consistent reads without log entries"),
   /** A step of a transaction returns an entry's expiry. */
-  EXPIRY_READS(20, 0, "expiry reads in transactions");
+  EXPIRY_READS(20, 0, "expiry reads in transactions"),
+  /** A transaction checks that a counter is within bounds, whatever its version. */
+  COUNTER_CHECKS(21, 8192, "checks of counters");
 
   /** The feature level of preview 1. */
   public static final int FIRST_LEVEL = 1;
@@ -108,11 +110,17 @@ public enum Feature {
           case DELETE -> isNeededToAcknowledge(request);
           case UPDATE -> isNeededToApply(((Request.Update) request).edit());
           case MANY -> RequestType.parts(request).stream().anyMatch(this::isNeededBy);
-          // Every node that supports transactions also supports updates.
-          case TRANSACT ->
-              this != UPDATES && RequestType.parts(request).stream().anyMatch(this::isNeededBy);
+          case TRANSACT -> isNeededToCommit((Request.Transact) request);
           default -> false;
         };
+  }
+
+  private boolean isNeededToCommit(Request.Transact transaction) {
+    if (this == COUNTER_CHECKS) {
+      return transaction.checks().stream().anyMatch(Check.CounterBetween.class::isInstance);
+    }
+    // Every node that supports transactions also supports updates.
+    return this != UPDATES && transaction.parts().stream().anyMatch(this::isNeededBy);
   }
 
   private boolean isNeededToApply(Edit edit) {

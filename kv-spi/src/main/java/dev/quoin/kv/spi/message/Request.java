@@ -744,7 +744,7 @@ public sealed interface Request {
       if (!then.isEmpty()) {
         return then.get(0).key();
       }
-      return checks.get(0) instanceof Check.Unchanged one ? one.key() : null;
+      return checks.get(0) instanceof Check.OfKey one ? one.key() : null;
     }
 
     @Override

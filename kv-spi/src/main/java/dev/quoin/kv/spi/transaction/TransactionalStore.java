@@ -17,7 +17,8 @@ public interface TransactionalStore {
 
   /**
    * Executes a transaction request atomically, blocking until it completes. A failed check is
-   * reported in the response, not as an exception.
+   * reported in the response, not as an exception. A store that does not know a kind of check must
+   * reject the request with {@code UNSUPPORTED}.
    *
    * @param nanos the time limit in nanoseconds
    */

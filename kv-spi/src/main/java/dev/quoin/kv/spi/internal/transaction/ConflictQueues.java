@@ -18,7 +18,7 @@ final class ConflictQueues {
     static Target of(Check conflict) {
       return new Target(
           conflict.keyspace(),
-          conflict instanceof Check.Unchanged one
+          conflict instanceof Check.OfKey one
               ? one.key()
               : ((Check.RangeUnchanged) conflict).range());
     }

@@ -88,6 +88,11 @@ final class LockedTransaction implements Transaction, EscapedWrites.Checker {
     run(() -> transaction.increment(keyspace, key, delta));
   }
 
+  @Override
+  public boolean tryDecrement(String keyspace, Bytes key, long amount) {
+    return call(() -> transaction.tryDecrement(keyspace, key, amount));
+  }
+
   private void run(Runnable step) {
     var unused =
         call(

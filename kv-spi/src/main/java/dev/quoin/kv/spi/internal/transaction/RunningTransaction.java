@@ -98,6 +98,10 @@ final class RunningTransaction implements Transaction {
   private final Map<EntryId, List<Request>> unmerged = new HashMap<>();
 
   private final Map<EntryId, Optional<Entry>> reads = new LinkedHashMap<>();
+
+  /** The {@link #reads} of which the function has seen only the results of tryDecrement. */
+  private final Map<EntryId, CounterBounds> counters = new HashMap<>();
+
   private final List<Check> ranges = new ArrayList<>();
   private final Map<EntryId, Change> writes = new LinkedHashMap<>();
   private final Map<String, OwnWrites> byKeyspace = new HashMap<>();
@@ -125,7 +129,7 @@ final class RunningTransaction implements Transaction {
   private void checkEscapedRead(EntryId id) {
     Object owner = escapedReads.ownerOf(id.keyspace(), id.key());
     if (owner != null
-        && !reads.containsKey(id)
+        && (!reads.containsKey(id) || counters.containsKey(id))
         && ranges.stream().noneMatch(range -> covers(range, id))
         && store.keyspace(id.keyspace()) instanceof StoreMember own
         && owner.equals(own.owner())) {
@@ -162,7 +166,7 @@ final class RunningTransaction implements Transaction {
 
   private static boolean covers(Check check, EntryId id) {
     return check.keyspace().equals(id.keyspace())
-        && (check instanceof Check.Unchanged one
+        && (check instanceof Check.OfKey one
             ? one.key().equals(id.key())
             : ((Check.RangeUnchanged) check).range().contains(id.key()));
   }
@@ -170,17 +174,33 @@ final class RunningTransaction implements Transaction {
   /** Ends the attempt and returns its commit request, or null if no commit is needed. */
   Request.@Nullable Transact end() {
     List<Check> checks = new ArrayList<>(ranges);
-    reads.forEach(
-        (id, entry) ->
-            checks.add(
-                new Check.Unchanged(
-                    id.keyspace(), id.key(), entry.map(Entry::version).orElse(null))));
+    for (EntryId id : reads.keySet()) {
+      CounterBounds bounds = counters.get(id);
+      checks.add(bounds == null ? versionCheck(id) : bounds.check(id.keyspace(), id.key()));
+    }
+
     List<Request> steps = new ArrayList<>();
     writes.forEach((id, change) -> steps.addAll(unmerged.getOrDefault(id, steps(id, change))));
     // A single linearizable read needs no validation. A range does, as it may span shards.
     return steps.isEmpty() && ranges.isEmpty() && checks.size() < 2
         ? null
         : new Request.Transact(checks, steps, List.of());
+  }
+
+  /** Replaces the bounds of each counter in this attempt's commit by the version that was read. */
+  Request.Transact withVersions(Request.Transact commit) {
+    List<Check> checks = new ArrayList<>(commit.checks());
+    checks.replaceAll(
+        check ->
+            check instanceof Check.CounterBetween counter
+                ? versionCheck(new EntryId(counter.keyspace(), counter.key()))
+                : check);
+    return new Request.Transact(checks, commit.then(), commit.otherwise());
+  }
+
+  private Check versionCheck(EntryId id) {
+    Version version = Objects.requireNonNull(reads.get(id)).map(Entry::version).orElse(null);
+    return new Check.Unchanged(id.keyspace(), id.key(), version);
   }
 
   private static List<Request> steps(EntryId id, Change change) {
@@ -216,6 +236,7 @@ final class RunningTransaction implements Transaction {
         entry = store.keyspace(keyspace).get(key, LINEARIZABLE);
         reads.put(id, entry);
       }
+      counters.remove(id);
       return change == null
           ? entry
           : Optional.ofNullable(applyWrite(key, change, entry.orElse(null)));
@@ -444,6 +465,32 @@ final class RunningTransaction implements Transaction {
     Change sum = before == null ? new Added(List.of(delta)) : add(key, before, delta);
     followEarlierWrite(id, new Added(List.of(delta)));
     write(id, sum);
+  }
+
+  @Override
+  public boolean tryDecrement(String keyspace, Bytes key, long amount) {
+    if (amount < 0) {
+      throw new IllegalArgumentException("amount: " + amount + " (expected: >= 0)");
+    }
+    EntryId id = new EntryId(keyspace, key);
+    Change change = writes.get(id);
+    boolean dependsOnStore = change == null || change instanceof Added;
+    CounterBounds bounds = reads.containsKey(id) ? counters.get(id) : CounterBounds.ANY;
+
+    // The get has the version checked. That stays so if the value is no counter and this throws.
+    Bytes value = get(keyspace, key).map(Entry::value).orElse(null);
+    boolean isEnough = new Edit.Increment(0).addTo(key, value) >= amount;
+    if (dependsOnStore && bounds != null) {
+      List<Long> deltas = change instanceof Added added ? added.deltas() : List.of();
+      counters.put(id, bounds.narrow(deltas, amount, isEnough));
+    }
+    if (isEnough) {
+      increment(keyspace, key, -amount);
+      // As a step of its own, the decrement could follow the expiry of the transaction's own put,
+      // and leave a negative counter.
+      unmerged.remove(id);
+    }
+    return isEnough;
   }
 
   /** Keeps a write that builds on the entry as a step of its own, if the entry may have expired. */

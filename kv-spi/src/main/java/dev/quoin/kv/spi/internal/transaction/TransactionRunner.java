@@ -54,6 +54,7 @@ public final class TransactionRunner {
   private final Platform platform;
   private final Duration timeout;
   private final ConflictQueues conflictQueues = new ConflictQueues();
+  private final CounterChecks counterChecks;
 
   /**
    * Creates a transaction runner for the given store.
@@ -64,6 +65,7 @@ public final class TransactionRunner {
     this.store = store;
     this.platform = platform;
     this.timeout = timeout;
+    this.counterChecks = new CounterChecks(store, platform.clock());
   }
 
   /** Implements {@link dev.quoin.kv.Kv#transact(Function)}. */
@@ -159,7 +161,9 @@ public final class TransactionRunner {
       throw conflictTimeout(earlier, null);
     }
     try {
-      int failed = commit(commit, nanos).failedCheck();
+      Response.Transacted done =
+          counterChecks.commit(commit, () -> transaction.withVersions(commit), nanos);
+      int failed = reportNested(commit, done).failedCheck();
       return failed == Response.Transacted.SUCCEEDED ? null : commit.checks().get(failed);
     } catch (KvException e) {
       boolean isTimeout =
@@ -181,9 +185,10 @@ public final class TransactionRunner {
     }
   }
 
-  /** Commits a request, and reports its writes to the transactions that enclose it. */
-  private Response.Transacted commit(Request.Transact request, long nanos) {
-    Response.Transacted done = store.commit(request, nanos);
+  /**
+   * Reports the writes of a request to the transactions that enclose it, and returns its result.
+   */
+  private Response.Transacted reportNested(Request.Transact request, Response.Transacted done) {
     boolean succeeded = done.failedCheck() == Response.Transacted.SUCCEEDED;
     for (Frame frame = INNERMOST.get(); frame != null; frame = frame.outer()) {
       if (frame.runner() == this) {
@@ -227,7 +232,7 @@ public final class TransactionRunner {
   }
 
   private static String name(Check check) {
-    return check instanceof Check.Unchanged one
+    return check instanceof Check.OfKey one
         ? "keyspace %s, key %s".formatted(one.keyspace(), one.key())
         : "keyspace %s, range %s"
             .formatted(check.keyspace(), ((Check.RangeUnchanged) check).range());
@@ -239,7 +244,8 @@ public final class TransactionRunner {
     if (request.comparisons().isEmpty() && request.operations().isEmpty()) {
       return new TransactionResult(true, List.of());
     }
+    Request.Transact message = TransactionMessages.message(request);
     return TransactionMessages.result(
-        commit(TransactionMessages.message(request), timeout.toNanos()));
+        reportNested(message, store.commit(message, timeout.toNanos())));
   }
 }

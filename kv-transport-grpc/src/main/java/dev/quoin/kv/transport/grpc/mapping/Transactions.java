@@ -4,6 +4,7 @@ import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.transport.grpc.v1.TransactRequest;
+import dev.quoin.kv.transport.grpc.v1.TransactRequest.CounterBetween;
 import dev.quoin.kv.transport.grpc.v1.TransactRequest.RangeUnchanged;
 import dev.quoin.kv.transport.grpc.v1.TransactRequest.Unchanged;
 import dev.quoin.kv.transport.grpc.v1.TransactResponse;
@@ -46,6 +47,15 @@ final class Transactions {
               .setRange(Values.range(several.range()))
               .setCount(several.count())
               .setDigest(several.digest()));
+    } else if (check instanceof Check.CounterBetween counter) {
+      sent.setCounterBetween(
+          Requests.in(
+                  counter.keyspace(),
+                  CounterBetween.newBuilder(),
+                  CounterBetween.Builder::setKeyspace)
+              .setKey(Values.bytes(counter.key()))
+              .setMin(counter.min())
+              .setMax(counter.max()));
     }
     return sent.build();
   }
@@ -67,9 +77,17 @@ final class Transactions {
             Values.number("count", several.getCount()),
             several.getDigest());
       }
+      case COUNTER_BETWEEN -> {
+        CounterBetween counter = check.getCounterBetween();
+        yield new Check.CounterBetween(
+            Requests.keyspace(counter.hasKeyspace(), counter.getKeyspace()),
+            Values.bytes(counter.getKey()),
+            counter.hasMin() ? counter.getMin() : Long.MIN_VALUE,
+            counter.hasMax() ? counter.getMax() : Long.MAX_VALUE);
+      }
       case CHECK_NOT_SET ->
           throw new IllegalArgumentException(
-              "a check is empty; expected unchanged or range_unchanged");
+              "a check is empty; expected unchanged, range_unchanged or counter_between");
     };
   }
 

@@ -18,6 +18,8 @@ import java.util.List;
  * check                fields
  * 1 unchanged          keyspace, key (bytes), optional version
  * 2 range unchanged    keyspace, range, entry count (64-bit varint), digest (8 bytes)
+ * 3 counter between    keyspace, key (bytes), least and greatest value (8 bytes each, signed);
+ *                      requires the feature {@code COUNTER_CHECKS}
  *
  * response             fields
  * 19 transacted        0 on success, or 1 + the index of the failed check (varint);
@@ -29,6 +31,7 @@ import java.util.List;
 final class TransactionCodec {
   private static final int UNCHANGED = 1;
   private static final int RANGE_UNCHANGED = 2;
+  private static final int COUNTER_BETWEEN = 3;
 
   /** The minimum encoded size of a check: a tag, an empty keyspace and key, and no version. */
   private static final int MIN_CHECK_BYTES = 4;
@@ -67,6 +70,12 @@ final class TransactionCodec {
       ValueCodec.write(out, several.range());
       out.varLong(several.count());
       out.fixedLong(several.digest());
+    } else if (check instanceof Check.CounterBetween counter) {
+      out.unsignedByte(COUNTER_BETWEEN);
+      out.name(counter.keyspace());
+      out.bytes(counter.key());
+      out.fixedLong(counter.min());
+      out.fixedLong(counter.max());
     }
   }
 
@@ -87,7 +96,9 @@ final class TransactionCodec {
       case UNCHANGED -> new Check.Unchanged(in.name(), in.bytes(), ValueCodec.optionalVersion(in));
       case RANGE_UNCHANGED ->
           new Check.RangeUnchanged(in.name(), ValueCodec.range(in), in.varLong(), in.fixedLong());
-      default -> throw Frame.malformed("check type: " + tag + " (expected: 1 or 2)");
+      case COUNTER_BETWEEN ->
+          new Check.CounterBetween(in.name(), in.bytes(), in.fixedLong(), in.fixedLong());
+      default -> throw Frame.malformed("check type: " + tag + " (expected: 1 to 3)");
     };
   }
 

@@ -91,7 +91,11 @@ final class Samples {
         "welcome-snapshots-and-near-caches",
         new Welcome(
             0, Hello.VERSION, 2 * Feature.NEAR_CACHES.bit() - 1, 20 << 20, "cluster-7", "", ""));
-    all.put("welcome-write-all", Welcome.of(20 << 20, "cluster-7"));
+    all.put(
+        "welcome-write-all",
+        new Welcome(
+            0, Hello.VERSION, 2 * Feature.WRITE_ALL.bit() - 1, 20 << 20, "cluster-7", "", ""));
+    all.put("welcome-counter-checks", Welcome.of(20 << 20, "cluster-7"));
     all.put(
         "welcome-refusal",
         Welcome.refusal(KvException.notApplied(ErrorCode.OVERLOADED, "too many connections")));

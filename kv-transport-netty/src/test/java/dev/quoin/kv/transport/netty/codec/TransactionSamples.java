@@ -38,6 +38,8 @@ final class TransactionSamples {
                 new Check.RangeUnchanged("a", KeyRange.atLeast(utf8("m")), 300, -7)),
             WRITES,
             List.of(GET)));
+    Check counter = new Check.CounterBetween("a", utf8("x"), -2, Long.MAX_VALUE);
+    all.put("transact-counter", new Request.Transact(List.of(counter), List.of(), List.of()));
     all.put("transact-always", new Request.Transact(List.of(), List.of(GET), List.of()));
     return all;
   }
