@@ -129,6 +129,17 @@ public final class RecordStore {
     return new Sequence(context, name, null);
   }
 
+  /**
+   * Returns a set of counters, each of which its first write creates.
+   *
+   * @param name 1 to 64 characters from {@code A-Z a-z 0-9 . _ -}
+   * @param keyType any type that {@link TupleCodec} accepts as a component
+   * @throws IllegalArgumentException if the name or the key type is invalid
+   */
+  public <K> Counters<K> counters(String name, Class<K> keyType) {
+    return new Counters<>(context, name, keyType);
+  }
+
   /** Returns the names of the tables that were written and not dropped, even if they are empty. */
   public List<String> tables() {
     return StoredNames.withSuffix(StoredNames.ofComponents(context), TableLayout.LIST_SUFFIX);
@@ -141,9 +152,9 @@ public final class RecordStore {
   }
 
   /**
-   * Deletes all tables, queues, tasks and sequences, and any other key with this store's prefix,
-   * whatever their size. Stop the store's writers and workers first. If this call fails, repeat it;
-   * see {@link Table#drop}.
+   * Deletes all tables, queues, tasks, sequences and counters, and any other key with this store's
+   * prefix, whatever their size. Stop the store's writers and workers first. If this call fails,
+   * repeat it; see {@link Table#drop}.
    */
   public void drop() {
     List<String> components = StoredNames.ofComponents(context);

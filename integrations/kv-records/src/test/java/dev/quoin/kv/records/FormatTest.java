@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Pins format 1 of tables, queues, tasks and sequences. Stored data must stay readable, so these
- * bytes never change.
+ * Pins format 1 of tables, queues, tasks, sequences and counters. Stored data must stay readable,
+ * so these bytes never change.
  */
 class FormatTest {
   private final AtomicLong wallMillis = new AtomicLong(0x019b76daa800L);
@@ -189,6 +189,12 @@ class FormatTest {
     assertThat(contents(kv)).isEqualTo(Map.of(bytes("02 's#sequence 00"), utf8("40")));
     assertThat(numbers.next()).isEqualTo(41);
     assertThat(contents(kv)).isEqualTo(Map.of(bytes("02 's#sequence 00"), utf8("41")));
+  }
+
+  @Test
+  void counterHasTheDocumentedEntry(@TestKv Kv kv) {
+    shop(kv).counters("c", Long.class).increment(1L, -40);
+    assertThat(contents(kv)).isEqualTo(Map.of(bytes("02 'c#counters 00 1501"), utf8("-40")));
   }
 
   @Test

@@ -131,6 +131,13 @@ final class LastingLoads {
       seen.add(kv.transact(tx -> tx.get(KEYSPACE, COUNTER)));
       seen.add(kv.read(Set.of(KEYSPACE), view -> view.get(KEYSPACE, COUNTER)));
       assertThat(seen.stream().map(KeyCallers.OfKeys::number).toList()).isSorted();
+
+      // Both results are checked at the commit, and no increment can change them.
+      kv.inTransaction(
+          tx -> {
+            assertThat(tx.tryDecrement(KEYSPACE, COUNTER, Long.MAX_VALUE)).isFalse();
+            assertThat(tx.tryDecrement(KEYSPACE, COUNTER, 0)).isTrue();
+          });
     }
 
     @Override

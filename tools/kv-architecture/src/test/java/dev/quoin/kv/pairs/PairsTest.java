@@ -33,6 +33,7 @@ final class PairsTest {
           entry("bulk-calls", RecordCallers.BulkCalls::new),
           entry("index-builds", RecordCallers.IndexBuilds::new),
           entry("sequences", RecordCallers.Sequences::new),
+          entry("counters", RecordCallers.Balances::new),
           entry("jobs", RecordCallers.Jobs::new),
           entry("tasks", RecordCallers.Tasks::new));
 

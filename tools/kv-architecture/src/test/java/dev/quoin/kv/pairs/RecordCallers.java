@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.records.Counters;
 import dev.quoin.kv.records.DuplicateException;
 import dev.quoin.kv.records.Index;
 import dev.quoin.kv.records.Job;
@@ -203,6 +204,53 @@ final class RecordCallers {
     @Override
     public boolean contend() {
       return numbers.next() > 0;
+    }
+  }
+
+  /** Pays from a balance that its rival keeps changing. */
+  static final class Balances implements Caller {
+    private final OrdinaryTenant tenant;
+    private final Counters<String> balances;
+
+    Balances(OrdinaryTenant tenant) {
+      this.tenant = tenant;
+      this.balances = store(tenant, tenant.kv(), "counters").counters("balances", String.class);
+    }
+
+    @Override
+    public void round(String id) {
+      balances.increment("merchant", 5);
+      balances.delete("customer");
+      assertThat(pay("merchant", "customer", 5)).isTrue();
+      assertThat(pay("customer", "merchant", 6)).isFalse();
+      assertThat(balances.get("customer")).isEqualTo(5);
+    }
+
+    private boolean pay(String from, String to, long amount) {
+      return tenant
+          .kv()
+          .transact(
+              tx -> {
+                boolean isEnough = balances.in(tx).tryDecrement(from, amount);
+                balances.in(tx).increment(to, isEnough ? amount : 0);
+                return isEnough;
+              });
+    }
+
+    @Override
+    public void read() {
+      assertThat(balances.get("absent")).isZero();
+    }
+
+    @Override
+    public void freeSpace() {
+      balances.delete("customer");
+    }
+
+    @Override
+    public boolean contend() {
+      balances.increment("merchant", 1);
+      return true;
     }
   }
 
