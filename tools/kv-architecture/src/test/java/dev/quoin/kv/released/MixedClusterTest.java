@@ -120,10 +120,14 @@ class MixedClusterTest {
         exchange(keyspace, "after-" + node + "-");
       }
       await(kv, UpgradeStatus::canFinish);
+      if (hasTransactions() && release.featureLevel < Feature.COUNTER_CHECKS.level()) {
+        assertThat(TransferLoad.attemptsBesideACredit(kv)).isEqualTo(2);
+      }
       kv.admin().finishUpgrade();
       assertThat(await(kv, UpgradeStatus::isFinished).featureLevel())
           .isEqualTo(Feature.LATEST_LEVEL);
       readOneShardAtOneInstant(kv);
+      poll(() -> TransferLoad.attemptsBesideACredit(kv), attempts -> attempts == 1);
       for (String prefix : List.of("a", "after-1-", "after-2-")) {
         check(keyspace, "new-" + prefix);
         check(keyspace, "old-" + prefix);
@@ -173,6 +177,7 @@ class MixedClusterTest {
   }
 
   @Test
+  @SuppressWarnings("try") // The transfers only need closing.
   void noClientCallFailsDuringARollingUpgradeAndRollback() throws Exception {
     for (int node = 0; node < NODES; node++) {
       startOld(node);
@@ -183,7 +188,8 @@ class MixedClusterTest {
       Path output = directory.resolve("load.log");
       Process oldLoad =
           release.run(UpgradeLoad.class, output, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
-      try (UpgradeLoad load = new UpgradeLoad(endpoints(), "new", UpgradeLoad.PACE_MILLIS)) {
+      try (UpgradeLoad load = new UpgradeLoad(endpoints(), "new", UpgradeLoad.PACE_MILLIS);
+          TransferLoad transfers = hasTransactions() ? new TransferLoad(kv) : null) {
         awaitFirstWrites(kv.keyspace("default"));
 
         replaceNodes(kv, load);
@@ -279,6 +285,10 @@ class MixedClusterTest {
    */
   private boolean hasLatestLevel() {
     return release.featureLevel == Feature.LATEST_LEVEL;
+  }
+
+  private boolean hasTransactions() {
+    return release.featureLevel >= Feature.TRANSACTIONS.level();
   }
 
   /** Nothing here may put a command into the log that the earlier build cannot read. */

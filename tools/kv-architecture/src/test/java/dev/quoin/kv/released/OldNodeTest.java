@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,15 +28,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("campaign")
 @Tag("compatibility")
 final class OldNodeTest {
-  private static final Release RELEASE = Release.FIRST;
 
   @TempDir Path directory;
 
   private final int port = FreePorts.next(1);
   private Process node;
 
-  @BeforeEach
-  void start() throws IOException {
+  private void start(Release release) throws IOException {
     String text =
         """
         quoin {
@@ -47,7 +44,7 @@ final class OldNodeTest {
         """
             .formatted(directory.resolve("data"), port);
     Path config = Files.writeString(directory.resolve("node.conf"), text);
-    node = RELEASE.run(OldNode.class, directory.resolve("node.log"), config.toString());
+    node = release.run(OldNode.class, directory.resolve("node.log"), config.toString());
   }
 
   @AfterEach
@@ -56,13 +53,9 @@ final class OldNodeTest {
   }
 
   @Test
-  void nodeOfAnEarlierReleaseRejectsExpiryAndIncrementsAsUnsupported() {
-    try (Kv kv =
-        KvClient.builder()
-            .transport(NettyTransport.client())
-            .endpoints("localhost:" + port)
-            .timeout(Duration.ofSeconds(30))
-            .build()) {
+  void nodeOfAnEarlierReleaseRejectsExpiryAndIncrementsAsUnsupported() throws IOException {
+    start(Release.FIRST);
+    try (Kv kv = connect()) {
       Keyspace keyspace = kv.keyspace("default");
       keyspace.put(utf8("a"), utf8("1"));
       PutOptions expiring = PutOptions.ALWAYS.expiresAfter(Duration.ofHours(1));
@@ -74,6 +67,24 @@ final class OldNodeTest {
               keyspace.batch(Batch.builder().put(utf8("a"), utf8("2"), expiring.expiry()).build()));
       assertThat(keyspace.get(utf8("a")).orElseThrow().value()).isEqualTo(utf8("1"));
     }
+  }
+
+  @Test
+  void nodeWithoutChecksOfCountersHasTheirVersionsChecked() throws IOException {
+    start(Release.ELEVENTH);
+    try (Kv kv = connect()) {
+      assertThat(TransferLoad.attemptsBesideACredit(kv)).isEqualTo(2);
+      assertThat(kv.keyspace("accounts").increment(utf8("merchant"), 0)).isOne();
+    }
+    assertThat(node.isAlive()).isTrue();
+  }
+
+  private Kv connect() {
+    return KvClient.builder()
+        .transport(NettyTransport.client())
+        .endpoints("localhost:" + port)
+        .timeout(Duration.ofSeconds(30))
+        .build();
   }
 
   private static void assertUnsupported(ThrowingCallable call) {

@@ -116,6 +116,8 @@ final class SimulationMutants {
     all.put("a transaction is decided twice", base.door(SimulationMutants::withoutSessions));
     all.put("each shard takes its snapshot when it is first read", engine(base, lateSnapshots()));
     all.put("ranges are not checked", requests(base, SimulationMutants::withoutRanges));
+    all.put("a counter that had enough is not checked", counters(base, true));
+    all.put("a counter that had too little is not checked", counters(base, false));
     return all;
   }
 
@@ -301,6 +303,28 @@ final class SimulationMutants {
     return request instanceof Request.Put put
         ? new Request.Put(put.keyspace(), put.key(), put.value(), PutOptions.ALWAYS)
         : request;
+  }
+
+  /** Removes one bound from the checks of counters, except from those that no value can pass. */
+  private static SimulationOptions counters(SimulationOptions base, boolean removesMin) {
+    UnaryOperator<Check> widen =
+        check ->
+            check instanceof Check.CounterBetween old && old.min() <= old.max()
+                ? new Check.CounterBetween(
+                    old.keyspace(),
+                    old.key(),
+                    removesMin ? Long.MIN_VALUE : old.min(),
+                    removesMin ? old.max() : Long.MAX_VALUE)
+                : check;
+    return requests(
+        base,
+        request ->
+            request instanceof Request.Transact transact
+                ? new Request.Transact(
+                    transact.checks().stream().map(widen).toList(),
+                    transact.then(),
+                    transact.otherwise())
+                : request);
   }
 
   private static Request withoutRanges(Request request) {

@@ -60,6 +60,13 @@ public abstract class KvTck {
   }
 
   @Nested
+  class Counters extends CounterSuite {
+    Counters() {
+      super(KvTck.this);
+    }
+  }
+
+  @Nested
   class Watches extends WatchSuite {
     Watches() {
       super(KvTck.this);

@@ -86,6 +86,9 @@ final class FunctionSteps {
                 new Id(inputs.keyspace(), inputs.validKey()),
                 inputs.oneIn(3) ? null : inputs.value())
             : null;
+    if (rival != null && inputs.oneIn(2)) {
+      used.add(rival.id());
+    }
   }
 
   Step next() {
@@ -182,7 +185,7 @@ final class FunctionSteps {
     if (inputs.oneIn(60)) {
       return new Call("throw", (run, draft) -> fail(), (run, tx) -> fail());
     }
-    return switch (inputs.below(12)) {
+    return switch (inputs.below(15)) {
       case 0 ->
           new Call(
               Step.call(on + "get", key),
@@ -230,6 +233,16 @@ final class FunctionSteps {
               isTyped
                   ? (run, tx) -> typed(run, tx, name).delete(key)
                   : (run, tx) -> tx.delete(name, key));
+      case 10, 11, 12 -> {
+        long amount = inputs.amount();
+        yield new Call(
+            Step.call(on + "tryDecrement", key, amount),
+            (run, draft) -> draft.tryDecrement(id, amount),
+            (run, tx) ->
+                isTyped
+                    ? typed(run, tx, name).tryDecrement(key, amount)
+                    : tx.tryDecrement(name, key, amount));
+      }
       default -> {
         long delta = inputs.delta();
         yield Call.write(

@@ -122,6 +122,11 @@ public final class Inputs {
     };
   }
 
+  /** Returns an amount to subtract, which is never negative. */
+  long amount() {
+    return !isRace && oneIn(10) ? Long.MAX_VALUE - below(2) : below(5);
+  }
+
   long delta() {
     return !isRace && oneIn(10) ? pick(EXTREMES) : below(7) - 3;
   }

@@ -197,12 +197,24 @@ public final class ModelDraft {
     return find(id).map(stored -> put(id, stored.value(), expiry)).isPresent();
   }
 
-  long increment(Id id, long delta) {
+  private BigInteger counter(Id id) {
     String text = find(id).map(stored -> stored.value().toUtf8()).orElse("0");
     if (!text.matches("0|-?[1-9][0-9]*") || new BigInteger(text).bitLength() >= Long.SIZE) {
       throw rejection(ErrorCode.CONDITION_FAILED);
     }
-    BigInteger sum = new BigInteger(text).add(BigInteger.valueOf(delta));
+    return new BigInteger(text);
+  }
+
+  boolean tryDecrement(Id id, long amount) {
+    boolean isEnough = counter(id).longValueExact() >= amount;
+    if (isEnough) {
+      increment(id, -amount);
+    }
+    return isEnough;
+  }
+
+  long increment(Id id, long delta) {
+    BigInteger sum = counter(id).add(BigInteger.valueOf(delta));
     if (sum.bitLength() >= Long.SIZE) {
       throw rejection(ErrorCode.TOO_LARGE);
     }

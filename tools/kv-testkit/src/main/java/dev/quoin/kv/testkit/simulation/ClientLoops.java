@@ -26,6 +26,7 @@ record ClientLoops(VirtualCluster cluster, List<ClientLoop> loops) implements Wo
     }
     if (mix.transactionClients() > 0 && mix.has(Activity.GUARDS)) {
       loops.addAll(GuardedClient.team(cluster, mix));
+      loops.addAll(StockClient.team(cluster, mix));
     }
     if (mix.transactionClients() > 0 && mix.has(Activity.WATCH)) {
       loops.addAll(OutboxClient.team(cluster, mix));

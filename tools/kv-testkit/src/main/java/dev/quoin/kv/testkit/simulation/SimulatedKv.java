@@ -74,6 +74,10 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
     this.transactions = new Transactions(this, platform, TIMEOUT);
   }
 
+  Platform platform() {
+    return platform;
+  }
+
   @Override
   public <T extends @Nullable Object> T transact(Function<Transaction, T> work) {
     return transactions.run(work);

@@ -91,6 +91,18 @@ class OneInstantTest {
   }
 
   @Test
+  void decrementsAcrossShardsAreStrictlySerializable() {
+    cluster.createKeyspace(StockClient.KEYSPACE, "", RouteRule.whole());
+    check(StockClient::team);
+  }
+
+  @Test
+  void decrementsOnOneShardAreStrictlySerializable() {
+    cluster.createKeyspace(StockClient.KEYSPACE, "", RouteRule.single());
+    check(StockClient::team);
+  }
+
+  @Test
   void readsOfOneShardNeverGoBackBehindACommitThatSpansShards() {
     check(MirrorClient::team);
   }
