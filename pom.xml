@@ -191,6 +191,7 @@
     <mapdb.version>3.1.0</mapdb.version>
     <chronicle-map.version>2026.1</chronicle-map.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <pgjdbc.version>42.7.15</pgjdbc.version>
     <ycsb.version>0.17.0</ycsb.version>
     <lz4.version>1.17.1</lz4.version>
     <noop-htrace.version>4.1.7</noop-htrace.version>
@@ -608,6 +609,17 @@
         <groupId>io.etcd</groupId>
         <artifactId>jetcd-core</artifactId>
         <version>${jetcd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${pgjdbc.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.checkerframework</groupId>
+            <artifactId>checker-qual</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>site.ycsb</groupId>

@@ -3,38 +3,33 @@ package dev.quoin.kv.bench.cluster.transactions;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.KvException;
-import dev.quoin.kv.bench.run.Phase;
+import dev.quoin.kv.bench.cluster.transactions.OrderLoads.Order;
 import dev.quoin.kv.bench.run.Result;
 import dev.quoin.kv.records.Index;
 import dev.quoin.kv.records.RecordStore;
+import dev.quoin.kv.records.Row;
 import dev.quoin.kv.records.Table;
 import dev.quoin.kv.records.WorkQueue;
 import dev.quoin.kv.records.Workers;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
-/** Blocking clients of a table and a work queue in one record store, with default options. */
-final class RecordLoads {
-  private static final int CUSTOMERS = 50;
-  private static final int ROWS_PER_LOOKUP = 10;
-
+/** A table and a work queue in one record store, with default options. */
+final class RecordLoads implements OrderLoads.Orders {
   /** How many jobs the clients may be ahead of the workers. */
   private static final int BACKLOG = 200;
 
   private static final int JOB_TIMEOUT_SECONDS = 60;
 
-  private record Order(long customer, long reference, Bytes body) {}
-
   private static final Codec<Order> ORDERS =
       Codec.of(
           order ->
               Codec.orderedInt64()
-                  .encode(order.customer)
-                  .concat(Codec.orderedInt64().encode(order.reference))
-                  .concat(order.body),
+                  .encode(order.customer())
+                  .concat(Codec.orderedInt64().encode(order.reference()))
+                  .concat(order.body()),
           bytes ->
               new Order(
                   number(bytes, 0),
@@ -50,9 +45,7 @@ final class RecordLoads {
   private final Bytes body;
   private final int clients;
   private final double warmupSeconds;
-  private final AtomicLong numbers = new AtomicLong();
 
-  /** Inserts the rows that the first lookups need. */
   RecordLoads(Kv kv, Bytes body, int clients, double warmupSeconds) {
     RecordStore store = RecordStore.of(kv, "records");
     this.orders = store.table("orders", Long.class, ORDERS, CUSTOMER, REFERENCE);
@@ -60,41 +53,27 @@ final class RecordLoads {
     this.body = body;
     this.clients = clients;
     this.warmupSeconds = warmupSeconds;
-    for (int i = 0; i < CUSTOMERS * ROWS_PER_LOOKUP; i++) {
-      insert();
-    }
   }
 
   private static long number(Bytes bytes, int offset) {
     return Codec.orderedInt64().decode(bytes.slice(offset, offset + Long.BYTES));
   }
 
-  private void insert() {
-    long number = numbers.incrementAndGet();
-    // Reversing the bits scatters the unique values, as random references would be.
-    orders.insert(number, new Order(number % CUSTOMERS, Long.reverse(number), body));
+  @Override
+  public void insert(int client, long key, Order order) {
+    orders.insert(key, order);
   }
 
-  Result inserts(double seconds) throws IOException, InterruptedException {
-    return measure(seconds, slot -> insert());
-  }
-
-  Result lookups(double seconds) throws IOException, InterruptedException {
-    return measure(
-        seconds,
-        slot -> {
-          int found =
-              orders
-                  .by(CUSTOMER)
-                  .equalTo(numbers.incrementAndGet() % CUSTOMERS)
-                  .reversed()
-                  .first(ROWS_PER_LOOKUP)
-                  .size();
-          if (found != ROWS_PER_LOOKUP) {
-            throw new IllegalStateException(
-                "a lookup found %s of %s rows".formatted(found, ROWS_PER_LOOKUP));
-          }
-        });
+  @Override
+  public List<Order> latest(int client, long customer) {
+    return orders
+        .by(CUSTOMER)
+        .equalTo(customer)
+        .reversed()
+        .first(OrderLoads.ROWS_PER_LOOKUP)
+        .stream()
+        .map(Row::value)
+        .toList();
   }
 
   /**
@@ -106,12 +85,15 @@ final class RecordLoads {
     Semaphore room = new Semaphore(BACKLOG);
     try (Workers workers = queue.start(clients, job -> room.release())) {
       Result result =
-          measure(
+          OrderLoads.measure(
+              clients,
+              warmupSeconds,
               seconds,
-              slot -> {
-                acquire(room, 1);
-                queue.add(body);
-              });
+              client ->
+                  slot -> {
+                    acquire(room, 1);
+                    queue.add(body);
+                  });
       acquire(room, BACKLOG);
       return result;
     }
@@ -125,18 +107,6 @@ final class RecordLoads {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while waiting for the workers", e);
-    }
-  }
-
-  private Result measure(double seconds, Phase.Operations call)
-      throws IOException, InterruptedException {
-    try {
-      new Phase(clients, 1, (long) (warmupSeconds * 1e9)).run(Phase.FOREVER, client -> call);
-      Phase.Totals totals =
-          new Phase(clients, 1, (long) (seconds * 1e9)).run(Phase.FOREVER, client -> call);
-      return Result.of(totals.latencies(), totals.seconds(), 0, null);
-    } catch (KvException e) {
-      return Result.failed(e.toString());
     }
   }
 }
