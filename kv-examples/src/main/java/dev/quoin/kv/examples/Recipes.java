@@ -9,7 +9,10 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -29,17 +32,36 @@ public final class Recipes {
     return kv.transact(count).counters().get(0).orElse(1) <= limit;
   }
 
-  /** Runs {@code work} once for a key, and returns the same response for a day. */
-  public static String once(Kv kv, String key, Function<Transaction, String> work) {
+  /**
+   * Runs {@code work} once for a key, and returns the same response for a day.
+   *
+   * @throws IllegalArgumentException if the key was used for another request
+   */
+  public static String once(Kv kv, String key, String request, Function<Transaction, String> work) {
+    String digest = digest(request);
     return kv.transact(
         tx -> {
           Optional<Entry> earlier = tx.get("responses", utf8(key));
           if (earlier.isPresent()) {
-            return earlier.get().value().toUtf8();
+            String stored = earlier.get().value().toUtf8();
+            if (!stored.startsWith(digest)) {
+              throw new IllegalArgumentException("key " + key + " was used for another request");
+            }
+            return stored.substring(digest.length());
           }
           String response = work.apply(tx);
-          tx.put("responses", utf8(key), utf8(response), Expiry.after(Duration.ofDays(1)));
+          Expiry day = Expiry.after(Duration.ofDays(1));
+          tx.put("responses", utf8(key), utf8(digest + response), day);
           return response;
         });
+  }
+
+  private static String digest(String request) {
+    try {
+      byte[] hash = MessageDigest.getInstance("SHA-256").digest(utf8(request).toByteArray());
+      return HexFormat.of().formatHex(hash);
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError("every JDK has SHA-256", e);
+    }
   }
 }

@@ -2,9 +2,11 @@ package dev.quoin.kv.examples;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.examples.Payments.Payment;
 import dev.quoin.kv.testkit.TestKv;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,6 +45,7 @@ class RecipesTest {
                     Recipes.once(
                         kv,
                         "ann/1",
+                        "deposit 10",
                         tx -> {
                           tx.increment("accounts", utf8("ann"), 10);
                           return "receipt " + i;
@@ -51,15 +55,49 @@ class RecipesTest {
   }
 
   @Test
+  void keyThatIsReusedForAnotherRequestIsRefused(@TestKv Kv kv) {
+    assertThat(Recipes.once(kv, "ann/1", "pay 10", tx -> "paid 10")).isEqualTo("paid 10");
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Recipes.once(kv, "ann/1", "pay 20", tx -> "paid 20"))
+        .withMessage("key ann/1 was used for another request");
+    assertThat(Recipes.once(kv, "ann/1", "pay 10", tx -> "again")).isEqualTo("paid 10");
+  }
+
+  @Test
+  void repeatedPaymentsArePaidOnceAndNeverOverdraw(@TestKv Kv kv) {
+    Payments bank = new Payments(kv);
+    bank.balances.increment(1L, 100);
+    Payment payment = new Payment(1, 2, 30);
+
+    long confirmed =
+        IntStream.range(0, 50).parallel().filter(i -> bank.pay("key" + i % 5, payment)).count();
+
+    assertThat(confirmed).isEqualTo(30);
+    assertThat(bank.balances.stream()).containsExactly(Map.entry(1L, 10L), Map.entry(2L, 90L));
+    assertThat(bank.statement.count()).isEqualTo(5);
+    assertThat(bank.payouts.counts().waiting()).isEqualTo(3);
+    assertThatIllegalArgumentException().isThrownBy(() -> bank.pay("key0", new Payment(1, 2, 5)));
+  }
+
+  @Test
+  void manualShowsTheTestedPayment() throws IOException {
+    String source = Files.readString(Path.of("src/main/java/dev/quoin/kv/examples/Payments.java"));
+
+    assertThat(Files.readString(Path.of("../docs/guides/recipes.md")))
+        .containsIgnoringWhitespaces(source.substring(source.indexOf("final class Payments")));
+  }
+
+  @Test
   void manualShowsTheTestedCode() throws IOException {
     String source = Files.readString(Path.of("src/main/java/dev/quoin/kv/examples/Recipes.java"));
     List<String> methods =
-        Pattern.compile("(?ms)^  public (static .*?^  })")
+        Pattern.compile("(?ms)^  (?:public|private) (static .*?^  })")
             .matcher(source)
             .results()
             .map(found -> found.group(1))
             .toList();
-    assertThat(methods).hasSize(2);
+    assertThat(methods).hasSize(3);
     assertThat(Files.readString(Path.of("../docs/guides/recipes.md")))
         .containsIgnoringWhitespaces(methods.toArray(String[]::new));
   }
