@@ -20,6 +20,12 @@ final class ReadAhead {
   /** Pipelines that compete from their start have filled the memory by then. */
   private static final long SETTLED_NANOS = Duration.ofSeconds(2).toNanos();
 
+  /**
+   * The limit of one connection on a large heap. A client that streams commands and reads slowly
+   * fills its buffer, and each copy of that buffer delays the other connections of its event loop.
+   */
+  private static final long MAX_BYTES = 96 << 20;
+
   /** The commands of all connections of a listener. Thread-safe. */
   static final class Total {
     private final long halfLimitBytes;
@@ -85,8 +91,9 @@ final class ReadAhead {
 
   /** Returns whether a connection whose replies are unread may read more. */
   boolean hasRoomWhileStalled() {
-    return (bytes < eighths(6) && hasRoom())
-        || (isLatecomer && bytes < eighths(1) && memory.heldBytes() <= eighths(10));
+    return bytes < MAX_BYTES
+        && ((bytes < eighths(6) && hasRoom())
+            || (isLatecomer && bytes < eighths(1) && memory.heldBytes() <= eighths(10)));
   }
 
   private long eighths(int count) {

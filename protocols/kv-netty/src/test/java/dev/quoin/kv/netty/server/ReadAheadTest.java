@@ -15,13 +15,16 @@ final class ReadAheadTest {
 
   private final FakeClock clock = new FakeClock();
   private final MemoryBudget memory = new MemoryBudget(80 * MIB);
-  private final ListenerContext listener =
-      new ListenerContext(
-          (context, request, responder) -> {},
-          ListenOptions.at(new Endpoint("localhost", 0)),
-          clock,
-          "default",
-          memory);
+  private ListenerContext listener = listener(memory);
+
+  private ListenerContext listener(MemoryBudget budget) {
+    return new ListenerContext(
+        (context, request, responder) -> {},
+        ListenOptions.at(new Endpoint("localhost", 0)),
+        clock,
+        "default",
+        budget);
+  }
 
   /** A connection whose replies are unread. */
   private final class Client {
@@ -55,6 +58,16 @@ final class ReadAheadTest {
     assertThat(jedis.hasSent(60 * MIB)).isFalse();
 
     assertThat(memory.isLow()).isFalse();
+  }
+
+  @Test
+  void oneClientHasAFixedLimitInALargeBudget() {
+    listener = listener(new MemoryBudget(1_000 * MIB));
+    Client importer = new Client();
+
+    assertThat(importer.hasSent(95 * MIB)).isTrue();
+    assertThat(importer.hasSent(96 * MIB)).isFalse();
+    assertThat(new Client().hasSent(95 * MIB)).isTrue();
   }
 
   @Test
