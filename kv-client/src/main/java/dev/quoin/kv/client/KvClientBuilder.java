@@ -334,7 +334,12 @@ public final class KvClientBuilder {
                     retry.attempts() > 1));
     Router router = new Router(nodes, effective.name(), tokens, platform);
     AcceptedCalls accepted =
-        new AcceptedCalls("client", Bulkhead.queuesAll(bulkhead), writeBudgetBytes, platform);
+        new AcceptedCalls(
+            "client",
+            Bulkhead.queuesAll(bulkhead),
+            bulkhead.maxWaiting(),
+            writeBudgetBytes,
+            platform);
     Bulkhead admission =
         new Bulkhead(chain(router, effective, listener), bulkhead, router::lacksLeader, platform);
     Interceptor guarded =

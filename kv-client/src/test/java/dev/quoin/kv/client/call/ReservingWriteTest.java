@@ -162,7 +162,7 @@ class ReservingWriteTest {
   @Test
   void waitingWritesAreLimitedInBytesEvenIfTheApplicationLimitsCalls() {
     ClientFixture own = new ClientFixture();
-    own.builder.bulkhead(new BulkheadOptions(100, 100));
+    own.builder.bulkhead(new BulkheadOptions(100, 5));
     AsyncKeyspace pages = own.client().keyspace("pages").async();
     CompletableFuture<?> last = null;
     // Twice the share of unfinished calls.
@@ -172,6 +172,17 @@ class ReservingWriteTest {
 
     assertFailed(last, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
     assertThat(own.client().status().callsWaiting()).isBetween(10, 20);
+  }
+
+  @Test
+  void asManyWritesMayWaitAsTheApplicationAllows() {
+    ClientFixture own = new ClientFixture();
+    own.builder.bulkhead(new BulkheadOptions(100, 100));
+    AsyncKeyspace pages = own.client().keyspace("pages").async();
+
+    for (int i = 0; i < 40; i++) {
+      assertThat(pages.getAndPut(KEY, Bytes.copyOf(new byte[100_000]), Expiry.NEVER)).isNotDone();
+    }
   }
 
   @Test

@@ -46,6 +46,7 @@ public final class AcceptedCalls {
 
   private final String owner;
   private final boolean limitsBytes;
+  private final int maxWaiting;
   private final Platform platform;
   private final Callbacks callbacks;
   private final LargeResults largeResults;
@@ -72,14 +73,23 @@ public final class AcceptedCalls {
    * @param limitsBytes false if the application has limited the number of calls instead
    */
   public AcceptedCalls(String owner, boolean limitsBytes, Platform platform) {
-    this(owner, limitsBytes, ProcessMemory::limitBytes, platform);
+    this(owner, limitsBytes, 0, ProcessMemory::limitBytes, platform);
   }
 
-  /** Creates an instance whose room for the results of writes is a share of another budget. */
+  /**
+   * Creates an instance whose room for the results of writes is a share of another budget.
+   *
+   * @param maxWaiting how many calls may wait for room before the limit on bytes applies anyway
+   */
   public AcceptedCalls(
-      String owner, boolean limitsBytes, LongSupplier writeBudgetBytes, Platform platform) {
+      String owner,
+      boolean limitsBytes,
+      int maxWaiting,
+      LongSupplier writeBudgetBytes,
+      Platform platform) {
     this.owner = owner;
     this.limitsBytes = limitsBytes;
+    this.maxWaiting = maxWaiting;
     this.platform = platform;
     this.callbacks = new Callbacks(platform);
     this.largeResults = new LargeResults(callbacks, platform.scheduler());
@@ -142,8 +152,8 @@ public final class AcceptedCalls {
       return closed();
     }
     long limit = Share.ASYNC_CALLS.of(ProcessMemory.limitBytes());
-    // The application's limit on calls does not cover those that wait for room for their results.
-    if (bytes != EXEMPT && before >= limit && (limitsBytes || waitingForRoom() > 0)) {
+    // The bulkhead does not count the calls that wait for room for their results.
+    if (bytes != EXEMPT && before >= limit && (limitsBytes || waitingForRoom() > maxWaiting)) {
       finish(bytes, values);
       return KvException.notApplied(
           ErrorCode.OVERLOADED,
