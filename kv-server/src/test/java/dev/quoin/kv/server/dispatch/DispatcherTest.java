@@ -435,7 +435,7 @@ class DispatcherTest {
     Request read = new Request.Count("k", KeyRange.all());
     long longAgo = clock.nanos() - Duration.ofSeconds(9).toNanos();
     RequestContext nearlyOver =
-        RequestContext.until(clock.nanos() + Duration.ofMillis(900).toNanos());
+        RequestContext.until(clock.nanos() + Duration.ofMillis(400).toNanos());
     FakeResponder lateWrite = new FakeResponder().waitingSince(longAgo);
     FakeResponder lateRead = new FakeResponder().waitingSince(longAgo);
     FakeResponder patientWrite = new FakeResponder().waitingSince(longAgo);

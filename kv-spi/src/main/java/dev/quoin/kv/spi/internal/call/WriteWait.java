@@ -18,10 +18,10 @@ public final class WriteWait {
 
   /**
    * Returns the longest wait of a write whose deadline is {@code remainingNanos} away. It leaves a
-   * tenth of that time, within fixed bounds. A burst may always wait for three quarters.
+   * twentieth of that time, within fixed bounds. A burst may always wait for three quarters.
    */
   public static long limitNanos(long remainingNanos) {
-    long margin = Math.min(Math.max(remainingNanos / 10, MIN_MARGIN_NANOS), MAX_MARGIN_NANOS);
+    long margin = Math.min(Math.max(remainingNanos / 20, MIN_MARGIN_NANOS), MAX_MARGIN_NANOS);
     return remainingNanos - Math.min(margin, remainingNanos / 4);
   }
 }
