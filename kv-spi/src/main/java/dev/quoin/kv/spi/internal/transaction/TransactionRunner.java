@@ -38,6 +38,9 @@ public final class TransactionRunner {
    */
   private static final int MARGIN_DIVISOR = 20;
 
+  /** A longer timeout does not make the response any slower. */
+  private static final long MAX_MARGIN_NANOS = Duration.ofMillis(250).toNanos();
+
   /** More than one, because a nested transaction that creates a missing entry runs only once. */
   private static final int MAX_NESTED_CONFLICTS_PER_KEY = 3;
 
@@ -77,6 +80,7 @@ public final class TransactionRunner {
   public <T extends @Nullable Object> T run(Function<Transaction, T> work, Duration left) {
     EscapedWrites.checkTransaction();
     long end = platform.clock().nanos() + left.toNanos();
+    long marginNanos = Math.min(left.toNanos() / MARGIN_DIVISOR, MAX_MARGIN_NANOS);
     ConflictQueues.@Nullable Turn turn = null;
     Check conflict = null;
     List<Bytes> nestedCauses = new ArrayList<>();
@@ -85,7 +89,7 @@ public final class TransactionRunner {
         RunningTransaction transaction = new RunningTransaction(store, platform.clock());
         Supplier<T> completion = attempt(transaction, work);
         long leftNanos = end - platform.clock().nanos();
-        conflict = end(transaction, leftNanos, left.toNanos() / MARGIN_DIVISOR, conflict);
+        conflict = end(transaction, leftNanos, marginNanos, conflict);
         if (conflict == null) {
           return completion.get();
         }

@@ -61,7 +61,7 @@ class EndlessConflictsTest {
 
   @Test
   void laterAttemptMayUseMostOfTheTimeout() {
-    debit(2, Duration.ofSeconds(2));
+    debit(2, Duration.ofMillis(300));
     assertThat(balance()).isEqualTo("2");
   }
 
