@@ -72,7 +72,7 @@ public interface Transaction {
 
   /**
    * Subtracts {@code amount} from a counter if the counter is at least that large. An absent
-   * counter is 0. The counter keeps its expiry.
+   * counter is 0. The counter keeps its expiry, and an amount of 0 writes nothing.
    *
    * <p>The commit validates only the result of this call, and not the counter's value or version.
    * Concurrent changes of the counter therefore conflict with this transaction only if they change
@@ -99,10 +99,10 @@ public interface Transaction {
           "key %s: the value is not a 64-bit decimal integer".formatted(key),
           e);
     }
-    if (counter < amount) {
-      return false;
+    boolean isEnough = counter >= amount;
+    if (isEnough && amount > 0) {
+      increment(keyspace, key, -amount);
     }
-    increment(keyspace, key, -amount);
-    return true;
+    return isEnough;
   }
 }

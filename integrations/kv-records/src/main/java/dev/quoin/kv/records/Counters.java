@@ -3,7 +3,6 @@ package dev.quoin.kv.records;
 import static java.util.Objects.requireNonNull;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.Codec;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.ReadView;
@@ -11,6 +10,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TupleCodec;
+import dev.quoin.kv.spi.message.Edit;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Spliterator;
@@ -173,7 +173,7 @@ public final class Counters<K> {
   }
 
   private static long value(Entry entry) {
-    return Codec.int64().decode(entry.value());
+    return new Edit.Increment(0).addTo(entry.key(), entry.value());
   }
 
   private void checkWritable() {

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.Scan;
 import dev.quoin.kv.testkit.TestKv;
 import java.util.Map;
 import java.util.Set;
@@ -121,6 +124,15 @@ class CountersTest {
 
     shop.drop();
     assertThat(kv.keyspace("shop").count(KeyRange.all())).isZero();
+  }
+
+  @Test
+  void valueThatAnotherProgramHasOverwrittenFailsWithItsKey(@TestKv Kv kv) {
+    balances(kv).increment(1L, 10);
+    Keyspace shop = kv.keyspace("shop");
+    shop.put(shop.scan(Scan.all()).entries().get(0).key(), Bytes.utf8("12.50"));
+
+    assertFails(ErrorCode.CONDITION_FAILED, () -> balances(kv).get(1L), "balances#counters");
   }
 
   @Test

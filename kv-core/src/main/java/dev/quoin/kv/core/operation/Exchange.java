@@ -118,13 +118,19 @@ public final class Exchange {
 
   /**
    * Returns whether the write leaves a keyspace no larger. A stored entry counts only if the write
-   * checks its version, because concurrent writes could otherwise all spend the same entry.
+   * checks its version, because concurrent writes could otherwise all spend the same entry. A
+   * counter whose bounds exclude 0 is certain to exist, so it counts unless the write deletes it.
    */
   public boolean addsNoBytes(int keyspace, Map<Key, Entry> stored) {
     Set<Key> checked = new HashSet<>();
     for (Precondition check : checks) {
       if (check instanceof Precondition.OfEntry one && checksVersion(one)) {
         checked.add(new Key(one.keyspace(), one.key()));
+      } else if (check instanceof Precondition.OfCounter counter && !counter.holds(null)) {
+        Key key = new Key(counter.keyspace(), counter.key());
+        if (!counter.isNegated() && changes.getOrDefault(key, DELETED) != DELETED) {
+          checked.add(key);
+        }
       }
     }
     long added = 0;

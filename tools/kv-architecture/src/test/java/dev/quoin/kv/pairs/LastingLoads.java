@@ -136,7 +136,8 @@ final class LastingLoads {
       kv.inTransaction(
           tx -> {
             assertThat(tx.tryDecrement(KEYSPACE, COUNTER, Long.MAX_VALUE)).isFalse();
-            assertThat(tx.tryDecrement(KEYSPACE, COUNTER, 0)).isTrue();
+            tx.increment(KEYSPACE, COUNTER, 1);
+            assertThat(tx.tryDecrement(KEYSPACE, COUNTER, 1)).isTrue();
           });
     }
 

@@ -152,6 +152,9 @@ final class TypedApiTest {
             List.of("read", "scanned", "copied", "blind")
                 .forEach(key -> counts.in(tx).put(key, 1L));
             counts.in(tx).increment("added", 1);
+            if (!counts.in(tx).tryDecrement("tokens", 1)) {
+              counts.in(tx).put("tokens", 9L);
+            }
             return counts.get("blind");
           });
       assertThat(warnings).isEmpty();

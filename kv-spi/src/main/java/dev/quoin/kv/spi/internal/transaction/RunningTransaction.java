@@ -478,13 +478,13 @@ final class RunningTransaction implements Transaction {
     CounterBounds bounds = reads.containsKey(id) ? counters.get(id) : CounterBounds.ANY;
 
     // The get has the version checked. That stays so if the value is no counter and this throws.
-    Bytes value = get(keyspace, key).map(Entry::value).orElse(null);
+    Bytes value = EscapedWrites.unrecorded(() -> get(keyspace, key)).map(Entry::value).orElse(null);
     boolean isEnough = new Edit.Increment(0).addTo(key, value) >= amount;
     if (dependsOnStore && bounds != null) {
       List<Long> deltas = change instanceof Added added ? added.deltas() : List.of();
       counters.put(id, bounds.narrow(deltas, amount, isEnough));
     }
-    if (isEnough) {
+    if (isEnough && amount > 0) {
       increment(keyspace, key, -amount);
       // As a step of its own, the decrement could follow the expiry of the transaction's own put,
       // and leave a negative counter.

@@ -46,7 +46,7 @@ abstract class CounterSuite extends KvSuite {
 
   @Test
   void subtractsOnlyFromACounterThatIsLargeEnough() {
-    assertThat(take(1)).isFalse();
+    assertThat(List.of(take(1), take(0))).containsExactly(false, true);
     assertThat(users.get(SEATS)).isEmpty();
 
     users.put(SEATS, utf8("5"), PutOptions.ALWAYS.expiresAfter(Duration.ofHours(1)));

@@ -207,7 +207,7 @@ public final class ModelDraft {
 
   boolean tryDecrement(Id id, long amount) {
     boolean isEnough = counter(id).longValueExact() >= amount;
-    if (isEnough) {
+    if (isEnough && amount > 0) {
       increment(id, -amount);
     }
     return isEnough;

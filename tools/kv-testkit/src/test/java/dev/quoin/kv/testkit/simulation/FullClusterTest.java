@@ -223,21 +223,25 @@ class FullClusterTest {
     }
   }
 
+  private static void exceedQuota(VirtualCluster cluster, Keyspace keyspace) {
+    ClusterOperations.administer(cluster, Request.Action.SET_QUOTA, keyspace.name(), 1);
+    cluster.until(
+        "the quota to be exceeded",
+        () ->
+            cluster.nodes().stream()
+                    .flatMap(name -> node(cluster, name).catalog().quotas().values().stream())
+                    .filter(CatalogState.Quota::isExceeded)
+                    .count()
+                == 3);
+  }
+
   @Test
   void quotaAdmitsOnlyExchangesThatAddNoBytesAndSpendAnEntryOnce() {
     try (VirtualCluster cluster = start(3, 2)) {
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
       keyspace.put(utf8("k0"), Bytes.copyOf(new byte[100]));
-      ClusterOperations.administer(cluster, Request.Action.SET_QUOTA, keyspace.name(), 1);
-      cluster.until(
-          "the quota to be exceeded",
-          () ->
-              cluster.nodes().stream()
-                      .flatMap(name -> node(cluster, name).catalog().quotas().values().stream())
-                      .filter(CatalogState.Quota::isExceeded)
-                      .count()
-                  == 3);
+      exceedQuota(cluster, keyspace);
 
       assertThat(failure(() -> move(kv, "k0", true, "k1", 101)).code())
           .isEqualTo(ErrorCode.NO_SPACE);
@@ -253,6 +257,28 @@ class FullClusterTest {
       cluster.join();
       assertThat(keyspace.get(utf8("k0"))).isEmpty();
       assertThat(keyspace.count(KeyRange.all())).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void quotaAdmitsADecrementBesideTheDeleteOfASmallEntry() {
+    try (VirtualCluster cluster = start(3, 2)) {
+      Kv kv = cluster.client();
+      Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
+      keyspace.put(utf8("k"), utf8("held"));
+      keyspace.increment(utf8("seats"), 2);
+      exceedQuota(cluster, keyspace);
+
+      boolean isTaken =
+          kv.transact(
+              tx -> {
+                assertThat(tx.get(keyspace.name(), utf8("k"))).isPresent();
+                tx.delete(keyspace.name(), utf8("k"));
+                return tx.tryDecrement(keyspace.name(), utf8("seats"), 1);
+              });
+
+      assertThat(isTaken).isTrue();
+      assertThat(keyspace.get(utf8("seats")).orElseThrow().value()).isEqualTo(utf8("1"));
     }
   }
 
