@@ -55,7 +55,7 @@ final class BackupRun {
     this.repository = repository;
     this.clock = repository.platform.clock();
     this.capture = ChangeCapture.begin(source, repository, Repository.DATA);
-    this.pace = new Pace(repository, rate, capture.layout().millis());
+    this.pace = new Pace(repository, rate, capture.layout().millis(), capture.layout().isCluster());
     this.polledNanos = clock.nanos();
   }
 

@@ -28,6 +28,9 @@ final class Pace {
   /** The backup rides out a burst of writes for at least this long. */
   private static final long MIN_GIVE_UP_NANOS = Duration.ofSeconds(30).toNanos();
 
+  /** The same for a cluster, whose backup fails instead of starting again from a snapshot. */
+  private static final long MIN_CLUSTER_GIVE_UP_NANOS = Duration.ofMinutes(10).toNanos();
+
   /**
    * Catching up takes the earlier time multiplied by u / (1 - u), if the writes use the part u of
    * the backup's throughput. This limit is reached at about nine tenths.
@@ -43,6 +46,7 @@ final class Pace {
   private final Repository repository;
   private final long rate;
   private final long fromMillis;
+  private final long minGiveUpNanos;
   private final long startNanos;
   private long nextPageNanos;
   private long lastStepNanos;
@@ -58,10 +62,11 @@ final class Pace {
   /**
    * Creates the pace of a backup that has just begun, at {@code fromMillis} of the store's time.
    */
-  Pace(Repository repository, long rate, long fromMillis) {
+  Pace(Repository repository, long rate, long fromMillis, boolean isCluster) {
     this.repository = repository;
     this.rate = rate;
     this.fromMillis = fromMillis;
+    this.minGiveUpNanos = isCluster ? MIN_CLUSTER_GIVE_UP_NANOS : MIN_GIVE_UP_NANOS;
     this.startNanos = nanos();
     this.nextPageNanos = startNanos;
     this.lastStepNanos = startNanos;
@@ -125,7 +130,7 @@ final class Pace {
     }
     if (isCatchingUp
         && catchingUpSinceProgressNanos
-            > Math.max(MIN_GIVE_UP_NANOS, GIVE_UP_FACTOR * (progressNanos - startNanos))) {
+            > Math.max(minGiveUpNanos, GIVE_UP_FACTOR * (progressNanos - startNanos))) {
       throw KvException.notApplied(
           ErrorCode.HISTORY_GONE,
           "the backup has copied nothing but new writes for %s s"

@@ -145,7 +145,7 @@ class PaceTest extends BackupFixture {
 
   @Test
   void entriesThatAreDatedFarAheadAreStillReadAtTheRate() {
-    Pace pace = new Pace(location.repository(), MIB, 0);
+    Pace pace = new Pace(location.repository(), MIB, 0, false);
     time.setWallMillis(0);
     Export source = StoreExport.live(busy);
     int keyspace = source.layout().routes().get("shop").number();
@@ -155,6 +155,29 @@ class PaceTest extends BackupFixture {
     }
 
     assertThat(elapsed).isGreaterThan(Duration.ofMillis(1_500));
+  }
+
+  @Test
+  void backupOfAClusterRidesOutTenMinutesOfNewWrites() {
+    Pace pace = new Pace(location.repository(), MIB, time.wallMillis() - 1, true);
+    shop.deleteRange(KeyRange.all());
+    for (int i = 0; i < FIRST_EVENTS; i++) {
+      append();
+    }
+    Export source = StoreExport.live(busy);
+    Export.Entries page = source.scan(0, source.layout().routes().get("shop").number(), null, 0, 0);
+    Runnable oneSecond =
+        () -> {
+          time.advance(Duration.ofSeconds(1));
+          pace.page(() -> page);
+        };
+
+    for (int seconds = 0; seconds <= 600; seconds++) {
+      oneSecond.run();
+    }
+
+    assertThat(warnings).singleElement().asString().contains("cannot keep up");
+    assertFails(ErrorCode.HISTORY_GONE, "nothing but new writes", oneSecond::run);
   }
 
   /** Runs the appends of a pause instead of waiting. */
