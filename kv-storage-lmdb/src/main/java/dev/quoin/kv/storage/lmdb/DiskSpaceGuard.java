@@ -89,8 +89,10 @@ final class DiskSpaceGuard {
     credit = 0;
     measuredNanos = clock.nanos();
     long spare = disk.usableBytes() - margin - bytes;
-    if (margin > 0 && spare < 0) {
-      throw noSpace(-spare);
+    // Deletes may use half of the margin, so that a store that has reached it can be emptied.
+    long missing = -spare - (adds ? 0 : margin / 2);
+    if (margin > 0 && missing > 0) {
+      throw noSpace(missing);
     }
     long headroom = keepsHeadroom ? MAX_HEADROOM_BYTES : 0;
     if (keepsHeadroom && spare <= 2 * MAX_HEADROOM_BYTES) {
