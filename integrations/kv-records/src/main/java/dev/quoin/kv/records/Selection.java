@@ -99,7 +99,7 @@ public final class Selection<K, V> {
     ScanWindow rest = token == null || token.isEmpty() ? window : window.resume(token);
     if (rest == null) {
       throw invalid(
-          "the page token was changed, or belongs to another lookup; use the same bounds forevery page, or start again without a token");
+          "the page token was changed, or belongs to another lookup; use the same bounds for every page, or start again without a token");
     }
     // One more row shows whether there is another page.
     List<Hit<V>> hits = finder.find(rest, checkPositive(size) + 1L, Long.MAX_VALUE).hits;
