@@ -206,11 +206,11 @@ class RetryTest {
     fixture.advanceMillis(10);
     CompletableFuture<?> write = put();
     CompletableFuture<?> read = fixture.keyspace().get(KEY);
-    fixture.advanceMillis(9_100);
+    fixture.advanceMillis(9_550);
 
     fixture.node.take().fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
     fixture.node.take().fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
-    fixture.advanceMillis(500);
+    fixture.advanceMillis(400);
 
     assertFailed(write, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
     fixture.node.take().answer(Response.Found.NOTHING);
