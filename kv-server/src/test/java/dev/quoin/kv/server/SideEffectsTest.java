@@ -252,7 +252,7 @@ final class SideEffectsTest {
           expected.add(failed.code().name());
         }
       } else if (part instanceof Response.ConditionFailed
-          || part.equals(new Response.Transacted(0, List.of()))) {
+          || (writes(request) && part.equals(new Response.Transacted(0, List.of())))) {
         expected.add("CONDITION_FAILED");
       }
     }

@@ -177,7 +177,7 @@ class PaceTest extends BackupFixture {
     }
 
     assertThat(warnings).singleElement().asString().contains("cannot keep up");
-    assertFails(ErrorCode.HISTORY_GONE, "nothing but new writes", oneSecond::run);
+    assertFails(ErrorCode.HISTORY_GONE, "nothing but new writes", oneSecond);
   }
 
   /** Runs the appends of a pause instead of waiting. */

@@ -177,6 +177,7 @@ class TableTest {
     assertThat(keys(table.by(index).equalTo("a"))).containsExactly(1L);
     assertThat(store.queue(longest, Codec.utf8()).addIfAbsent("i".repeat(160), "a")).isTrue();
     assertThat(store.sequence(longest).next()).isOne();
+    assertThat(store.counters(longest, Long.class).tryDecrement(1L, 0)).isTrue();
 
     String name = longest + "n";
     assertThatThrownBy(() -> RecordStore.of(kv, "shop", "s".repeat(201)))
@@ -186,6 +187,8 @@ class TableTest {
     assertThatThrownBy(() -> Index.of(name, String.class, Order::customer))
         .hasMessageContaining("index name");
     assertThatThrownBy(() -> store.queue(name, Codec.utf8())).hasMessageContaining("queue name");
+    assertThatThrownBy(() -> store.counters(name, Long.class))
+        .hasMessageContaining("counters name");
     assertThatThrownBy(() -> store.task(name, after -> after)).hasMessageContaining("task name");
     assertThatThrownBy(() -> store.sequence(name)).hasMessageContaining("sequence name");
   }

@@ -54,7 +54,7 @@ final class LimitsPageTest {
               "Name of a record store",
               "integrations/kv-records TableTest.namesHaveAMaximumLength"),
           Map.entry(
-              "Name of a table, index, queue, task or sequence",
+              "Name of a table, index, queue, task, sequence or set of counters",
               "integrations/kv-records TableTest.namesHaveAMaximumLength"),
           Map.entry(
               "Key of a row",
