@@ -9,21 +9,28 @@ import java.util.OptionalLong;
  * Finds rows by an index.
  *
  * @param isOneValue whether the ranges have a single value, which no row has twice
+ * @param hasMovedRows see {@link #withMovedRows}
  */
-record IndexFinder<V>(Indexer<V> indexer, RecordReads reads, boolean isOneValue)
+record IndexFinder<V>(
+    Indexer<V> indexer, RecordReads reads, boolean isOneValue, boolean hasMovedRows)
     implements Selection.Finder<V> {
   IndexFinder(Indexer<V> indexer, RecordReads reads) {
-    this(indexer, reads, false);
+    this(indexer, reads, false, false);
   }
 
   @Override
   public IndexFinder<V> forOneValue() {
-    return new IndexFinder<>(indexer, reads, true);
+    return new IndexFinder<>(indexer, reads, true, hasMovedRows);
+  }
+
+  @Override
+  public IndexFinder<V> withMovedRows() {
+    return new IndexFinder<>(indexer, reads, isOneValue, true);
   }
 
   @Override
   public Selection.Found<V> find(ScanWindow window, long count, long maxBytes) {
-    return new IndexSearch<>(indexer, reads, window, count, maxBytes).run();
+    return new IndexSearch<>(this, window, count, maxBytes).run();
   }
 
   /** As for an {@link IndexSearch}, a list that stays ready proves that no row had a note. */

@@ -42,6 +42,7 @@ final class IndexSearch<V> {
   private final TableLayout<?, V> layout;
   private final IndexId index;
   private final RecordReads reads;
+  private final boolean hasMovedRows;
   private final ScanWindow window;
   private final long count;
   private final long maxBytes;
@@ -51,11 +52,12 @@ final class IndexSearch<V> {
   /** The first position that was left out because of {@link #maxBytes}. */
   private @Nullable Position cut;
 
-  IndexSearch(Indexer<V> indexer, RecordReads reads, ScanWindow window, long count, long maxBytes) {
-    this.indexer = indexer;
+  IndexSearch(IndexFinder<V> finder, ScanWindow window, long count, long maxBytes) {
+    this.indexer = finder.indexer();
     this.layout = indexer.layout;
     this.index = indexer.index.id;
-    this.reads = reads;
+    this.reads = finder.reads();
+    this.hasMovedRows = finder.hasMovedRows();
     this.window = window;
     this.count = count;
     this.maxBytes = maxBytes;
@@ -171,7 +173,10 @@ final class IndexSearch<V> {
   private boolean addIfCurrent(Bytes key, StoredRow<V> row) {
     // An undecodable row fails the lookup that points to it, instead of silently going missing.
     var unused = row.value(index);
-    return key.equals(firstMatch(indexer.entriesOrNone(row))) && add(key, row);
+    NavigableSet<Bytes> entries = indexer.entriesOrNone(row);
+    Bytes first = firstMatch(entries);
+    boolean hasMoved = hasMovedRows && first != null && !entries.contains(key);
+    return (hasMoved || key.equals(first)) && add(key, row);
   }
 
   private @Nullable Bytes firstMatch(NavigableSet<Bytes> keys) {

@@ -61,6 +61,14 @@ public final class Selection<K, V> {
     default Finder<V> forOneValue() {
       return this;
     }
+
+    /**
+     * Returns a finder that also returns a row that moves within the range while it is being read,
+     * at its earlier position. Otherwise the last page would miss such a row.
+     */
+    default Finder<V> withMovedRows() {
+      return this;
+    }
   }
 
   private final TableReader<K, V> table;
@@ -129,18 +137,19 @@ public final class Selection<K, V> {
   /**
    * Deletes the rows that still match when their turn comes, and returns their number. Outside a
    * transaction, it deletes them in atomic batches, and a failure says how many were deleted. It
-   * does not follow writers that keep adding rows beyond the last one.
+   * goes on while matching rows arrive faster than it deletes. It misses a row only if a write puts
+   * the row into a part of the selection that it has already passed.
    *
    * @throws KvException with {@link ErrorCode#UNSUPPORTED} in a snapshot
    */
   public long deleteAll() {
+    Stream<Hit<V>> hits = new Selection<>(table, finder.withMovedRows(), window).hits();
     return table.deleteAll(
-        StreamSupport.stream(new Batches(true), false).map(Hit::row).iterator(),
-        row -> finder.matches(row, window.range()));
+        hits.map(Hit::row).iterator(), row -> finder.matches(row, window.range()));
   }
 
   private Stream<Hit<V>> hits() {
-    return StreamSupport.stream(new Batches(false), false);
+    return StreamSupport.stream(new Batches(), false);
   }
 
   private List<Row<K, V>> decode(List<Hit<V>> hits) {
@@ -164,24 +173,8 @@ public final class Selection<K, V> {
     private @Nullable ScanWindow rest = window;
     private long count = FIRST_BATCH;
 
-    /** How many more rows to fetch before {@link #end} is fixed, which costs a lookup. */
-    private long untilEndIsFixed;
-
-    private ScanWindow.@Nullable Position end;
-
-    /** Creates batches that, if {@code isBounded}, do not follow rows that are added at the end. */
-    Batches(boolean isBounded) {
+    Batches() {
       super(Long.MAX_VALUE, ORDERED | NONNULL);
-      this.untilEndIsFixed = isBounded ? RecordReads.BATCH : Long.MAX_VALUE;
-    }
-
-    private void fixEndIfDue(ScanWindow.Position reached) {
-      untilEndIsFixed -= fetched.size();
-      if (end == null && untilEndIsFixed <= 0) {
-        ScanWindow backward = new ScanWindow(window.range(), !window.isReverse(), null);
-        List<Hit<V>> last = finder.find(backward, 1, Long.MAX_VALUE).hits;
-        end = last.isEmpty() ? reached : last.get(0).position;
-      }
     }
 
     @Override
@@ -190,11 +183,6 @@ public final class Selection<K, V> {
         Found<V> found = finder.find(rest, count, RecordReads.BATCH_BYTES);
         fetched.addAll(found.hits);
         rest = found.mayHaveMore ? window.after(fetched.getLast().position) : null;
-        if (end != null && fetched.removeIf(hit -> window.order().compare(hit.position, end) > 0)) {
-          rest = null;
-        } else if (rest != null) {
-          fixEndIfDue(fetched.getLast().position);
-        }
         long bytes = fetched.stream().mapToLong(Hit::bytes).sum();
         if (fetched.size() < count) {
           count = fetched.size();

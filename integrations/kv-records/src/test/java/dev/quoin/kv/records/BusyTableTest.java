@@ -117,32 +117,62 @@ class BusyTableTest {
   }
 
   @Test
-  void deleteAllEndsBesideAppendsThatOutpaceIt() {
-    long[] next = {ROWS};
-    Runnable append =
-        () -> {
-          assertThat(next[0]).as("the rows that were added").isLessThan(20 * ROWS);
-          plain.insertAll(
-              LongStream.range(next[0], next[0] + 400)
-                  .mapToObj(key -> new Row<>(key, Order.of("ann", "r" + key)))
-                  .toList());
-          next[0] += 400;
-        };
-    Index<Order, String> appending =
-        Index.of(
-            "customer",
-            String.class,
-            order -> {
-              if (++rowsIndexed % 300 == 0) {
-                cluster.runOnThread("append", append);
+  void deleteAllFollowsRowsThatAreMovedBeyondTheLastOne() {
+    Table<Long, Order> notes =
+        shop.store.table("notes", Long.class, Order.CODEC, changed(() -> {}));
+    notes.insertAll(rows(2_000, "ann"));
+    Runnable edit =
+        () -> LongStream.range(1_980, 1_990).forEach(key -> notes.update(key, Order::next));
+    Index<Order, Changed> editing =
+        changed(
+            () -> {
+              if (++rowsIndexed == 3_000) {
+                cluster.runOnThread("edit", edit);
               }
-              return order.customer();
             });
 
-    long deleted = orders(job, appending).by(appending).equalTo("ann").deleteAll();
+    long deleted =
+        job.store
+            .table("notes", Long.class, Order.CODEC, editing)
+            .by(editing)
+            .prefix("ann")
+            .deleteAll();
 
-    assertThat(deleted).isBetween((long) ROWS, next[0] - 1);
-    assertThat(plain.count()).isEqualTo(next[0] - deleted);
-    assertThat(plain.by(CUSTOMER).equalTo("ann").first(1).get(0).key()).isEqualTo(deleted);
+    assertThat(rowsIndexed).isGreaterThan(3_000);
+    assertThat(deleted).isEqualTo(2_000);
+    assertThat(notes.count()).isZero();
+  }
+
+  @Test
+  void deleteAllFindsARowThatMovesBetweenTheScanOfTheIndexAndItsRead() {
+    Index<Order, Changed> changed = changed(() -> {});
+    Table<Long, Order> edited = shop.store.table("notes", Long.class, Order.CODEC, changed);
+    Table<Long, Order> notes = job.store.table("notes", Long.class, Order.CODEC, changed);
+    int[] edits = new int[1];
+    Runnable edit = () -> edits[0] += edited.update(1L, Order::next).isPresent() ? 1 : 0;
+
+    for (int round = 0; round < 30; round++) {
+      notes.insertAll(rows(3, "ann"));
+      cluster.runOnThread("warm", edit);
+      shop.process.executeBlocking(edit);
+      cluster.run(Duration.ofNanos(round * 200_000L));
+
+      assertThat(notes.by(changed).prefix("ann").deleteAll()).isEqualTo(3);
+      cluster.run(Duration.ofMillis(100));
+    }
+
+    assertThat(edits[0]).as("the edits that came first").isGreaterThan(30);
+  }
+
+  record Changed(String customer, long number) {}
+
+  private static Index<Order, Changed> changed(Runnable onEachRow) {
+    return Index.of(
+        "changed",
+        Changed.class,
+        order -> {
+          onEachRow.run();
+          return new Changed(order.customer(), order.number());
+        });
   }
 }
