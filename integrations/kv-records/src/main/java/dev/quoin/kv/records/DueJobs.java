@@ -109,9 +109,8 @@ final class DueJobs implements AutoCloseable {
 
   /** Makes the next scan include jobs that were taken, but may not have been claimed. */
   void giveBack(List<Slot> taken) {
-    long now = context.wallMillis();
     Stream.concat(taken.stream(), fetched.stream())
-        .filter(slot -> !SpaceProbes.holdsBack(slot, now))
+        .filter(slot -> !slot.lacksSpace())
         .min(Comparator.comparingLong(Slot::dueMillis))
         .ifPresent(first -> moveBack(layout.dueListAt(first.dueMillis()), 0));
     fetched.clear();
@@ -202,7 +201,7 @@ final class DueJobs implements AutoCloseable {
       if (slot != null && slot.dueMillis() > now) {
         nextDueMillis = slot.dueMillis();
         break;
-      } else if (slot != null && SpaceProbes.holdsBack(slot, now)) {
+      } else if (slot != null && slot.lacksSpace()) {
         probes.skipped(entry.key());
       } else if (slot != null) {
         due.add(slot);

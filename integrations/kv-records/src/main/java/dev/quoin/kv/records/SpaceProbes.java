@@ -30,15 +30,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each probe scans one page of the due list, after that of the last probe, and takes a random
  * job of it. Its cost does not grow with the backlog, and all parts of the backlog get their turn.
- * A few jobs among thousands may still not be picked for days, so a job that has been due for about
- * an hour runs like any other.
  */
 final class SpaceProbes {
   private static final Duration MIN_PAUSE = Duration.ofMillis(100);
   private static final int STARTS_PER_SUCCESS = 4;
-
-  /** With the minute until the next full scan, this is the longest backoff of the defaults. */
-  private static final Duration MAX_WAIT = Duration.ofMinutes(59);
 
   private final QueueLayout layout;
   private final StoreContext context;
@@ -67,11 +62,6 @@ final class SpaceProbes {
     this.context = layout.context;
     this.maxPauseNanos = claimTime.toNanos();
     this.probeAtNanos = context.nanos();
-  }
-
-  /** Returns whether a due job starts only when this class takes it. */
-  static boolean holdsBack(Slot slot, long nowMillis) {
-    return slot.lacksSpace() && nowMillis - slot.dueMillis() < MAX_WAIT.toMillis();
   }
 
   /** Records the key of a marked job that is due. */
@@ -108,14 +98,13 @@ final class SpaceProbes {
 
   private void scan(Bytes start) {
     Bytes from = Objects.requireNonNullElse(position, start);
-    long now = context.wallMillis();
-    Bytes end = Collections.max(List.of(from, layout.dueListAt(now + 1)));
+    Bytes end = Collections.max(List.of(from, layout.dueListAt(context.wallMillis() + 1)));
     List<Entry> entries =
         context.reads().list(Scan.range(KeyRange.of(from, end)).limit(RecordReads.BATCH));
     List<Slot> marked = new ArrayList<>();
     for (Entry entry : entries) {
       Slot slot = layout.slot(entry.key());
-      if (slot != null && holdsBack(slot, now)) {
+      if (slot != null && slot.lacksSpace()) {
         marked.add(slot);
       }
     }

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -227,24 +226,22 @@ class FullQueueTest {
     }
 
     @Test
-    @Tag("integration")
-    void fewJobsAmongManyThatLackSpaceWaitAtMostAnHourAndTheOthersRepeatHourly() {
-      addTenant("full", 500, true);
-      addTenant("relieved", 5, true);
-      Collections.nCopies(500, "full").forEach(jobs::add);
+    void jobsThatHaveLackedSpaceForHoursHoldUpNoOthersAndDrainOnceThereIsRoom() {
+      addTenant("full", 300, true);
+      addTenant("healthy", 0, false);
       Application workers = startWorkers(WorkerOptions.DEFAULT);
-      cluster.until("the first attempts", () -> mails.getOrDefault("full", 0) >= 1_000);
-      cluster.run(Duration.ofSeconds(5));
-      cluster.removeQuota("relieved");
+      cluster.until("the first attempts", () -> mails.getOrDefault("full", 0) >= 300);
 
-      workers.process.setSkew(Duration.ofMinutes(55).toMillis());
-      cluster.run(Duration.ofSeconds(65));
-      assertThat(mails.get("full")).as("each job once, and the probes").isLessThan(1_050);
+      for (int hour = 1; hour <= 3; hour++) {
+        workers.process.setSkew(Duration.ofHours(hour).toMillis());
+        cluster.run(Duration.ofSeconds(61));
+        jobs.add("healthy");
+        assertDoneWithin(60, "healthy", hour);
+      }
+      assertThat(mails.get("full")).as("each job once, and the probes").isLessThan(330);
 
-      workers.process.setSkew(Duration.ofMinutes(58).toMillis());
-      assertDoneWithin(60, "relieved", 5);
-      cluster.run(Duration.ofSeconds(65));
-      assertThat(mails.get("full")).isBetween(2_000, 2_100);
+      cluster.removeQuota("full");
+      assertDoneWithin(60, "full", 300);
     }
   }
 }
