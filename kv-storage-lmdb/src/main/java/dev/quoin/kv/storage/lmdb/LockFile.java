@@ -1,6 +1,5 @@
 package dev.quoin.kv.storage.lmdb;
 
-import dev.quoin.kv.spi.internal.disk.EngineDisk;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
@@ -8,6 +7,7 @@ import dev.quoin.kv.spi.runtime.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 
 /**
  * LMDB's lock file, which has a slot for each reader. LMDB would create it sparse, and writes to it
@@ -32,14 +32,15 @@ final class LockFile {
    *     did not suffice. LMDB always takes the first free slot
    * @throws DiskFullException if there is no space for any reader
    */
-  static int allocate(FileStore files, Path directory, int maxReaders, EngineDisk disk)
+  static int allocate(
+      FileStore files, Path directory, int maxReaders, BooleanSupplier releaseReserve)
       throws IOException {
     Path path = directory.resolve(NAME);
     int allocated = 0;
     try (StorageFile file =
         files.open(path, files.exists(path) ? OpenMode.WRITE : OpenMode.CREATE)) {
       while (allocated < HEADER_BYTES + maxReaders * SLOT_BYTES) {
-        rewritePage(file, allocated, disk);
+        allocatePage(file, allocated, releaseReserve);
         allocated += PAGE_BYTES;
       }
     } catch (DiskFullException e) {
@@ -50,17 +51,23 @@ final class LockFile {
     return Math.min(maxReaders, (allocated - HEADER_BYTES) / SLOT_BYTES);
   }
 
-  /** Keeps the content, because one of LMDB's own tools may have the file open. */
-  private static void rewritePage(StorageFile file, int position, EngineDisk disk)
+  /**
+   * Leaves a page that has content alone. It is no hole, and one of LMDB's own tools may be using
+   * it, or have locked it.
+   */
+  private static void allocatePage(StorageFile file, int position, BooleanSupplier releaseReserve)
       throws IOException {
     ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
     file.read(page, position);
+    if (!page.clear().equals(ByteBuffer.allocate(PAGE_BYTES))) {
+      return;
+    }
     while (true) {
       try {
         file.write(page.clear(), position);
         return;
       } catch (DiskFullException e) {
-        if (!disk.releaseReserve()) {
+        if (!releaseReserve.getAsBoolean()) {
           throw e;
         }
       }

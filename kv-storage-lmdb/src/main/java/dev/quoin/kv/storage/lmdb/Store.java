@@ -71,7 +71,7 @@ final class Store {
     this.readers = new ReaderPool(env, options.platform.clock(), maxReaders, options.readerWait);
     this.views =
         new Views(env, readers, options.platform.clock(), options.listener, options.longRead);
-    this.space = new DiskSpaceGuard(options, disk, this::statistics);
+    this.space = new DiskSpaceGuard(options, disk, env.env().stat().pageSize, this::statistics);
     this.repacker = new Repacker(this, options, space);
     this.committer = new Committer(env, options, space, repacker::runSoon);
     this.tables = new Tables(env, options.maxTables, committer);
@@ -131,7 +131,8 @@ final class Store {
       return options.maxReaders;
     }
     int allocated =
-        LockFile.allocate(options.platform.files(), options.directory, options.maxReaders, disk);
+        LockFile.allocate(
+            options.platform.files(), options.directory, options.maxReaders, disk::releaseReserve);
     if (allocated < options.maxReaders) {
       options.listener.hint(
           "the disk that holds %s is full, so the store has only %s of its %s readers until it is reopened"
