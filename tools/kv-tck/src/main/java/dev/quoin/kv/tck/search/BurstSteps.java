@@ -67,7 +67,14 @@ final class BurstSteps {
     List<Sent> sent =
         calls.stream().map(call -> new Sent(call, call.onStore.apply(keyspace))).toList();
     // A later capacity evicts by age, so the model applies the puts in the store's order.
+    // Those that share a position in the log are equally old.
+    long lastIndex = 0;
     for (Sent each : sent.stream().sorted(Comparator.comparing(it -> it.version(run))).toList()) {
+      long index = each.version(run).index();
+      if (index != 0 && index == lastIndex) {
+        run.model.continueCommit();
+      }
+      lastIndex = index;
       run.check(each.call.onModel, () -> run.stack.await(each.result));
     }
   }

@@ -51,6 +51,11 @@ public final class Model {
     return beginAt(nowMillis);
   }
 
+  /** Gives the next draft the number of the last one, so that their entries are equally old. */
+  void continueCommit() {
+    commits--;
+  }
+
   ModelDraft beginAt(long millis) {
     return new ModelDraft(this, ++commits, millis);
   }
