@@ -41,7 +41,8 @@ public enum Release {
   EIGHTH("70fc8dc2", 18),
   NINTH("9d5fe259", 19),
   TENTH("ed063c60", 20),
-  ELEVENTH("03319ae3", 20);
+  ELEVENTH("03319ae3", 20),
+  TWELFTH("22d3d335", 21);
 
   static final Release LATEST = values()[values().length - 1];
 

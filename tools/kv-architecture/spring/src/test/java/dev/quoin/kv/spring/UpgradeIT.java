@@ -46,7 +46,9 @@ class UpgradeIT {
     "ed063c60,format=java",
     "ed063c60,format=json",
     "03319ae3,format=java",
-    "03319ae3,format=json"
+    "03319ae3,format=json",
+    "22d3d335,format=java",
+    "22d3d335,format=json"
   })
   void upgradedInstanceSharesEntriesSessionsAndLocksWithAnOldOne(
       String release, String cacheSetting, @TempDir Path data) throws Exception {
