@@ -55,7 +55,7 @@ final class BackupRun {
     this.repository = repository;
     this.clock = repository.platform.clock();
     this.capture = ChangeCapture.begin(source, repository, Repository.DATA);
-    this.pace = new Pace(repository, rate, capture.layout().millis(), capture.layout().isCluster());
+    this.pace = new Pace(repository, rate, capture.layout().millis());
     this.polledNanos = clock.nanos();
   }
 
@@ -70,20 +70,26 @@ final class BackupRun {
     try {
       return attempt(source, repository, rate, full, checkOwner);
     } catch (KvException e) {
-      if (e.code() != ErrorCode.HISTORY_GONE) {
+      String cause;
+      if (e instanceof Pace.OutrunException) {
+        cause = "the store's writes outrun it (" + e.getMessage() + ")";
+      } else if (e.code() == ErrorCode.HISTORY_GONE) {
+        cause =
+            "the store has lost the changes made during it, by a restart or by more writes than its history holds";
+      } else {
         throw e;
       }
-      try (SnapshotExport snapshot = snapshotAfter(e, source, repository)) {
+      try (SnapshotExport snapshot = snapshotAfter(e, cause, source, repository)) {
         repository.warnings.accept(
-            "the backup to %s cannot keep up with the store's writes, or the store has restarted; starting again from a snapshot"
-                .formatted(repository.target));
+            "the backup to %s could not keep up, because %s; starting again from a snapshot"
+                .formatted(repository.target, cause));
         return attempt(snapshot, repository, rate, full, checkOwner);
       }
     }
   }
 
   private static SnapshotExport snapshotAfter(
-      KvException overflow, Export source, Repository repository) {
+      KvException failure, String cause, Export source, Repository repository) {
     try {
       Layout layout = repository.retries.callNodes(source::layout);
       if (!layout.isCluster()) {
@@ -96,13 +102,13 @@ final class BackupRun {
                 () -> repository.retries.callNodes(() -> source.hold(floor, false))));
       }
     } catch (KvException e) {
-      overflow.addSuppressed(e);
+      failure.addSuppressed(e);
     }
     throw KvException.notApplied(
         ErrorCode.UNAVAILABLE,
-        "the backup could not keep up with writes, or the nodes restarted and no longer have the"
-            + " changes made during it; start it again, if need be with a faster location",
-        overflow);
+        "the backup could not keep up, because %s; start it again, if need be with a faster location"
+            .formatted(cause),
+        failure);
   }
 
   private static BackupInfo attempt(

@@ -3,6 +3,7 @@ package dev.quoin.kv.backup;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Export;
@@ -26,10 +27,7 @@ final class Pace {
   private static final long MIN_WARNING_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** The backup rides out a burst of writes for at least this long. */
-  private static final long MIN_GIVE_UP_NANOS = Duration.ofSeconds(30).toNanos();
-
-  /** The same for a cluster, whose backup fails instead of starting again from a snapshot. */
-  private static final long MIN_CLUSTER_GIVE_UP_NANOS = Duration.ofMinutes(10).toNanos();
+  private static final long MIN_GIVE_UP_NANOS = Duration.ofMinutes(10).toNanos();
 
   /**
    * Catching up takes the earlier time multiplied by u / (1 - u), if the writes use the part u of
@@ -43,10 +41,22 @@ final class Pace {
   /** An entry that is dated further ahead was written under a wrong clock, and may be old. */
   private static final long MAX_SKEW_MILLIS = Duration.ofMinutes(1).toMillis();
 
+  /** The store's writes outrun the scan, so the backup would never end. */
+  static final class OutrunException extends KvException {
+    private static final long serialVersionUID = 1;
+
+    private OutrunException(long nanos) {
+      super(
+          ErrorCode.UNAVAILABLE,
+          Outcome.NOT_APPLIED,
+          "it has copied nothing but new writes for %s s"
+              .formatted(TimeUnit.NANOSECONDS.toSeconds(nanos)));
+    }
+  }
+
   private final Repository repository;
   private final long rate;
   private final long fromMillis;
-  private final long minGiveUpNanos;
   private final long startNanos;
   private long nextPageNanos;
   private long lastStepNanos;
@@ -62,11 +72,10 @@ final class Pace {
   /**
    * Creates the pace of a backup that has just begun, at {@code fromMillis} of the store's time.
    */
-  Pace(Repository repository, long rate, long fromMillis, boolean isCluster) {
+  Pace(Repository repository, long rate, long fromMillis) {
     this.repository = repository;
     this.rate = rate;
     this.fromMillis = fromMillis;
-    this.minGiveUpNanos = isCluster ? MIN_CLUSTER_GIVE_UP_NANOS : MIN_GIVE_UP_NANOS;
     this.startNanos = nanos();
     this.nextPageNanos = startNanos;
     this.lastStepNanos = startNanos;
@@ -112,8 +121,7 @@ final class Pace {
   /**
    * Counts the time since the previous page, most of which went into writing that page.
    *
-   * @throws KvException HISTORY_GONE if the backup has fallen too far behind, as if the history had
-   *     overflowed
+   * @throws OutrunException if the backup has fallen too far behind
    */
   private void step(boolean isCatchingUpNow) {
     long now = nanos();
@@ -130,11 +138,8 @@ final class Pace {
     }
     if (isCatchingUp
         && catchingUpSinceProgressNanos
-            > Math.max(minGiveUpNanos, GIVE_UP_FACTOR * (progressNanos - startNanos))) {
-      throw KvException.notApplied(
-          ErrorCode.HISTORY_GONE,
-          "the backup has copied nothing but new writes for %s s"
-              .formatted(TimeUnit.NANOSECONDS.toSeconds(catchingUpSinceProgressNanos)));
+            > Math.max(MIN_GIVE_UP_NANOS, GIVE_UP_FACTOR * (progressNanos - startNanos))) {
+      throw new OutrunException(catchingUpSinceProgressNanos);
     }
   }
 

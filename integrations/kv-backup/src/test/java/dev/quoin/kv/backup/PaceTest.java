@@ -8,16 +8,17 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.core.StoreExport;
 import dev.quoin.kv.core.export.Export;
-import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.tck.internal.FakeClock;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +36,7 @@ class PaceTest extends BackupFixture {
   private static final int OTHER_ROWS = 6 * MIB / EVENT_BYTES;
 
   /** Ends a test whose backup would run forever. */
-  private static final Duration LIMIT = Duration.ofMinutes(10);
+  private static final Duration LIMIT = Duration.ofMinutes(15);
 
   private final FakeClock time = new FakeClock();
   private EmbeddedKv busy;
@@ -128,24 +129,24 @@ class PaceTest extends BackupFixture {
   @Test
   @Tag("integration")
   void backupThatNeverPassesTheWriterStartsAgainFromASnapshot() {
-    backUp(StoreExport.live(busy), 0.75, 1.25);
+    backUp(behindTheWriter(true), 0, 100);
 
-    assertThat(warnings).last().asString().contains("starting again from a snapshot");
+    assertThat(elapsed).isGreaterThan(Duration.ofMinutes(10));
+    assertThat(warnings).last().asString().contains("outrun", "starting again from a snapshot");
     assertOneMomentIsRestored();
   }
 
   @Test
   @Tag("integration")
   void withoutSnapshotsSuchABackupFailsAndLeavesNoFiles() {
-    Export source = new WithoutSnapshots(StoreExport.live(busy));
-
-    assertFails(ErrorCode.UNAVAILABLE, "could not keep up", () -> backUp(source, 0.75, 1.25));
+    assertFails(
+        ErrorCode.UNAVAILABLE, "writes outrun it", () -> backUp(behindTheWriter(false), 0, 100));
     assertThat(files(Repository.DATA)).isEmpty();
   }
 
   @Test
   void entriesThatAreDatedFarAheadAreStillReadAtTheRate() {
-    Pace pace = new Pace(location.repository(), MIB, 0, false);
+    Pace pace = new Pace(location.repository(), MIB, 0);
     time.setWallMillis(0);
     Export source = StoreExport.live(busy);
     int keyspace = source.layout().routes().get("shop").number();
@@ -158,8 +159,8 @@ class PaceTest extends BackupFixture {
   }
 
   @Test
-  void backupOfAClusterRidesOutTenMinutesOfNewWrites() {
-    Pace pace = new Pace(location.repository(), MIB, time.wallMillis() - 1, true);
+  void backupRidesOutTenMinutesOfNewWrites() {
+    Pace pace = new Pace(location.repository(), MIB, time.wallMillis() - 1);
     shop.deleteRange(KeyRange.all());
     for (int i = 0; i < FIRST_EVENTS; i++) {
       append();
@@ -177,7 +178,7 @@ class PaceTest extends BackupFixture {
     }
 
     assertThat(warnings).singleElement().asString().contains("cannot keep up");
-    assertFails(ErrorCode.HISTORY_GONE, "nothing but new writes", oneSecond);
+    assertFails(ErrorCode.UNAVAILABLE, "nothing but new writes", oneSecond);
   }
 
   /** Runs the appends of a pause instead of waiting. */
@@ -195,27 +196,37 @@ class PaceTest extends BackupFixture {
     }
   }
 
-  /** Holds no snapshot, like a cluster. */
-  private record WithoutSnapshots(Export store) implements Export {
-    @Override
-    public Layout layout() {
-      return store.layout();
-    }
+  /**
+   * Returns the live store, with a scan that reads the newest events one at a time. After each, the
+   * writer appends another one, and a poll for the changes takes a second.
+   */
+  private Export behindTheWriter(boolean hasSnapshots) {
+    Export store = StoreExport.live(busy);
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("hold") && !hasSnapshots) {
+            throw KvException.notApplied(ErrorCode.UNSUPPORTED, "a cluster holds no snapshot");
+          } else if (method.getName().equals("changes")) {
+            pass(Duration.ofSeconds(1));
+          }
+          Object result = method.invoke(store, arguments);
+          return method.getName().equals("scan")
+              ? upToTheNewestEvent((Export.Entries) result)
+              : result;
+        };
+    return (Export)
+        Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Export.class}, handler);
+  }
 
-    @Override
-    public Mark seal(long group, long millis) {
-      return store.seal(group, millis);
+  private Export.Entries upToTheNewestEvent(Export.Entries page) {
+    Bytes newest = utf8("events/%09d".formatted(events));
+    int count = page.entries().stream().map(Export.Scanned::key).toList().indexOf(newest) + 1;
+    if (count == 0) {
+      return page;
     }
-
-    @Override
-    public Entries scan(
-        long group, int keyspace, @Nullable Bytes from, long sinceMillis, long reached) {
-      return store.scan(group, keyspace, from, sinceMillis, reached);
-    }
-
-    @Override
-    public Changes changes(long group, long position, long reached) {
-      return store.changes(group, position, reached);
-    }
+    pass(ChangeCapture.POLL);
+    append();
+    return new Export.Entries(
+        page.entries().subList(0, count), KeyRange.after(newest), (long) count * EVENT_BYTES);
   }
 }
