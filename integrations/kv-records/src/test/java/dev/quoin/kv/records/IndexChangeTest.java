@@ -474,4 +474,28 @@ class IndexChangeTest {
     assertThat(commits[0]).isGreaterThan(3);
     assertThat(writer.verify()).isEmpty();
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void buildMissesNoRowThatIsRewrittenOrMovedBeyondItsEnd(boolean writerHasTheIndex, @TestKv Kv kv)
+      throws Exception {
+    fill(oldVersion(kv), 1_500);
+    var orders = manual(kv).table("orders", Long.class, Order.CODEC, CUSTOMER);
+    Table<Long, Order> writer = writerHasTheIndex ? orders : oldVersion(kv);
+    IndexMaintenance build =
+        new IndexMaintenance(requireNonNull(orders.layout.indexers.get(CUSTOMER.id)));
+
+    for (long step = 0; !build.isOver(); step++) {
+      build.step();
+      if (step < 8) {
+        writer.put(step, Order.of("moved", ""));
+        writer.put(1_400 + step, Order.of("moved", ""));
+        writer.delete(1_499 - step);
+        writer.put(2_000 + step, Order.of("moved", ""));
+      }
+    }
+
+    assertThat(orders.by(CUSTOMER).equalTo("moved").stream()).hasSize(24);
+    assertThat(orders.verify()).isEmpty();
+  }
 }

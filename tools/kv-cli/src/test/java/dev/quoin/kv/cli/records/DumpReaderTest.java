@@ -4,6 +4,7 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
@@ -11,6 +12,9 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.records.Index;
+import dev.quoin.kv.records.RecordStore;
+import dev.quoin.kv.records.Table;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
 import java.nio.file.Path;
@@ -21,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -119,5 +124,30 @@ class DumpReaderTest {
     }
 
     assertThat(records).hasSize(7).last().extracting(FileRecord::key).isEqualTo(utf8("event104"));
+  }
+
+  @Test
+  void dumpMissesNoRowThatIsRewrittenOrMovesWithinAnIndex() {
+    Index<String, String> byState = Index.of("state", String.class, row -> row.substring(0, 1));
+    Table<Long, String> rows =
+        RecordStore.of(store, "shop").table("rows", Long.class, Codec.utf8(), byState);
+    LongStream.range(0, 12).forEach(id -> rows.put(id, "a".repeat(300_000)));
+    DumpReader dumped = new DumpReader(store.keyspace("shop")::scan, KeyRange.all(), null);
+    char state = 'a';
+
+    for (List<FileRecord> page = dumped.next(); page != null; page = dumped.next()) {
+      page.forEach(record -> store.keyspace("copy").put(record.key(), record.value()));
+      String row = String.valueOf(++state).repeat(300_000);
+      LongStream.range(0, 12).forEach(id -> rows.put(id, row));
+    }
+
+    assertThat(state).isGreaterThan('c');
+    assertThat(
+            RecordStore.of(store, "copy", "shop")
+                .table("rows", Long.class, Codec.utf8())
+                .byKey()
+                .all()
+                .stream())
+        .hasSize(12);
   }
 }
