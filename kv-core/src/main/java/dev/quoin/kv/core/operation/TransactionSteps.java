@@ -3,16 +3,13 @@ package dev.quoin.kv.core.operation;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
-import dev.quoin.kv.spi.internal.call.WriteResults;
+import dev.quoin.kv.spi.message.TransactionLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
 /** Executes the checks and steps of a transaction, or of one group's part of it. */
 public final class TransactionSteps {
-  /** The maximum total size of the values that the steps may read. */
-  private static final long MAX_READ_BYTES = WriteResults.SHARD_RESULT_BYTES;
-
   /**
    * The maximum encoded size of the result of a check or step, without an entry's key and value.
    */
@@ -32,7 +29,7 @@ public final class TransactionSteps {
       step.addCostTo(cost);
       reads |= step instanceof ReadOperation;
     }
-    cost.result(results * MAX_RESULT_BYTES + (reads ? MAX_READ_BYTES : 0));
+    cost.result(results * MAX_RESULT_BYTES + (reads ? TransactionLimits.MAX_READ_BYTES : 0));
     return cost;
   }
 
@@ -77,15 +74,16 @@ public final class TransactionSteps {
       read += result.valueBytes();
       // Beyond the limit the steps only count. They cannot stop, because a later step's rejection
       // and the total are part of the result, on which replicas of all releases must agree.
-      if (read <= MAX_READ_BYTES) {
+      if (read <= TransactionLimits.MAX_READ_BYTES) {
         results.add(result instanceof Result.Written ? new Result.Done() : result);
       }
     }
-    if (read > MAX_READ_BYTES) {
+    if (read > TransactionLimits.MAX_READ_BYTES) {
       return new Result.Refused(
           ErrorCode.TOO_LARGE,
           Outcome.NOT_APPLIED,
-          "the transaction reads %s bytes (expected: <= %s)".formatted(read, MAX_READ_BYTES));
+          "the transaction reads %s bytes (expected: <= %s)"
+              .formatted(read, TransactionLimits.MAX_READ_BYTES));
     }
     if (apply) {
       staged.writeThrough();

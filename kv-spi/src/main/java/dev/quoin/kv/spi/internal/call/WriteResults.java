@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
+import dev.quoin.kv.spi.message.TransactionLimits;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.runtime.SerialTask;
@@ -33,14 +34,11 @@ import org.jspecify.annotations.Nullable;
  * <p>That minimum ends for a write that has been in flight for a second. Otherwise the writes to a
  * shard without a leader would keep out those to all other shards. If the values grow during such a
  * stall, the results can exceed twice the limit, and so can those of transactions on several
- * shards. Until the first result arrives, each write counts {@link #SHARD_RESULT_BYTES} for as long
- * as it is in flight.
+ * shards. Until the first result arrives, each write counts {@link
+ * TransactionLimits#MAX_READ_BYTES} for as long as it is in flight.
  */
 public final class WriteResults {
-  /** The maximum total size of the values that a transaction may read from one shard. */
-  public static final long SHARD_RESULT_BYTES = 256 << 10;
-
-  private static final long MIN_RESERVED_BYTES = SHARD_RESULT_BYTES / 2;
+  private static final long MIN_RESERVED_BYTES = TransactionLimits.MAX_READ_BYTES / 2;
   private static final Duration STALL = Duration.ofSeconds(1);
   private static final Scheduler.Cancellable NO_TIMEOUT = () -> {};
 
@@ -62,7 +60,7 @@ public final class WriteResults {
 
   private int inFlight;
   private long heldBytes;
-  private long expectedBytes = SHARD_RESULT_BYTES;
+  private long expectedBytes = TransactionLimits.MAX_READ_BYTES;
   private boolean isCheckScheduled;
 
   /** Creates an instance whose {@code timer} runs a task after a delay. */
