@@ -10,7 +10,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TupleCodec;
-import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.message.CounterValue;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Spliterator;
@@ -173,7 +173,7 @@ public final class Counters<K> {
   }
 
   private static long value(Entry entry) {
-    return new Edit.Increment(0).addTo(entry.key(), entry.value());
+    return CounterValue.parse(entry.key(), entry.value());
   }
 
   private void checkWritable() {

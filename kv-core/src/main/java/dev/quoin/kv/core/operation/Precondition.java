@@ -6,7 +6,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.spi.message.Check;
-import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.message.CounterValue;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import org.jspecify.annotations.Nullable;
 
@@ -58,13 +58,8 @@ public sealed interface Precondition {
       implements OfKey {
     /** Takes the entry's value, or null if it is absent. */
     boolean holds(@Nullable Bytes value) {
-      long counter;
-      try {
-        counter = new Edit.Increment(0).addTo(key, value);
-      } catch (KvException notACounter) {
-        return isNegated;
-      }
-      return (counter >= min && counter <= max) != isNegated;
+      Long counter = CounterValue.tryParse(value);
+      return (counter != null && counter >= min && counter <= max) != isNegated;
     }
   }
 

@@ -19,9 +19,6 @@ public sealed interface Edit {
    * @param delta the amount to add, which may be negative
    */
   record Increment(long delta) implements Edit {
-    /** The length of the longest {@code long} in decimal, including the sign. */
-    private static final int MAX_DIGITS = 20;
-
     /**
      * Returns the sum of the current value and the delta.
      *
@@ -31,12 +28,7 @@ public sealed interface Edit {
      *     if the sum overflows
      */
     public long addTo(Bytes key, @Nullable Bytes value) {
-      Long number = value == null ? Long.valueOf(0) : number(value);
-      if (number == null) {
-        throw KvException.notApplied(
-            ErrorCode.CONDITION_FAILED,
-            "key %s: the value is not a 64-bit decimal integer".formatted(key));
-      }
+      long number = CounterValue.parse(key, value);
       long sum = number + delta;
       if (((number ^ sum) & (delta ^ sum)) < 0) {
         throw KvException.notApplied(
@@ -44,20 +36,6 @@ public sealed interface Edit {
             "key %s: adding %s and %s overflows 64 bits".formatted(key, number, delta));
       }
       return sum;
-    }
-
-    /** Parses a canonical number (no plus sign, leading zeros or spaces), or returns null. */
-    private static @Nullable Long number(Bytes value) {
-      if (value.isEmpty() || value.length() > MAX_DIGITS) {
-        return null;
-      }
-      String text = value.toUtf8();
-      try {
-        long number = Long.parseLong(text);
-        return Long.toString(number).equals(text) ? number : null;
-      } catch (NumberFormatException e) {
-        return null;
-      }
     }
   }
 

@@ -17,6 +17,7 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.message.Check;
+import dev.quoin.kv.spi.message.CounterValue;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -479,7 +480,7 @@ final class RunningTransaction implements Transaction {
 
     // The get has the version checked. That stays so if the value is no counter and this throws.
     Bytes value = EscapedWrites.unrecorded(() -> get(keyspace, key)).map(Entry::value).orElse(null);
-    boolean isEnough = new Edit.Increment(0).addTo(key, value) >= amount;
+    boolean isEnough = CounterValue.parse(key, value) >= amount;
     if (dependsOnStore && bounds != null) {
       List<Long> deltas = change instanceof Added added ? added.deltas() : List.of();
       counters.put(id, bounds.narrow(deltas, amount, isEnough));
