@@ -468,6 +468,19 @@ final class RunningTransaction implements Transaction {
     write(id, sum);
   }
 
+  /**
+   * Decrements a counter if it is large enough, and chooses how the commit will check it. A check
+   * of bounds lets other writers change the counter, as long as this call's result stays the same.
+   * The first case that applies decides:
+   *
+   * <pre>
+   * Earlier in this attempt, the function    The commit checks
+   * has put or deleted the key               nothing more: the stored value does not matter
+   * has seen the value, by get or getAll     the version, as before (bounds is null)
+   * has called tryDecrement                  the earlier bounds, narrowed by this result
+   * has at most incremented the key          the bounds that follow from this result
+   * </pre>
+   */
   @Override
   public boolean tryDecrement(String keyspace, Bytes key, long amount) {
     if (amount < 0) {
@@ -478,7 +491,8 @@ final class RunningTransaction implements Transaction {
     boolean dependsOnStore = change == null || change instanceof Added;
     CounterBounds bounds = reads.containsKey(id) ? counters.get(id) : CounterBounds.ANY;
 
-    // The get has the version checked. That stays so if the value is no counter and this throws.
+    // Like any read, this get drops the bounds in favor of a version check. They are put back only
+    // after parsing: if that throws, the function has learned more than the bounds would cover.
     Bytes value = EscapedWrites.unrecorded(() -> get(keyspace, key)).map(Entry::value).orElse(null);
     boolean isEnough = CounterValue.parse(key, value) >= amount;
     if (dependsOnStore && bounds != null) {
