@@ -8,6 +8,7 @@ import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.spi.internal.EscapedWrites;
+import dev.quoin.kv.spi.internal.call.WriteWait;
 import dev.quoin.kv.spi.internal.retry.Backoff;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
@@ -31,15 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionRunner {
   private static final Duration FIRST_PAUSE = Duration.ofNanos(700_000);
   private static final Duration MAX_PAUSE = Duration.ofMillis(5);
-
-  /**
-   * Attempts that keep conflicting continue until the timeout, so the last commit would be sent too
-   * late for its response, and be in doubt. None is sent in this last part of the timeout.
-   */
-  private static final int MARGIN_DIVISOR = 20;
-
-  /** A longer timeout does not make the response any slower. */
-  private static final long MAX_MARGIN_NANOS = Duration.ofMillis(250).toNanos();
 
   /** More than one, because a nested transaction that creates a missing entry runs only once. */
   private static final int MAX_NESTED_CONFLICTS_PER_KEY = 3;
@@ -80,7 +72,7 @@ public final class TransactionRunner {
   public <T extends @Nullable Object> T run(Function<Transaction, T> work, Duration left) {
     EscapedWrites.checkTransaction();
     long end = platform.clock().nanos() + left.toNanos();
-    long marginNanos = Math.min(left.toNanos() / MARGIN_DIVISOR, MAX_MARGIN_NANOS);
+    long marginNanos = WriteWait.commitMarginNanos(left.toNanos());
     ConflictQueues.@Nullable Turn turn = null;
     Check conflict = null;
     List<Bytes> nestedCauses = new ArrayList<>();
