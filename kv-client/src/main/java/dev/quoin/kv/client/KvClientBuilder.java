@@ -27,7 +27,6 @@ import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.internal.call.AcceptedCalls;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.spi.trace.Tracer;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Credentials;
@@ -67,7 +66,7 @@ public final class KvClientBuilder {
   private @Nullable Duration hedgeAfter;
   private boolean sessions = true;
   private boolean countsOverloads = true;
-  private LongSupplier writeBudgetBytes = ProcessMemory::limitBytes;
+  private LongSupplier writeResultBytes = AcceptedCalls::defaultWriteResultBytes;
   Tracer tracer = Tracer.NONE;
   @Nullable Supplier<Credentials> credentials;
 
@@ -338,7 +337,7 @@ public final class KvClientBuilder {
             "client",
             Bulkhead.queuesAll(bulkhead),
             bulkhead.maxWaiting(),
-            writeBudgetBytes,
+            writeResultBytes,
             platform);
     Bulkhead admission =
         new Bulkhead(chain(router, effective, listener), bulkhead, router::lacksLeader, platform);
@@ -404,9 +403,9 @@ public final class KvClientBuilder {
   public static final class ForSimulation {
     private ForSimulation() {}
 
-    /** Gives the results of writes as much room as in a process with this memory budget. */
-    public static KvClientBuilder limitWriteResults(long budgetBytes, KvClientBuilder builder) {
-      builder.writeBudgetBytes = () -> budgetBytes;
+    /** Sets the room for the values that writes return, whatever the memory budget. */
+    public static KvClientBuilder limitWriteResults(long bytes, KvClientBuilder builder) {
+      builder.writeResultBytes = () -> bytes;
       return builder;
     }
   }

@@ -73,19 +73,27 @@ public final class AcceptedCalls {
    * @param limitsBytes false if the application has limited the number of calls instead
    */
   public AcceptedCalls(String owner, boolean limitsBytes, Platform platform) {
-    this(owner, limitsBytes, 0, ProcessMemory::limitBytes, platform);
+    this(owner, limitsBytes, 0, AcceptedCalls::defaultWriteResultBytes, platform);
   }
 
   /**
-   * Creates an instance whose room for the results of writes is a share of another budget.
+   * Creates an instance without calls.
    *
-   * @param maxWaiting how many calls may wait for room before the limit on bytes applies anyway
+   * <p>By default, a new call is rejected once the unfinished ones hold their share of the memory
+   * budget. An application that limits the number of calls instead has turned that off. Its limit
+   * does not count the calls that wait for room for their results, so the limit on bytes returns
+   * while too many of those wait.
+   *
+   * @param limitsBytes false if the application has limited the number of calls
+   * @param maxWaiting how many calls may then wait for room before the limit on bytes returns
+   * @param writeResultBytes the room for the values that writes return. Only the simulation sets
+   *     another than {@link #defaultWriteResultBytes}
    */
   public AcceptedCalls(
       String owner,
       boolean limitsBytes,
       int maxWaiting,
-      LongSupplier writeBudgetBytes,
+      LongSupplier writeResultBytes,
       Platform platform) {
     this.owner = owner;
     this.limitsBytes = limitsBytes;
@@ -94,11 +102,13 @@ public final class AcceptedCalls {
     this.callbacks = new Callbacks(platform);
     this.largeResults = new LargeResults(callbacks, platform.scheduler());
     this.writeResults =
-        new WriteResults(
-            () -> Share.WRITE_RESULTS.of(writeBudgetBytes.getAsLong()),
-            platform.clock(),
-            platform.scheduler()::schedule);
+        new WriteResults(writeResultBytes, platform.clock(), platform.scheduler()::schedule);
     this.transactions = new BoundedExecutor(platform.scheduler()::execute, MAX_TRANSACTION_THREADS);
+  }
+
+  /** Returns the share of the memory budget for the values that writes return. */
+  public static long defaultWriteResultBytes() {
+    return Share.WRITE_RESULTS.of(ProcessMemory.limitBytes());
   }
 
   /** Returns the heap that a call holds while it waits. */

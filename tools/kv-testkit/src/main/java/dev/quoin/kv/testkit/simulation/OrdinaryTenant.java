@@ -176,7 +176,7 @@ public final class OrdinaryTenant {
     KvClientBuilder builder =
         newBuilder()
             .platform(new Platform(cluster.world().time(), slow, prompt.random(), prompt.files()));
-    return checkedKv(KvClientBuilder.ForSimulation.limitWriteResults(4 * resultBytes, builder));
+    return checkedKv(KvClientBuilder.ForSimulation.limitWriteResults(resultBytes, builder));
   }
 
   private KvClientBuilder newBuilder() {
