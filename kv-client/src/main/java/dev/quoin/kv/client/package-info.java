@@ -13,7 +13,8 @@
  *   <li>{@code ObservedCalls} reports its result to the near caches;
  *   <li>{@code SharedWatches} lets watches of the same range share a poll;
  *   <li>{@code FirstUse} creates a registered keyspace before its first call;
- *   <li>{@code CallTimer} reports its result and duration to the listener;
+ *   <li>{@code CallTimer} reports its result and duration to the listener. Most asynchronous calls
+ *       skip this stage, because their {@code CallFuture} reports them;
  *   <li>{@code FailFast} fails it at once during a known outage;
  *   <li>{@code Bulkhead} limits the number of calls in flight;
  *   <li>{@code EventualCalls} sends a call in an eventual pool to any replica, without a batch or a

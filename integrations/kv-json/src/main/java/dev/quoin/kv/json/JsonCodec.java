@@ -42,7 +42,11 @@ public final class JsonCodec<T> implements Codec<T> {
 
   private static final Logger LOG = System.getLogger(JsonCodec.class.getName());
 
-  /** A property that varies by chance survives each with a probability of at most 1 in 4. */
+  /**
+   * How often {@link #readsLike} decodes both encodings again before it calls a property wrong. A
+   * property that varies by chance looks wrong in one such round with a probability of at most 1 in
+   * 4, and thus in all 24 with less than 1 in 10^14.
+   */
   private static final int CONFIRMATIONS = 24;
 
   /** Kept for each class, because an application may create a codec for each call. */
