@@ -129,7 +129,7 @@ public final class EscapedWrites {
   private static void warn(String write) {
     logOnce(
         write
-            + " inside transact() is not part of the transaction: it is not rolled back, and it is repeated on a retry. Write through the Transaction, or through typedKeyspace.in(tx).");
+            + " inside transact() is not part of the transaction: it is not rolled back, and it is repeated on a retry. Write through the Transaction, or call in(tx) on the table, counters, queue or typed keyspace.");
   }
 
   private static void logOnce(String message) {
