@@ -11,6 +11,7 @@ import dev.quoin.kv.bench.run.Rounds;
 import dev.quoin.kv.bench.workload.Floors;
 import dev.quoin.kv.bench.workload.Row;
 import dev.quoin.kv.bench.workload.RunPlan;
+import dev.quoin.kv.cli.command.Terminal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,13 +27,15 @@ import java.util.stream.Collectors;
  * separate processes.
  *
  * @param plans one plan for each durability
+ * @param terminal shows the current step. Without a terminal, each contender's run prints one line
  */
 record EngineComparison(
     EnginesCommand options,
     Contenders contenders,
     List<ContenderKind> chosen,
     List<RunPlan> plans,
-    Rounds rounds) {
+    Rounds rounds,
+    Terminal terminal) {
   /** The most disk space that a contender may use at one time, as a multiple of the data size. */
   private static final int DISK_FACTOR = 8;
 
@@ -59,7 +62,7 @@ record EngineComparison(
       if (Machine.isBusy() && warnings.add(BUSY)) {
         rounds.progress("warning: " + BUSY);
       }
-      rounds.run(done + 1, done + 1, round -> runRound(sources, directory));
+      rounds.run(done + 1, done + 1, round -> runRound(round, sources, directory));
     }
     return new EngineReport(
         header(sources, directory, done),
@@ -78,15 +81,15 @@ record EngineComparison(
     return done == 0 || limit == null || elapsedNanos + 1.1 * elapsedNanos / done < limit.toNanos();
   }
 
-  private void runRound(List<ChildMain.Source> sources, Path directory)
+  private void runRound(int round, List<ChildMain.Source> sources, Path directory)
       throws IOException, InterruptedException {
     for (ChildMain.Source source : sources) {
       if (options.needsFloors()) {
-        measure(Floors.NAME, source, plans.get(0), directory);
+        measure(round, Floors.NAME, source, plans.get(0), directory);
       }
       for (RunPlan plan : plans) {
         for (ContenderKind kind : chosen) {
-          measure(kind.name(), source, plan, directory);
+          measure(round, kind.name(), source, plan, directory);
         }
       }
     }
@@ -102,20 +105,27 @@ record EngineComparison(
     }
   }
 
-  private void measure(String name, ChildMain.Source source, RunPlan plan, Path parent)
+  private void measure(int round, String name, ChildMain.Source source, RunPlan plan, Path parent)
       throws IOException, InterruptedException {
     Path directory = Files.createDirectory(parent.resolve("run"));
-    String prefix = "%s, %s B, %s: ".formatted(name, source.valueBytes(), plan.durability());
-    for (ChildMain.Stage stage : ChildMain.Stage.values()) {
-      if (isDue(stage, name, source, plan)) {
-        new ChildMain.Job(contenders, name, source, plan, stage)
-            .fork(
-                options.heap,
-                options.jvmOptions,
-                directory,
-                step -> rounds.progress(prefix + step),
-                rounds::add);
+    String run = "%s, %s B, %s".formatted(name, source.valueBytes(), plan.durability());
+    if (!terminal.errIsTerminal()) {
+      rounds.progress(run);
+    }
+    try {
+      for (ChildMain.Stage stage : ChildMain.Stage.values()) {
+        if (isDue(stage, name, source, plan)) {
+          new ChildMain.Job(contenders, name, source, plan, stage)
+              .fork(
+                  options.heap,
+                  options.jvmOptions,
+                  directory,
+                  step -> terminal.showStatus("round %s: %s: %s".formatted(round, run, step)),
+                  rounds::add);
+        }
       }
+    } finally {
+      terminal.showStatus("");
     }
     Directories.remove(directory);
   }

@@ -16,6 +16,7 @@ import dev.quoin.kv.bench.workload.Floors;
 import dev.quoin.kv.bench.workload.GeneratedData;
 import dev.quoin.kv.bench.workload.Row;
 import dev.quoin.kv.bench.workload.RunPlan;
+import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.spi.storage.Durability;
@@ -274,7 +275,13 @@ public final class EnginesCommand extends BenchCommand {
       return measure(out -> printSettings(kinds, out));
     }
     EngineComparison comparison =
-        new EngineComparison(this, registry, chosen(kinds), plans(), new Rounds(this::progress));
+        new EngineComparison(
+            this,
+            registry,
+            chosen(kinds),
+            plans(),
+            new Rounds(this::progress),
+            Terminal.ofProcess());
     if (timeLimit() != null) {
       progress(
           quick

@@ -92,7 +92,7 @@ class EnginesCommandTest {
         .contains(
             "* lmdb: storage SPI, without Kv; crash-safety=process-end",
             "Not measured (durable-1, durable-64): lmdb");
-    assertThat(bench.err()).contains("round 1: lmdb-raw, 1024 B, BUFFERED: put, shuffled");
+    assertThat(bench.err()).contains("round 1: lmdb-raw, 1024 B, BUFFERED");
     assertThat(json).content().contains("\"opsPerSecond\"", "\"caveat\"");
     assertThat(chart).content().contains("<svg");
     assertThat(html).content().contains("<svg", "<table");
@@ -141,6 +141,7 @@ class EnginesCommandTest {
             "* forgetful: keeps its data only in memory; storage SPI, without Kv",
             "forgetful: the store loses its data",
             "The data is small");
+    assertThat(bench.err()).containsOnlyOnce("round 1: mmap, ").doesNotContain("put, shuffled");
   }
 
   @Test

@@ -42,6 +42,10 @@ public record Terminal(
   private static final String IN_IS_TERMINAL = "quoin.kv.typed";
   private static final String OUT_HAS_COLOR = "quoin.kv.coloured";
 
+  /** A longer line would wrap on a small terminal, and could then not be replaced. */
+  private static final int MAX_STATUS_LENGTH = 79;
+
+  private static final String ERASE_LINE = "\r\u001b[K";
   private static final String RED = "\u001b[31m";
   private static final String PLAIN = "\u001b[0m";
 
@@ -135,6 +139,18 @@ public record Terminal(
       EscapingPrintStream.control(out, PLAIN);
     } else {
       out.print(text);
+    }
+  }
+
+  /**
+   * Replaces the current line of standard error, if that is a terminal. Pass an empty text before
+   * printing anything else.
+   */
+  public void showStatus(String text) {
+    if (errIsTerminal) {
+      EscapingPrintStream.control(err, ERASE_LINE);
+      err.print(text.substring(0, Math.min(text.length(), MAX_STATUS_LENGTH)));
+      err.flush();
     }
   }
 
