@@ -27,7 +27,7 @@ class CountersTest {
   }
 
   @Test
-  void counterStartsAtZeroAndIsNeverOverdrawn(@TestKv Kv kv) {
+  void counterStartsAtZeroAndTryDecrementNeverOverdrawsIt(@TestKv Kv kv) {
     Counters<Long> balances = balances(kv);
     assertThat(balances.get(10L)).isZero();
     assertThat(balances.tryDecrement(10L, 1)).isFalse();
