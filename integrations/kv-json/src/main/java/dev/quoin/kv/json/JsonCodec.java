@@ -139,6 +139,16 @@ public final class JsonCodec<T> implements Codec<T> {
    * JSON, nothing is kept. Nor is anything kept if the result would not read back as the new value,
    * which logs one warning for the class.
    *
+   * <p>If the elements of a list or set serialize differently each time, it is replaced too, and
+   * loses its unknown properties. That happens if a getter returns the current time, or shows the
+   * order of a set whose elements have no {@code hashCode}. Reordering a map inside a list does not
+   * count as a change, so the old order may stay stored.
+   *
+   * <p>The codec cannot check what is inside an unknown property. With {@code @JsonIdentityInfo}, a
+   * new field that refers to another part of the value can thus become unreadable if an older
+   * release changes that part, or sets a field that the value lacked. Fill such a field only once
+   * every process knows it.
+   *
    * @throws KvException for the reasons of {@link #encode}
    */
   @Override

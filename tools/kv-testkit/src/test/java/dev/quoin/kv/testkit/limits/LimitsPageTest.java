@@ -66,7 +66,7 @@ final class LimitsPageTest {
               "Rows of a table, for a lookup in an index that is being built",
               "integrations/kv-records IndexChangeTest.lookupInALargeTableFailsUntilAnInterruptedBuildIsComplete"),
           Map.entry(
-              "[Notes](../guides/tables.md#deploy-an-index) of an index, for a lookup",
+              "[Notes](../guides/schema-changes.md#deploy-an-index) of an index, for a lookup",
               "integrations/kv-records IndexChangeTest.lookupFailsWhileTheIndexIsFarBehind"),
           Map.entry("ID of a job", "integrations/kv-records WorkQueueTest.idAndDelayHaveAMaximum"),
           Map.entry(
