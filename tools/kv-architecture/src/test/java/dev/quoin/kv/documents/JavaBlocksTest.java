@@ -56,7 +56,8 @@ final class JavaBlocksTest {
 
   /** A top-level type declaration, whose last line is not indented. */
   private static final Pattern TYPE =
-      Pattern.compile("(?ms)^(?:(?:public|final) )*(?:class|record|interface) .*?(?:^}|\\{})$");
+      Pattern.compile(
+          "(?ms)^(?:(?:public|final) )*(?:class|record|interface) (?:[^{]*\\{}|.*?^})$");
 
   /** The imports for pages that show none. */
   private static final String USUAL_IMPORTS =
