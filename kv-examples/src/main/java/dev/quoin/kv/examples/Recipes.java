@@ -33,15 +33,17 @@ public final class Recipes {
   }
 
   /**
-   * Runs {@code work} once for a key, and returns the same response for a day.
+   * Runs {@code work} once for a key, and returns the same response for a day. The responses are in
+   * the record store "shop", so that they share a shard with its rows.
    *
    * @throws IllegalArgumentException if the key was used for another request
    */
   public static String once(Kv kv, String key, String request, Function<Transaction, String> work) {
+    Bytes responseKey = utf8("{shop}response/" + key);
     String digest = digest(request);
     return kv.transact(
         tx -> {
-          Optional<Entry> earlier = tx.get("responses", utf8(key));
+          Optional<Entry> earlier = tx.get("shop", responseKey);
           if (earlier.isPresent()) {
             String stored = earlier.get().value().toUtf8();
             if (!stored.startsWith(digest)) {
@@ -51,7 +53,7 @@ public final class Recipes {
           }
           String response = work.apply(tx);
           Expiry day = Expiry.after(Duration.ofDays(1));
-          tx.put("responses", utf8(key), utf8(digest + response), day);
+          tx.put("shop", responseKey, utf8(digest + response), day);
           return response;
         });
   }

@@ -4,9 +4,11 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.quoin.kv.Codec;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.examples.Payments.Payment;
+import dev.quoin.kv.records.RecordStore;
 import dev.quoin.kv.testkit.TestKv;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,6 +64,18 @@ class RecipesTest {
         .isThrownBy(() -> Recipes.once(kv, "ann/1", "pay 20", tx -> "paid 20"))
         .withMessage("key ann/1 was used for another request");
     assertThat(Recipes.once(kv, "ann/1", "pay 10", tx -> "again")).isEqualTo("paid 10");
+  }
+
+  @Test
+  void responsesDoNotDisturbTheirRecordStoreAndAreDroppedWithIt(@TestKv Kv kv) {
+    RecordStore shop = RecordStore.of(kv, "shop");
+    shop.table("orders", Long.class, Codec.utf8()).put(1L, "tv");
+    Recipes.once(kv, "ann/1", "pay 10", tx -> "first");
+
+    assertThat(shop.tables()).containsExactly("orders");
+    assertThat(RecordStore.names(kv, "shop")).containsExactly("shop");
+    shop.drop();
+    assertThat(Recipes.once(kv, "ann/1", "pay 10", tx -> "second")).isEqualTo("second");
   }
 
   @Test
