@@ -7,23 +7,22 @@ import dev.quoin.kv.consensus.replica.Replica;
 import dev.quoin.kv.core.operation.CompoundQuery;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.core.state.Locks;
 import dev.quoin.kv.core.state.Reading;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One query on a local replica, which must not read keys that a transaction has locked.
  *
- * <p>A busy key may never be unlocked, because the log entry that releases one lock often takes the
- * next. A linearizable read therefore accepts a lock that the newest visible entry took after the
- * read began. When that entry committed, its transaction was still undecided, so the read takes
- * effect at that instant.
+ * <p>A read that meets a lock is repeated after each log entry. {@link LockWait} decides which
+ * locks it may pass, and for how long it goes on.
  *
  * <p>This node's clock only suggests that an entry has expired, and the log decides. A read that
  * finds an expiry beyond the log's time has the leader log its own time, and is repeated as of the
@@ -31,6 +30,7 @@ import java.util.function.LongFunction;
  */
 record LocalRead(
     Replica replica,
+    GroupMember member,
     LoggedTime time,
     DroppedKeyspaces dropped,
     Query query,
@@ -38,14 +38,6 @@ record LocalRead(
     Executor executor,
     Clock clock,
     long deadlineNanos) {
-  /** How long a read follows the log before it fails, so that its caller can check the leader. */
-  private static final long LOCK_TIMEOUT_NANOS = Duration.ofMillis(300).toNanos();
-
-  /** The same for a {@link CompoundQuery}, whose caller can queue for the locks instead. */
-  private static final long COMPOUND_TIMEOUT_NANOS = Duration.ofMillis(5).toNanos();
-
-  private static final long ANY_INDEX = KeyspaceStateMachine.NOT_LOCKED - 1;
-
   /** Stands for the time of the last applied log entry. */
   private static final long LOG_TIME = 0;
 
@@ -78,75 +70,79 @@ record LocalRead(
   }
 
   /**
-   * Fails with CONFLICT if a key is locked. Without a leader, it misses expiries like other writes.
+   * Waits for locked keys only on the leader, because a follower may learn of their release a
+   * heartbeat late. Without a leader, it misses expiries like other writes.
    */
   CompletableFuture<ReadResult> sequential(CompletableFuture<Long> ready) {
-    return read(ready, ANY_INDEX)
+    return read(ready, null)
         .exceptionallyCompose(
             failure ->
-                repeat(failure, ANY_INDEX, millis -> time.tryToReach(millis, deadlineNanos)));
+                overcome(failure, ready, false, millis -> time.tryToReach(millis, deadlineNanos)));
   }
 
-  /** Waits briefly for locked keys. {@code ready} must come from {@link Replica#linearizable}. */
+  /** Waits for locked keys. {@code ready} must come from {@link Replica#linearizable}. */
   CompletableFuture<ReadResult> linearizable(CompletableFuture<Long> ready) {
-    return read(ready, ANY_INDEX)
-        .exceptionallyCompose(
-            failure ->
-                repeat(failure, ANY_INDEX, time::reach)
-                    .exceptionallyCompose(again -> awaitLocks(again, ready)));
+    return read(ready, null)
+        .exceptionallyCompose(failure -> overcome(failure, ready, true, time::reach));
   }
 
-  private CompletableFuture<ReadResult> awaitLocks(
-      Throwable failure, CompletableFuture<Long> ready) {
-    if (!isLockConflict(failure)) {
-      return CompletableFuture.failedFuture(failure);
-    }
-    long now = clock.nanos();
-    long half = (deadlineNanos - now) / 2;
-    if (!(query instanceof CompoundQuery)) {
-      return retry(ready.join(), ready.join(), now + Math.min(LOCK_TIMEOUT_NANOS, half));
-    }
-    return retry(ready.join(), ready.join(), now + Math.min(COMPOUND_TIMEOUT_NANOS, half))
-        .exceptionallyCompose(
-            last ->
-                isLockConflict(last)
-                    ? CompletableFuture.completedFuture(
-                        new ReadResult(ready.join(), CompoundQuery.LOCKED))
-                    : CompletableFuture.failedFuture(last));
-  }
-
-  /**
-   * Reads again once an entry after {@code tried} is applied. The read began before {@code began +
-   * 1} committed.
-   */
-  private CompletableFuture<ReadResult> retry(long began, long tried, long endNanos) {
-    CompletableFuture<Long> next = replica.sequential(tried + 1, endNanos);
-    return read(next, began)
-        .exceptionallyCompose(failure -> repeat(failure, began, time::reach))
+  /** Continues a read whose first attempt has met an unlogged expiry or a lock. */
+  private CompletableFuture<ReadResult> overcome(
+      Throwable first,
+      CompletableFuture<Long> ready,
+      boolean waitsOnFollower,
+      LongFunction<CompletableFuture<Long>> logTime) {
+    return repeat(first, null, logTime)
         .exceptionallyCompose(
             failure -> {
-              if (next.isCompletedExceptionally()) {
-                return CompletableFuture.failedFuture(replica.lockConflict());
+              if (!isLockConflict(failure)) {
+                return CompletableFuture.failedFuture(failure);
               }
-              return isLockConflict(failure) && endNanos - clock.nanos() > 0
-                  ? retry(began, next.join(), endNanos)
-                  : CompletableFuture.failedFuture(failure);
+              LockWait wait = new LockWait(this, ready.join(), waitsOnFollower);
+              return retry(wait, ready, logTime)
+                  .whenComplete((result, last) -> wait.admitTransactions())
+                  .exceptionallyCompose(
+                      last ->
+                          query instanceof CompoundQuery && isLockConflict(last)
+                              ? CompletableFuture.completedFuture(
+                                  new ReadResult(ready.join(), CompoundQuery.LOCKED))
+                              : CompletableFuture.failedFuture(last));
             });
   }
 
-  private CompletableFuture<ReadResult> read(CompletableFuture<Long> ready, long index) {
-    return replica.readWhen(
-        ready, executor, machine -> unlessLockedBy(index, machine, replica.now()));
+  /**
+   * Reads once {@code ready} completes, and again after each further entry while a key is locked.
+   */
+  private CompletableFuture<ReadResult> retry(
+      LockWait wait, CompletableFuture<Long> ready, LongFunction<CompletableFuture<Long>> logTime) {
+    return read(ready, wait)
+        .exceptionallyCompose(failure -> repeat(failure, wait, logTime))
+        .exceptionallyCompose(
+            failure -> {
+              if (ready.isCompletedExceptionally()) {
+                return CompletableFuture.failedFuture(replica.lockConflict());
+              }
+              CompletableFuture<Long> next =
+                  isLockConflict(failure) ? wait.after(ready.join()) : null;
+              return next == null
+                  ? CompletableFuture.failedFuture(failure)
+                  : retry(wait, next, logTime);
+            });
+  }
+
+  private CompletableFuture<ReadResult> read(
+      CompletableFuture<Long> ready, @Nullable LockWait wait) {
+    return replica.readWhen(ready, executor, machine -> unlessLocked(wait, machine, replica.now()));
   }
 
   /** Reads as of the log after an {@link UnloggedExpiry}, and passes on any other failure. */
   private CompletableFuture<ReadResult> repeat(
-      Throwable failure, long index, LongFunction<CompletableFuture<Long>> logTime) {
+      Throwable failure, @Nullable LockWait wait, LongFunction<CompletableFuture<Long>> logTime) {
     return Futures.unwrap(failure) instanceof UnloggedExpiry expiry
         ? replica.readWhen(
             logTime.apply(expiry.millis),
             executor,
-            machine -> uncached(unlessLockedBy(index, machine, LOG_TIME)))
+            machine -> uncached(unlessLocked(wait, machine, LOG_TIME)))
         : CompletableFuture.failedFuture(failure);
   }
 
@@ -157,19 +153,23 @@ record LocalRead(
         : result;
   }
 
-  /** Reads unless a key was locked by an entry up to {@code index}, or before the newest one. */
-  private ReadResult unlessLockedBy(long index, KeyspaceStateMachine machine, long now) {
+  /** Reads unless a lock is in the way. Without a {@code wait}, any lock on the query's keys is. */
+  private ReadResult unlessLocked(@Nullable LockWait wait, KeyspaceStateMachine machine, long now) {
     long checked = machine.appliedIndex();
-    long lockedAt = machine.lockedAt(query);
-    if (lockedAt > index) {
+    Locks locks = machine.locks();
+    if (wait == null ? locks.firstIndex(query) == Locks.NONE : wait.beginAttempt(locks, checked)) {
       Reading reading = execute(machine, now);
       ReadResult result = result(reading, machine);
-      if (query instanceof CompoundQuery && machine.lastLockIndex() > checked) {
-        // Taking a snapshot can outlast entries, whose locks may even have been released again.
-        lockedAt = Math.min(lockedAt, checked + 1);
-      }
+      long stateIndex = Math.min(result.index(), reading.stateIndex());
+      // Taking a snapshot can outlast entries, whose locks may even have been released again.
+      boolean mayMissLocks =
+          query instanceof CompoundQuery
+              && machine.lastLockIndex() > checked
+              && stateIndex > checked + 1;
       boolean isUnlocked =
-          lockedAt >= Math.min(result.index(), reading.stateIndex()) && !reading.isLocked();
+          (wait == null || wait.accepts(locks, reading.response(), stateIndex))
+              && !mayMissLocks
+              && !reading.isLocked();
       if (isUnlocked && (reading.unloggedMillis() == 0 || now == LOG_TIME)) {
         return result;
       }

@@ -158,6 +158,7 @@ final class ReplicaReads {
   private LocalRead localRead(Query query, LocalRead.Execution execution, long deadlineNanos) {
     return new LocalRead(
         replica,
+        member,
         time,
         parts.dropped(),
         query,

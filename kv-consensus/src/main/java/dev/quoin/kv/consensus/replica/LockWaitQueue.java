@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.ReadWriteSet;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
@@ -13,8 +14,10 @@ import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -23,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Queues commands whose keys are locked by a transaction, and resubmits them when locks are
  * released. A new prepare for the same keys waits behind them; otherwise a transaction that needs
- * many keys could starve while smaller ones take turns locking them. Thread-safe.
+ * many keys could starve while smaller ones take turns locking them. A read that would starve in
+ * the same way can hold back prepares too. Thread-safe.
  */
 final class LockWaitQueue {
   /** How long a command waits before it fails, so that its caller can check for a new leader. */
@@ -41,6 +45,19 @@ final class LockWaitQueue {
   private final List<Waiter> queue = new ArrayList<>();
 
   private volatile boolean isEmpty = true;
+
+  /** The reads whose keys no new prepare may lock. */
+  private final Collection<Reader> readers = new ConcurrentLinkedQueue<>();
+
+  /** Compared by identity, because several reads may have the same query. */
+  private final class Reader {
+    final Query query;
+    final long endNanos = clock.nanos() + TIMEOUT.toNanos();
+
+    Reader(Query query) {
+      this.query = query;
+    }
+  }
 
   /** The number of lock releases so far, used to detect a release during a submission. */
   private volatile long released;
@@ -103,11 +120,12 @@ final class LockWaitQueue {
       }
       return resolved.whenComplete((applied, failure) -> release());
     }
-    if (!isEmpty && command instanceof Command.Prepare) {
+    if (command instanceof Command.Prepare && !(isEmpty && readers.isEmpty())) {
       Waiter last = new Waiter(submission, deadlineNanos, new CompletableFuture<>());
       synchronized (queue) {
         if (isBehindOthers(last)) {
           queue.add(last);
+          isEmpty = false;
           return last.result;
         }
       }
@@ -126,6 +144,18 @@ final class LockWaitQueue {
               }
             });
     return result;
+  }
+
+  /** Implements {@link Replica#holdBackTransactions}. */
+  Runnable addReader(Query query) {
+    Reader reader = new Reader(query);
+    readers.add(reader);
+    return () -> {
+      synchronized (queue) {
+        readers.remove(reader);
+      }
+      resubmit();
+    };
   }
 
   private void await(Waiter last, long before) {
@@ -161,12 +191,17 @@ final class LockWaitQueue {
   }
 
   /**
-   * Returns whether a prepare must wait for an earlier waiter with conflicting keys. Other commands
-   * keep no locks, so they may overtake.
+   * Returns whether a prepare must wait for a reader or an earlier waiter with conflicting keys.
+   * Other commands keep no locks, so they may overtake.
    */
   @GuardedBy("queue")
   private boolean isBehindOthers(Waiter waiter) {
     if (waiter.command instanceof Command.Prepare && !isPrepared(waiter)) {
+      for (Reader reader : readers) {
+        if (waiter.footprint.blocks(reader.query)) {
+          return true;
+        }
+      }
       for (Waiter other : queue) {
         if (other == waiter) {
           return false;
@@ -273,6 +308,7 @@ final class LockWaitQueue {
   void tick() {
     long now = clock.nanos();
 
+    readers.removeIf(each -> each.endNanos - now <= 0);
     failMatching(each -> each.endNanos - now <= 0);
     resubmit();
   }

@@ -110,6 +110,14 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
+   * Makes new transactions wait before they lock keys of a query, until the returned task runs.
+   * Other writes are not affected.
+   */
+  public Runnable holdBackTransactions(Query query) {
+    return lockWaiters.addReader(query);
+  }
+
+  /**
    * Submits a put or delete without a future. Unlike {@link #submit}, it does not wait for locked
    * keys, but fails with CONFLICT.
    */
@@ -291,7 +299,7 @@ public final class Replica implements AutoCloseable {
   private CompletableFuture<Long> resolved(Query range, long preparedBy, long deadlineNanos) {
     long applied = applier.applied();
     KeyspaceStateMachine machine = applier.machine();
-    if (machine != null && machine.lockedAt(range) <= preparedBy) {
+    if (machine != null && machine.locks().firstIndex(range) <= preparedBy) {
       return sequential(applied + 1, deadlineNanos)
           .thenCompose(next -> resolved(range, preparedBy, deadlineNanos));
     }

@@ -66,9 +66,6 @@ public final class KeyspaceStateMachine {
   /** The result of {@link #firstExpired} if nothing is due. */
   public static final long NOTHING_EXPIRED = -1;
 
-  /** The result of {@link #lockedAt} if no lock affects the query. */
-  public static final long NOT_LOCKED = Long.MAX_VALUE;
-
   /** The result of a command that reached a group on the wrong side of a split's cutover. */
   public static final Result.Refused NOT_SERVING =
       new Result.Refused(
@@ -610,12 +607,11 @@ public final class KeyspaceStateMachine {
   }
 
   /**
-   * Returns at most the log index of the oldest prepared transaction that has locked keys of a
-   * query, or {@link #NOT_LOCKED}. Call it after the state that the read needs is applied, and
-   * before the read.
+   * Returns the current locks. Call it after the state that a read needs is applied, and before the
+   * read.
    */
-  public long lockedAt(Query query) {
-    return transactions.lockedAt(query);
+  public Locks locks() {
+    return Locks.of(transactions.visible());
   }
 
   /**

@@ -5,7 +5,6 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.PrepareMode;
-import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.ReadWriteSet;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
@@ -84,17 +83,6 @@ final class PreparedTransactions {
   }
 
   // Methods for any thread.
-
-  /** Implements {@link KeyspaceStateMachine#lockedAt}. */
-  long lockedAt(Query query) {
-    long first = KeyspaceStateMachine.NOT_LOCKED;
-    for (Held each : visible) {
-      if (each.keys().blocks(query)) {
-        first = Math.min(first, each.index());
-      }
-    }
-    return first;
-  }
 
   long lastLockIndex() {
     return lastLockIndex;

@@ -55,7 +55,7 @@ record SplitLeases(ClusterData cluster, Cutovers cutovers) {
                 new Answer(
                     new Response.Transacted(
                         done.failedCheck(), all.stream().map(Answer::response).toList()),
-                    answer.seen()))
+                    answer.seen().merge(AnswerCollector.seen(all))))
         .exceptionally(
             failure -> {
               // The transaction has committed, so the lease is renewed in at least one shard.

@@ -388,7 +388,11 @@ public final class RoutedShard implements Shard {
         local != null && local.canServe(consistency) && !(isLinearizable && isCutOff(local));
     String node = servesHere ? null : otherReader(isLinearizable, local);
     if (local != null && node == null) {
-      CompletableFuture<ReadResult> read = local.read(query, consistency, seen, deadlineNanos);
+      CompletableFuture<ReadResult> first = local.read(query, consistency, seen, deadlineNanos);
+      CompletableFuture<ReadResult> read =
+          local.member().leads()
+              ? first
+              : orAtLeader(first, query, consistency, seen, deadlineNanos);
       Damage damage = local.replica().damage();
       boolean mayFailHere =
           !damage.hasHealthyPeer() || damage.cause() != null || query instanceof SnapshotQuery;
@@ -405,7 +409,36 @@ public final class RoutedShard implements Shard {
             ? isRerouted(node)
             : () -> !replicas.get().contains(node),
         Outcome.NOT_APPLIED,
-        query instanceof SnapshotQuery ? orElsewhere(read, query, consistency, seen, end) : read);
+        query instanceof SnapshotQuery
+            ? orElsewhere(read, query, consistency, seen, end)
+            : orAtLeader(read, query, consistency, seen, deadlineNanos));
+  }
+
+  /**
+   * Repeats a read that has found its keys locked on the leader, which learns first of their
+   * release and can hold back new transactions. The leader gets all the time that is left.
+   */
+  private CompletableFuture<ReadResult> orAtLeader(
+      CompletableFuture<ReadResult> first,
+      Query query,
+      Consistency consistency,
+      long seen,
+      long deadlineNanos) {
+    return first.exceptionallyCompose(
+        failure -> {
+          String leader = leader();
+          if (Failure.of(failure).code() != ErrorCode.CONFLICT
+              || query instanceof SnapshotQuery
+              || leader == null
+              || leader.equals(context.self)
+              || isSick(leader)) {
+            return first;
+          }
+          return context.retries.abandonIf(
+              () -> !leader.equals(leader()),
+              Outcome.NOT_APPLIED,
+              context.others.read(leader, group, query, consistency, seen, deadlineNanos));
+        });
   }
 
   /**
