@@ -45,6 +45,7 @@ final class PairsTest {
           "busy-counter", LastingLoads.BusyCounter::new,
           "counter-reader", LastingLoads.CounterReader::new,
           "full-neighbor", LastingLoads.FullNeighbor::new,
+          "overlapping-transactions", OverlappingTransactions::new,
           "overload", LastingLoads.Overload::new);
 
   private static final Map<Pair, String> EXCLUDED = exclusions();

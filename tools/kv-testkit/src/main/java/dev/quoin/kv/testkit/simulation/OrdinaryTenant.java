@@ -129,7 +129,8 @@ public final class OrdinaryTenant {
     return met;
   }
 
-  private void startThread(Runnable task) {
+  /** Runs a task on a further thread of the application. An assertion that fails is a violation. */
+  public void startThread(Runnable task) {
     process.executeBlocking(
         () -> {
           try {
@@ -249,6 +250,13 @@ public final class OrdinaryTenant {
       if (polls == 5 * WAIT_SECONDS || wasDroppedSince(beganNanos)) {
         throw new AssertionError("timed out waiting for " + what);
       }
+    }
+  }
+
+  /** Pauses the calling thread until a condition holds that other threads will soon make true. */
+  public void pauseUntil(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      cluster.run(Duration.ofMillis(5));
     }
   }
 
