@@ -68,6 +68,11 @@ final class CounterChecks {
     return store.commit(withVersions.get(), end - clock.nanos());
   }
 
+  /** Returns whether the store evaluates a check by a counter's bounds, and not by its version. */
+  boolean hasOnlyBounds(Check check) {
+    return isConfirmed && check instanceof Check.CounterBetween;
+  }
+
   private static Check.@Nullable CounterBetween firstCounter(Request.Transact request) {
     for (Check check : request.checks()) {
       if (check instanceof Check.CounterBetween counter) {

@@ -93,7 +93,8 @@ public final class TransactionRunner {
             throw nestedConflict(conflict.keyspace(), cause, nestedCauses.size());
           }
         }
-        if (turn == null || !turn.isAt(conflict)) {
+        // If only the answer of a tryDecrement has changed, many transactions can commit at once.
+        if (!counterChecks.hasOnlyBounds(conflict) && (turn == null || !turn.isAt(conflict))) {
           if (turn != null) {
             turn.close();
           }

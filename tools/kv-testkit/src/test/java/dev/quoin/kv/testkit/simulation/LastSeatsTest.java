@@ -8,6 +8,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -76,5 +77,31 @@ class LastSeatsTest {
   @Test
   void severalShardsSellEachSeatOnce() {
     sellOut(RouteRule.whole());
+  }
+
+  @Test
+  void buyersWhoFindTheSeatsGoneDoNotTakeTurns() {
+    cluster.createKeyspace(NAME, "", RouteRule.single());
+    Kv kv = cluster.client();
+    kv.keyspace(NAME).increment(SEATS, 2);
+    assertThat(buy(kv, "first")).isTrue();
+    long began = cluster.world().time().nanos();
+
+    for (int thread = 0; thread < THREADS; thread++) {
+      cluster.thread(
+          "buyer" + thread,
+          () ->
+              kv.inTransaction(
+                  tx -> {
+                    attempts++;
+                    var unused = tx.tryDecrement(NAME, SEATS, 1);
+                    cluster.run(Duration.ofMillis(100));
+                  }));
+    }
+    cluster.join();
+
+    assertThat(attempts).isEqualTo(2 * THREADS);
+    assertThat(Duration.ofNanos(cluster.world().time().nanos() - began))
+        .isLessThan(Duration.ofMillis(400));
   }
 }
