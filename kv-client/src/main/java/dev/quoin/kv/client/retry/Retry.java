@@ -179,11 +179,14 @@ public final class Retry implements Interceptor {
       pause(pause);
     }
 
-    /** A write that the node keeps rejecting for lack of room waits like one in a queue. */
+    /**
+     * A write that the node keeps rejecting, for lack of room or a locked key, waits like one in a
+     * queue.
+     */
     private long nanosLeftToRetry(KvException failure) {
       long now = platform.clock().nanos();
       return request.isWrite()
-              && failure.code() == ErrorCode.OVERLOADED
+              && (failure.code() == ErrorCode.OVERLOADED || failure.code() == ErrorCode.CONFLICT)
               && outcome == Outcome.NOT_APPLIED
           ? WriteWait.limitNanos(context.remainingNanos(startNanos)) - (now - startNanos)
           : context.remainingNanos(now);

@@ -201,18 +201,19 @@ class RetryTest {
     assertThat(fixture.client().status().callsInFlight()).isZero();
   }
 
-  @Test
-  void writeThatANodeRejectsLateIsNotSentAgainButAReadIs() {
+  @ParameterizedTest
+  @EnumSource(names = {"OVERLOADED", "CONFLICT"})
+  void writeThatANodeRejectsLateIsNotSentAgainButAReadIs(ErrorCode code) {
     fixture.advanceMillis(10);
     CompletableFuture<?> write = put();
     CompletableFuture<?> read = fixture.keyspace().get(KEY);
     fixture.advanceMillis(9_550);
 
-    fixture.node.take().fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
-    fixture.node.take().fail(ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
+    fixture.node.take().fail(code, Outcome.NOT_APPLIED);
+    fixture.node.take().fail(code, Outcome.NOT_APPLIED);
     fixture.advanceMillis(400);
 
-    assertFailed(write, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
+    assertFailed(write, code, Outcome.NOT_APPLIED);
     fixture.node.take().answer(Response.Found.NOTHING);
     assertAnswered(read);
   }
