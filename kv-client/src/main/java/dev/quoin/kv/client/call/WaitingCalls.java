@@ -9,10 +9,13 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +30,11 @@ public final class WaitingCalls {
   private final String awaited;
 
   @GuardedBy("this")
-  private final Set<WaitingCall> queue = new LinkedHashSet<>();
+  private final NavigableSet<WaitingCall> queue =
+      new TreeSet<>(Comparator.comparingLong(call -> call.number));
+
+  @GuardedBy("this")
+  private long added;
 
   /** The calls that {@link #postponeLate} has moved behind the others, oldest first. */
   @GuardedBy("this")
@@ -64,6 +71,7 @@ public final class WaitingCalls {
     call.attach(call.nextStage(), () -> drop(call, cancelled()));
     Duration maxWait = Duration.ofNanos(endsEarly ? WriteWait.limitNanos(remaining) : remaining);
     synchronized (this) {
+      call.number = ++added;
       queue.add(call);
       size = queue.size() + late.size();
       call.timer = platform.scheduler().schedule(() -> drop(call, expired()), maxWait);
@@ -126,6 +134,28 @@ public final class WaitingCalls {
     return first != null;
   }
 
+  /**
+   * Like {@link #startFirst}, but takes the newest call if the oldest has less than {@code
+   * responseNanos} left. The oldest would fail anyway, and under lasting overload so would every
+   * call that waited its turn.
+   */
+  public boolean startInTime(long responseNanos, Interceptor next) {
+    WaitingCall newest = null;
+    synchronized (this) {
+      if (!queue.isEmpty()
+          && queue.first().context.remainingNanos(platform.clock().nanos()) < responseNanos) {
+        newest = queue.pollLast();
+        size = queue.size() + late.size();
+      }
+    }
+    if (newest == null) {
+      return startFirst(next);
+    }
+    newest.stopTimer();
+    newest.start(next);
+    return true;
+  }
+
   /** Passes the calls now queued to {@code next}, once each, even if they queue again. */
   public void startAll(Interceptor next) {
     for (int left = size; left > 0; left--) {
@@ -176,6 +206,9 @@ public final class WaitingCalls {
     private final Reply reply;
     private final long allowedNanos;
     private volatile Scheduler.@Nullable Cancellable timer;
+
+    /** Its place in the order of arrival, which is set before it joins the queue. */
+    private long number;
 
     private WaitingCall(RequestContext context, Request request, Reply reply, long allowedNanos) {
       this.allowedNanos = allowedNanos;

@@ -267,4 +267,36 @@ class PoolTest {
     again.answer(WRITTEN);
     assertAnswered(write);
   }
+
+  /** Starts reads at intervals on a link that takes 3 s for each of three at a time. */
+  private List<CompletableFuture<?>> readOverASlowLink(int count, int intervalMillis) {
+    fixture.builder.pool(
+        PoolOptions.defaults()
+            .connections(1, 1)
+            .callsPerConnection(3)
+            .ping(Duration.ofHours(1), Duration.ofHours(1)));
+    fixture.node.behaviour =
+        call -> fixture.time.schedule(() -> ClientFixture.answer(call), Duration.ofSeconds(3));
+    List<CompletableFuture<?>> reads = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      reads.add(get());
+      fixture.advanceMillis(intervalMillis);
+    }
+    fixture.advanceMillis(11_000);
+    return reads;
+  }
+
+  @Test
+  void overloadedPoolKeepsSendingCallsThatHaveTimeForTheirResponses() {
+    List<CompletableFuture<?>> reads = readOverASlowLink(240, 250);
+
+    assertThat(reads.subList(120, 240))
+        .filteredOn(read -> !read.isCompletedExceptionally())
+        .hasSizeGreaterThan(25);
+  }
+
+  @Test
+  void burstThatBarelyFitsItsTimeoutIsSentInOrder() {
+    assertThat(readOverASlowLink(12, 300)).allSatisfy(read -> assertThat(read).isCompleted());
+  }
 }
