@@ -47,9 +47,35 @@ public final class Sequence {
     return advance(last -> Math.addExact(last, 1));
   }
 
-  /** Makes all later numbers greater than {@code used}, as after an import of numbered rows. */
+  /**
+   * Makes all later numbers greater than {@code used}, as after an import of numbered rows. Outside
+   * a transaction, it may skip further numbers if others take some meanwhile.
+   */
   public void skipPast(long used) {
-    var unused = advance(last -> Math.max(last, used));
+    if (tx != null) {
+      var unused = advance(last -> Math.max(last, used));
+    } else {
+      context.checkNoCapacity();
+      var unused = EscapedWrites.intended(() -> skipAlone(used));
+    }
+  }
+
+  /**
+   * A conditional write leaves no gap, even if several processes skip at once. Beside frequent
+   * calls of {@link #next} it might never succeed, so the second try is an increment.
+   */
+  private long skipAlone(long used) {
+    Draft draft = Draft.reading(context, context.reads());
+    long last = number(draft.get(key));
+    if (last < used) {
+      draft.put(key, Codec.int64().encode(used));
+      last = draft.commit() ? used : number(Draft.reading(context, context.reads()).get(key));
+    }
+    return last < used ? context.keyspace().increment(key, used - last) : last;
+  }
+
+  private static long number(@Nullable Bytes stored) {
+    return stored == null ? 0 : Codec.int64().decode(stored);
   }
 
   private long advance(LongUnaryOperator function) {
@@ -57,8 +83,7 @@ public final class Sequence {
         tx,
         this::toString,
         draft -> {
-          Bytes stored = draft.get(key);
-          long number = function.applyAsLong(stored == null ? 0 : Codec.int64().decode(stored));
+          long number = function.applyAsLong(number(draft.get(key)));
           draft.put(key, Codec.int64().encode(number));
           return number;
         });

@@ -273,4 +273,26 @@ class ManyRowsTest {
     tickets.skipPast(100);
     assertThat(tickets.next()).isEqualTo(101);
   }
+
+  @Test
+  void skipPastEndsBesideCallsOfNextThatComeBeforeEachOfItsCommits(@TestKv Kv kv) {
+    Sequence numbers = RecordStore.of(kv, "shop").sequence("tickets");
+    Kv busy = Intercepted.beforeEachCommit(kv, request -> assertThat(numbers.next()).isPositive());
+    Sequence skipping = RecordStore.of(busy, "shop").sequence("tickets");
+
+    skipping.skipPast(100);
+    skipping.skipPast(50);
+
+    assertThat(numbers.next()).isEqualTo(101);
+  }
+
+  @Test
+  void twoCallsOfSkipPastAtOnceLeaveNoGap(@TestKv Kv kv) {
+    Sequence numbers = RecordStore.of(kv, "shop").sequence("tickets");
+    Kv second = Intercepted.beforeEachCommit(kv, request -> numbers.skipPast(100));
+
+    RecordStore.of(second, "shop").sequence("tickets").skipPast(100);
+
+    assertThat(numbers.next()).isEqualTo(101);
+  }
 }
