@@ -24,9 +24,10 @@ final class ConcurrentPuts implements LoadTarget {
   }
 
   @Override
-  public CompletableFuture<?> write(List<FileRecord> records) {
-    return CompletableFuture.allOf(
-        records.stream().map(this::write).toArray(CompletableFuture[]::new));
+  public CompletableFuture<Version> write(List<FileRecord> records) {
+    List<CompletableFuture<Version>> puts = records.stream().map(this::write).toList();
+    return CompletableFuture.allOf(puts.toArray(CompletableFuture[]::new))
+        .thenCompose(all -> puts.get(puts.size() - 1));
   }
 
   private CompletableFuture<Version> write(FileRecord record) {

@@ -1,6 +1,5 @@
 package dev.quoin.kv.cli.records;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
@@ -24,13 +23,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -158,14 +154,15 @@ public final class DumpCommand extends KeyCommand {
   }
 
   /**
-   * Returns the expiry lookup: concurrent for a remote store, and synchronous for an embedded
-   * store, where asynchronous calls would be slower.
+   * Returns lookups that are concurrent for a remote store, and synchronous for an embedded store,
+   * where asynchronous calls would be slower.
    */
-  private static Function<Bytes, CompletableFuture<Optional<Instant>>> expiries(
-      OpenStore opened, Keyspace keyspace) {
+  private static DumpReader.Lookups lookups(OpenStore opened, Keyspace keyspace) {
     return opened.embedded() == null
-        ? keyspace.async()::expiry
-        : key -> CompletableFuture.completedFuture(keyspace.expiry(key));
+        ? new DumpReader.Lookups(keyspace.async()::expiry, keyspace.async()::get)
+        : new DumpReader.Lookups(
+            key -> CompletableFuture.completedFuture(keyspace.expiry(key)),
+            key -> CompletableFuture.completedFuture(keyspace.get(key)));
   }
 
   private long copy(
@@ -173,7 +170,7 @@ public final class DumpCommand extends KeyCommand {
       throws IOException {
     boolean hasExpiries = chosen == RecordFormat.JSON;
     if (!snapshot) {
-      var expiries = hasExpiries ? expiries(opened, keyspace) : null;
+      var expiries = hasExpiries ? lookups(opened, keyspace) : null;
       return copy(new DumpReader(keyspace::scan, range, expiries), out, chosen, progress);
     }
     String name = keyspace.name();
@@ -188,8 +185,10 @@ public final class DumpCommand extends KeyCommand {
               Set.of(name),
               SNAPSHOT_LIFETIME,
               view -> {
-                Function<Bytes, CompletableFuture<Optional<Instant>>> expiries =
-                    key -> CompletableFuture.supplyAsync(() -> view.expiry(name, key), lookups);
+                DumpReader.Lookups expiries =
+                    new DumpReader.Lookups(
+                        key -> CompletableFuture.supplyAsync(() -> view.expiry(name, key), lookups),
+                        key -> CompletableFuture.supplyAsync(() -> view.get(name, key), lookups));
                 DumpReader dumped =
                     new DumpReader(
                         scan -> view.scan(name, scan), range, hasExpiries ? expiries : null);

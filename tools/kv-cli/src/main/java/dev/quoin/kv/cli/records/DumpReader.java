@@ -7,20 +7,26 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.internal.Futures;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the entries to dump, one page at a time. Scan results do not include expiry times, so these
  * are fetched with concurrent requests. Not thread-safe.
+ *
+ * <p>A lookup may find a later entry than the scan did, or none, which looks like an entry that
+ * never expires. So it counts only if the entry's version is the same afterwards. Otherwise the
+ * entry is read again.
  *
  * <p>The dump ends at the key that was last when it began. It would otherwise follow a writer that
  * appends faster than the output is written.
@@ -29,19 +35,24 @@ final class DumpReader {
   /** The maximum number of concurrent expiry lookups, equal to the concurrency of a load. */
   private static final int MAX_IN_FLIGHT = 2048;
 
+  /** How often the expiry of an entry that keeps changing is looked up. */
+  private static final int MAX_ROUNDS = 8;
+
+  /** The reads of single keys. */
+  record Lookups(
+      Function<Bytes, CompletableFuture<Optional<Instant>>> expiry,
+      Function<Bytes, CompletableFuture<Optional<Entry>>> get) {}
+
   private final Function<Scan, Page> reader;
   private @Nullable Scan next;
   private boolean hasEnd;
-  private @Nullable Function<Bytes, CompletableFuture<Optional<Instant>>> expiry;
+  private @Nullable Lookups lookups;
 
-  /** Creates a reader. {@code expiry} looks up a key's expiry, or is null to omit expiries. */
-  DumpReader(
-      Function<Scan, Page> reader,
-      KeyRange range,
-      @Nullable Function<Bytes, CompletableFuture<Optional<Instant>>> expiry) {
+  /** Creates a reader, which omits expiries if {@code lookups} is null. */
+  DumpReader(Function<Scan, Page> reader, KeyRange range, @Nullable Lookups lookups) {
     this.reader = reader;
     this.next = Scan.range(range);
-    this.expiry = expiry;
+    this.lookups = lookups;
   }
 
   /** Returns the records of the next page, possibly empty, or null after the last page. */
@@ -56,12 +67,18 @@ final class DumpReader {
       next = upToLastKey(next);
     }
     List<Entry> entries = page.entries();
-    List<Optional<Instant>> expiries = new ArrayList<>(entries.size());
-    for (int from = 0; expiry != null && from < entries.size(); from += MAX_IN_FLIGHT) {
-      List<Entry> chunk = entries.subList(from, Math.min(entries.size(), from + MAX_IN_FLIGHT));
-      await(chunk.stream().map(Entry::key).map(expiry).toList(), expiries);
+    if (lookups != null && !entries.isEmpty()) {
+      try {
+        return withExpiries(entries, lookups);
+      } catch (KvException e) {
+        if (!e.isUnsupportedOperation()) {
+          throw e;
+        }
+        // Older releases do not support expiry, so none of their entries expire.
+        lookups = null;
+      }
     }
-    return expiry == null ? records(entries) : records(entries, expiries);
+    return entries.stream().map(entry -> new FileRecord(entry.key(), entry.value())).toList();
   }
 
   /** Returns the part of a scan that has entries now, or null if it has none. */
@@ -77,56 +94,69 @@ final class DumpReader {
     return null;
   }
 
-  private void await(
-      List<CompletableFuture<Optional<Instant>>> lookups, List<Optional<Instant>> expiries) {
-    try {
-      lookups.forEach(lookup -> expiries.add(lookup.join()));
-    } catch (CompletionException e) {
-      if (!(e.getCause() instanceof KvException failure)) {
-        throw e;
-      }
-      if (!failure.isUnsupportedOperation()) {
-        throw failure;
-      }
-      // Older releases do not support expiry, so none of their entries expire.
-      expiry = null;
-    }
-  }
-
-  private static List<FileRecord> records(List<Entry> entries) {
-    return entries.stream().map(entry -> new FileRecord(entry.key(), entry.value())).toList();
-  }
-
-  private List<FileRecord> records(List<Entry> entries, List<Optional<Instant>> expiries) {
-    Set<Bytes> existing =
-        expiries.contains(Optional.<Instant>empty()) ? existingKeys(entries) : Set.of();
-    List<FileRecord> records = new ArrayList<>(entries.size());
-    for (int i = 0; i < entries.size(); i++) {
-      Entry entry = entries.get(i);
-      Optional<Instant> moment = expiries.get(i);
-      if (moment.isPresent() || existing.contains(entry.key())) {
-        records.add(
+  private List<FileRecord> withExpiries(List<Entry> page, Lookups reads) {
+    Map<Bytes, FileRecord> records = new LinkedHashMap<>();
+    List<Entry> unconfirmed = page;
+    for (int round = 0; round < MAX_ROUNDS && !unconfirmed.isEmpty(); round++) {
+      List<Optional<Instant>> expiries = forEach(unconfirmed, reads.expiry);
+      List<Optional<Entry>> after =
+          round == 0 ? rereadChanged(page, reads) : forEach(unconfirmed, reads.get);
+      List<Entry> changed = new ArrayList<>();
+      for (int i = 0; i < unconfirmed.size(); i++) {
+        Entry entry = unconfirmed.get(i);
+        Entry now = after.get(i).orElse(null);
+        FileRecord record =
             new FileRecord(
-                entry.key(), entry.value(), moment.map(Expiry::at).orElse(Expiry.NEVER)));
+                entry.key(), entry.value(), expiries.get(i).map(Expiry::at).orElse(Expiry.NEVER));
+        if (now == null) {
+          records.remove(entry.key());
+        } else if (now.version().equals(entry.version())) {
+          records.put(entry.key(), record);
+        } else {
+          // If no round confirms it, an expiry that was seen is safer than a lookup that found
+          // none.
+          records.merge(
+              entry.key(),
+              record,
+              (earlier, later) -> later.expires() || !earlier.expires() ? later : earlier);
+          changed.add(now);
+        }
       }
+      unconfirmed = changed;
     }
-    return records;
+    return List.copyOf(records.values());
   }
 
-  /**
-   * Returns the keys in the page's range that still exist. An expiry lookup is empty both for an
-   * entry that never expires and for one that has expired since the scan.
-   */
-  private Set<Bytes> existingKeys(List<Entry> page) {
-    Bytes first = page.get(0).key();
+  /** Returns the current entries of a page. One scan of the keys finds most of them unchanged. */
+  private List<Optional<Entry>> rereadChanged(List<Entry> page, Lookups reads) {
     Bytes last = page.get(page.size() - 1).key();
-    Set<Bytes> keys = new HashSet<>();
-    Scan rest = Scan.range(new KeyRange(first, KeyRange.after(last))).keysOnly();
+    Map<Bytes, Version> versions = new HashMap<>();
+    Scan rest = Scan.range(new KeyRange(page.get(0).key(), KeyRange.after(last))).keysOnly();
     while (rest != null) {
       Page part = reader.apply(rest);
-      part.entries().forEach(entry -> keys.add(entry.key()));
+      part.entries().forEach(entry -> versions.put(entry.key(), entry.version()));
       rest = part.next();
     }
-    return keys;
+    return forEachEntry(
+        page,
+        entry ->
+            entry.version().equals(versions.get(entry.key()))
+                ? CompletableFuture.completedFuture(Optional.of(entry))
+                : reads.get.apply(entry.key()));
+  }
+
+  private static <T> List<T> forEach(
+      List<Entry> entries, Function<Bytes, CompletableFuture<T>> read) {
+    return forEachEntry(entries, read.compose(Entry::key));
+  }
+
+  private static <T> List<T> forEachEntry(
+      List<Entry> entries, Function<Entry, CompletableFuture<T>> read) {
+    List<T> results = new ArrayList<>(entries.size());
+    for (int from = 0; from < entries.size(); from += MAX_IN_FLIGHT) {
+      List<Entry> chunk = entries.subList(from, Math.min(entries.size(), from + MAX_IN_FLIGHT));
+      chunk.stream().map(read).toList().forEach(lookup -> results.add(Futures.join(lookup)));
+    }
+    return results;
   }
 }

@@ -6,6 +6,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -20,10 +21,22 @@ import org.jspecify.annotations.Nullable;
  * The position from which an interrupted load resumes. The checkpoint is kept in a separate
  * keyspace of the target store, so it is never ahead of the loaded records. It may lag behind them,
  * in which case the resumed load writes some records again with the same values.
+ *
+ * <p>A checkpoint outlives a drop or a restore of the loaded keyspace. So it also names the last
+ * record before its position, and counts only while that record has the version that the load gave
+ * it.
  */
 final class LoadCheckpoint {
   /** The keyspace of checkpoints, keyed by target keyspace and real path of the file. */
   static final String KEYSPACE = "_load";
+
+  /**
+   * The position and the version, which the key follows. Earlier releases wrote only a position.
+   */
+  private static final int FIXED_BYTES = 5 * Long.BYTES + Integer.BYTES;
+
+  /** Whether an earlier load has left a checkpoint. */
+  final boolean existed;
 
   private final Keyspace checkpoints;
   private final Bytes key;
@@ -31,6 +44,7 @@ final class LoadCheckpoint {
   private LoadCheckpoint(Keyspace checkpoints, Bytes key) {
     this.checkpoints = checkpoints;
     this.key = key;
+    this.existed = checkpoints.get(key).isPresent();
   }
 
   /**
@@ -46,13 +60,11 @@ final class LoadCheckpoint {
     Bytes key =
         Bytes.utf8(keyspace + " %08x ".formatted(crc.getValue()))
             .concat(path.slice(path.length() - tailLength, path.length()));
-    LoadCheckpoint checkpoint = new LoadCheckpoint(kv.keyspace(KEYSPACE), key);
     try {
       if (kv instanceof KvClient client) {
         ensureKeyspace(client.admin());
       }
-      checkpoint.read();
-      return checkpoint;
+      return new LoadCheckpoint(kv.keyspace(KEYSPACE), key);
     } catch (KvException e) {
       if (e.code() == ErrorCode.FORBIDDEN) {
         return null;
@@ -75,26 +87,29 @@ final class LoadCheckpoint {
     }
   }
 
-  @Nullable Position read() {
-    Optional<Entry> entry = checkpoints.get(key);
-    if (entry.isEmpty() || entry.get().value().length() != 4 * Long.BYTES) {
+  /** Returns the checkpoint, or null if there is none that can be checked. */
+  @Nullable Saved read() {
+    Bytes value = checkpoints.get(key).map(Entry::value).orElse(Bytes.EMPTY);
+    if (value.length() < FIXED_BYTES) {
       return null;
     }
-    ByteBuffer position = entry.get().value().asByteBuffer();
-    return new Position(
-        position.getLong(), position.getLong(), position.getLong(), position.getLong());
+    ByteBuffer in = value.asByteBuffer();
+    return new Saved(
+        new Position(in.getLong(), in.getLong(), in.getLong(), in.getLong()),
+        value.slice(FIXED_BYTES, value.length()),
+        new Version(in.getLong(), in.getInt()));
   }
 
-  void write(Position position) {
-    checkpoints.put(
-        key,
-        Bytes.copyOf(
-            ByteBuffer.allocate(4 * Long.BYTES)
-                .putLong(position.offset)
-                .putLong(position.lines)
-                .putLong(position.records)
-                .putLong(position.checksum)
-                .flip()));
+  void write(Saved saved) {
+    ByteBuffer fixed =
+        ByteBuffer.allocate(FIXED_BYTES)
+            .putLong(saved.position.offset)
+            .putLong(saved.position.lines)
+            .putLong(saved.position.records)
+            .putLong(saved.position.checksum)
+            .putLong(saved.version.index())
+            .putInt(saved.version.ordinal());
+    checkpoints.put(key, Bytes.copyOf(fixed.flip()).concat(saved.lastKey));
   }
 
   void remove() {
@@ -103,4 +118,23 @@ final class LoadCheckpoint {
 
   /** The byte offset of a record, with the lines, records and checksum of the input before it. */
   record Position(long offset, long lines, long records, long checksum) {}
+
+  /** A position, and the key and version of the record before it. */
+  record Saved(Position position, Bytes lastKey, Version version) {
+    /**
+     * Returns why the records before the position may not be stored any more, or null if they are.
+     */
+    @Nullable String doubt(Keyspace loaded) {
+      try {
+        return loaded.get(lastKey).map(Entry::version).equals(Optional.of(version))
+            ? null
+            : "the keyspace has changed since the interrupted load";
+      } catch (KvException e) {
+        if (e.code() != ErrorCode.FORBIDDEN) {
+          throw e;
+        }
+        return "resuming the interrupted load requires the grant read:" + loaded.name();
+      }
+    }
+  }
 }

@@ -105,21 +105,22 @@ public final class LoadCommand extends StoreCommand {
               "this load cannot be resumed if it is interrupted; saving its progress requires a"
                   + " role that grants read,write,admin:_load");
     }
-    try (InputStream in = Files.newInputStream(file)) {
-      RecordReader reader = new RecordReader(in, chosen);
-      LoadCheckpoint.Position position = restart || checkpoint == null ? null : checkpoint.read();
-      if (position == null) {
-        copy(reader, target, checkpoint, 0);
-        return;
+    LoadCheckpoint.Saved saved = restart || checkpoint == null ? null : checkpoint.read();
+    if (saved != null) {
+      LoadCheckpoint.Position position = saved.position();
+      String doubt = saved.doubt(keyspace);
+      try (InputStream in = Files.newInputStream(file)) {
+        RecordReader reader = new RecordReader(in, chosen);
+        if (doubt == null
+            && reader.skip(position.offset())
+            && reader.checksum() == position.checksum()) {
+          terminal().err().println("resuming after record " + position.records());
+          copy(reader, target, checkpoint, position.records());
+          return;
+        }
       }
-      if (reader.skip(position.offset()) && reader.checksum() == position.checksum()) {
-        terminal().err().println("resuming after record " + position.records());
-        copy(reader, target, checkpoint, position.records());
-        return;
-      }
-      terminal()
-          .err()
-          .println("the file has changed since the interrupted load; loading from the start");
+      String why = doubt != null ? doubt : "the file has changed since the interrupted load";
+      terminal().err().println(why + "; loading from the start");
     }
     try (InputStream in = Files.newInputStream(file)) {
       copy(new RecordReader(in, chosen), target, checkpoint, 0);

@@ -3,6 +3,7 @@ package dev.quoin.kv.cli.records;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Version;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -13,9 +14,9 @@ interface LoadTarget {
    * Starts writing records. If a key occurs more than once, within a call or across calls, the last
    * value wins.
    *
-   * @return a future that completes when the store has acknowledged all the records
+   * @return the version of the last record, once the store has acknowledged all of them
    */
-  CompletableFuture<?> write(List<FileRecord> records);
+  CompletableFuture<Version> write(List<FileRecord> records);
 
   /** Returns how many writes may be in flight while the next records are read. */
   int maxInFlight();
@@ -25,7 +26,7 @@ interface LoadTarget {
     LoadTarget target = this;
     return new LoadTarget() {
       @Override
-      public CompletableFuture<?> write(List<FileRecord> records) {
+      public CompletableFuture<Version> write(List<FileRecord> records) {
         records.forEach(record -> observer.accept(record.key()));
         return target.write(records);
       }
@@ -45,7 +46,7 @@ interface LoadTarget {
     LoadTarget puts = new ConcurrentPuts(keyspace.async());
     return new LoadTarget() {
       @Override
-      public CompletableFuture<?> write(List<FileRecord> records) {
+      public CompletableFuture<Version> write(List<FileRecord> records) {
         if (records.stream().anyMatch(FileRecord::expires)) {
           return puts.write(records);
         }

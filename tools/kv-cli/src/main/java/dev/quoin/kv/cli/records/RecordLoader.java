@@ -1,5 +1,7 @@
 package dev.quoin.kv.cli.records;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.cli.command.Progress;
 import dev.quoin.kv.spi.internal.Futures;
 import java.io.IOException;
@@ -22,8 +24,9 @@ final class RecordLoader {
 
   private static final int RECORDS_BETWEEN_CHECKPOINTS = 16 * CHUNK_RECORDS;
 
-  /** A write in flight, and the file position after its last record. */
-  private record Chunk(CompletableFuture<?> written, LoadCheckpoint.Position end) {}
+  /** A write in flight, its last key, and the file position after that record. */
+  private record Chunk(
+      CompletableFuture<Version> written, Bytes lastKey, LoadCheckpoint.Position end) {}
 
   private final RecordReader reader;
   private final LoadTarget target;
@@ -58,6 +61,7 @@ final class RecordLoader {
         inFlight.add(
             new Chunk(
                 target.write(records),
+                records.get(records.size() - 1).key(),
                 new LoadCheckpoint.Position(
                     reader.offset(), reader.lines(), read, reader.checksum())));
         if (inFlight.size() > target.maxInFlight()) {
@@ -67,7 +71,7 @@ final class RecordLoader {
       while (!inFlight.isEmpty()) {
         acknowledge(inFlight.remove());
       }
-      if (checkpoint != null && checkpointed > 0) {
+      if (checkpoint != null && (checkpointed > 0 || checkpoint.existed)) {
         checkpoint.remove();
       }
     } finally {
@@ -91,10 +95,10 @@ final class RecordLoader {
   }
 
   private void acknowledge(Chunk oldest) {
-    Futures.join(oldest.written);
+    Version version = Futures.join(oldest.written);
     acknowledged = oldest.end.records();
     if (checkpoint != null && acknowledged - checkpointed >= RECORDS_BETWEEN_CHECKPOINTS) {
-      checkpoint.write(oldest.end);
+      checkpoint.write(new LoadCheckpoint.Saved(oldest.end, oldest.lastKey, version));
       checkpointed = acknowledged;
     }
     progress.at(acknowledged, oldest.end.offset());

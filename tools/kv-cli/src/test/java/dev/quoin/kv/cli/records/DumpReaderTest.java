@@ -95,7 +95,11 @@ class DumpReaderTest {
 
   private List<FileRecord> read(
       @Nullable Function<Bytes, CompletableFuture<Optional<Instant>>> expiry) {
-    DumpReader dumped = new DumpReader(keyspace::scan, KeyRange.all(), expiry);
+    DumpReader dumped =
+        new DumpReader(
+            keyspace::scan,
+            KeyRange.all(),
+            expiry == null ? null : new DumpReader.Lookups(expiry, keyspace.async()::get));
     List<FileRecord> records = new ArrayList<>();
     for (List<FileRecord> page = dumped.next(); page != null; page = dumped.next()) {
       records.addAll(page);
@@ -149,5 +153,36 @@ class DumpReaderTest {
                 .all()
                 .stream())
         .hasSize(12);
+  }
+
+  @Test
+  void entryThatIsRefilledAfterItsLookupFoundNoneIsDumpedWithItsExpiry() {
+    assertThat(readWhileRefilling(2)).contains(new FileRecord(utf8("a"), utf8("refilled"), LATER));
+  }
+
+  private List<FileRecord> readWhileRefilling(int times) {
+    AtomicInteger left = new AtomicInteger(times);
+    return read(
+        key -> {
+          if (!key.equals(utf8("a")) || left.getAndDecrement() <= 0) {
+            return keyspace.async().expiry(key);
+          }
+          keyspace.put(key, utf8("refilled"), PutOptions.ALWAYS.expires(LATER));
+          return CompletableFuture.completedFuture(Optional.empty());
+        });
+  }
+
+  @Test
+  void entriesThatNeverStopChangingAreDumpedWithOrWithoutTheirExpiry() {
+    List<FileRecord> records =
+        read(
+            key -> {
+              keyspace.increment(key, 1);
+              return CompletableFuture.completedFuture(keyspace.expiry(key));
+            });
+
+    assertThat(records)
+        .extracting(FileRecord::expiry)
+        .containsExactly(LATER, Expiry.NEVER, Expiry.NEVER);
   }
 }
