@@ -109,6 +109,7 @@ final class RocksMaintenance {
       if (failure.code() != ErrorCode.NO_SPACE || options.externalLog()) {
         throw failure;
       }
+      syncs.syncOnClose();
       options
           .listener()
           .hint(
