@@ -66,6 +66,10 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
         .certificatesValidUntil()
         .forEach((node, end) -> lines.add("certificates of " + node + ": valid until " + end));
     lines.addAll(reports.advice());
+    if (reports.awaitsFinishOfUpgrade()) {
+      lines.add(
+          "the upgrade is not finished, so new features are off; finish it with: kv upgrade finish");
+    }
     if (!lines.isEmpty() || !reports.warnings().isEmpty()) {
       terminal.out().println();
     }

@@ -10,6 +10,7 @@ import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -87,6 +88,14 @@ record NodeReports(
     } else if (name.startsWith(NodeBackups.FACT)) {
       notes.put("%s (%s)".formatted(name.replace('_', ' '), node), value);
     }
+  }
+
+  /** Returns whether all nodes that have reported support a higher level than the cluster has. */
+  boolean awaitsFinishOfUpgrade() {
+    List<StatusFacts.Levels> all =
+        factsByNode.values().stream().map(facts -> new StatusFacts(facts).levels()).toList();
+    int level = all.stream().mapToInt(StatusFacts.Levels::cluster).max().orElse(0);
+    return level > 0 && all.stream().allMatch(each -> each.node() > level);
   }
 
   /** Returns a node's use of a resource, or null if it has not reported any. */

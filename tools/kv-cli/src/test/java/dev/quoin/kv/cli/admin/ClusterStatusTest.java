@@ -209,4 +209,17 @@ class ClusterStatusTest {
             "\"node\":\"n3\",\"answers\":true,\"state\":\"draining\"",
             "\"moves\":{\"2\":\"n3 to n4\"}");
   }
+
+  @Test
+  void upgradeAwaitsItsFinishOnceAllNodesSupportAHigherLevel() {
+    views.add("n1", Map.of("feature_level", "21", "cluster_feature_level", "20"));
+    views.add("n2", Map.of("feature_level", "20", "cluster_feature_level", "20"));
+    assertThat(views.awaitsFinishOfUpgrade()).isFalse();
+
+    views.add("n2", Map.of("feature_level", "21", "cluster_feature_level", "20"));
+    assertThat(views.awaitsFinishOfUpgrade()).isTrue();
+
+    views.add("n1", Map.of("feature_level", "21", "cluster_feature_level", "21"));
+    assertThat(views.awaitsFinishOfUpgrade()).isFalse();
+  }
 }
