@@ -8,6 +8,7 @@ import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.spi.internal.EscapedWrites;
+import dev.quoin.kv.spi.internal.ValidatedReads;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.util.Collection;
@@ -22,7 +23,8 @@ import java.util.function.Supplier;
  * with other threads, as a parallel stream does. A monitor would pin a virtual thread during a
  * read.
  */
-final class LockedTransaction implements Transaction, EscapedWrites.Checker {
+final class LockedTransaction
+    implements Transaction, EscapedWrites.Checker, ValidatedReads.Prefetcher {
   private final RunningTransaction transaction;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -56,6 +58,11 @@ final class LockedTransaction implements Transaction, EscapedWrites.Checker {
   @Override
   public void checkOverwrite(String keyspace, Bytes key) {
     run(() -> transaction.checkOverwrite(keyspace, key));
+  }
+
+  @Override
+  public void readWith(String keyspace, Bytes key, Bytes extra) {
+    run(() -> transaction.readWith(keyspace, key, extra));
   }
 
   @Override

@@ -16,6 +16,7 @@ import dev.quoin.kv.Transaction;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.internal.StoreMember;
+import dev.quoin.kv.spi.internal.ValidatedReads;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.CounterValue;
 import dev.quoin.kv.spi.message.Edit;
@@ -89,6 +90,7 @@ final class RunningTransaction implements Transaction {
   }
 
   private final TransactionalStore store;
+  private final boolean isFirstAttempt;
 
   /** The local time by which the function sees its own puts expire. It never affects the commit. */
   private final long nowMillis;
@@ -103,6 +105,9 @@ final class RunningTransaction implements Transaction {
   /** The {@link #reads} of which the function has seen only the results of tryDecrement. */
   private final Map<EntryId, CounterBounds> counters = new HashMap<>();
 
+  /** The entries that came with another one, and that the function has not seen. */
+  private final Map<EntryId, Optional<Entry>> prefetched = new HashMap<>();
+
   private final List<Check> ranges = new ArrayList<>();
   private final Map<EntryId, Change> writes = new LinkedHashMap<>();
   private final Map<String, OwnWrites> byKeyspace = new HashMap<>();
@@ -112,7 +117,8 @@ final class RunningTransaction implements Transaction {
 
   private final EscapedWrites.Reads escapedReads = new EscapedWrites.Reads();
 
-  RunningTransaction(TransactionalStore store, Clock clock) {
+  RunningTransaction(TransactionalStore store, Clock clock, boolean isFirstAttempt) {
+    this.isFirstAttempt = isFirstAttempt;
     this.nowMillis = clock.wallMillis();
     this.store = store;
   }
@@ -145,6 +151,7 @@ final class RunningTransaction implements Transaction {
 
   /** Records the steps that a transaction within this one's function has committed. */
   void nestedCommitted(List<Request> steps, List<Response> responses) {
+    prefetched.clear();
     for (int i = 0; i < steps.size(); i++) {
       Request step = steps.get(i);
       boolean deletedNothing =
@@ -234,7 +241,8 @@ final class RunningTransaction implements Transaction {
     if (change == null || change instanceof Added) {
       Optional<Entry> entry = reads.get(id);
       if (entry == null) {
-        entry = store.keyspace(keyspace).get(key, LINEARIZABLE);
+        entry = prefetched.remove(id);
+        entry = entry != null ? entry : store.keyspace(keyspace).get(key, nextReadOptions());
         reads.put(id, entry);
       }
       counters.remove(id);
@@ -243,6 +251,37 @@ final class RunningTransaction implements Transaction {
           : Optional.ofNullable(applyWrite(key, change, entry.orElse(null)));
     }
     return Optional.ofNullable(applyWrite(key, change, null));
+  }
+
+  /**
+   * After its first read, an attempt has a check, so {@link #end} validates whatever else it reads.
+   * Such a read may come from a leader that has been deposed, so a later attempt takes no such
+   * risk.
+   */
+  private ReadOptions nextReadOptions() {
+    return isFirstAttempt && !(reads.isEmpty() && ranges.isEmpty())
+        ? ValidatedReads.OPTIONS
+        : LINEARIZABLE;
+  }
+
+  /** Returns whether reading an entry takes a request. */
+  private boolean isUnknown(EntryId id) {
+    Change change = writes.get(id);
+    return !reads.containsKey(id)
+        && !prefetched.containsKey(id)
+        && (change == null || change instanceof Added);
+  }
+
+  /** See {@link ValidatedReads.Prefetcher}. */
+  void readWith(String keyspace, Bytes key, Bytes extra) {
+    EntryId id = new EntryId(keyspace, key);
+    EntryId extraId = new EntryId(keyspace, extra);
+    if (isUnknown(id) && isUnknown(extraId)) {
+      Map<Bytes, Entry> read =
+          store.keyspace(keyspace).getAll(List.of(key, extra), nextReadOptions());
+      reads.put(id, Optional.ofNullable(read.get(key)));
+      prefetched.put(extraId, Optional.ofNullable(read.get(extra)));
+    }
   }
 
   /** Returns a change as later calls see it: a put that has already expired acts as a delete. */
@@ -280,14 +319,12 @@ final class RunningTransaction implements Transaction {
   public Map<Bytes, Entry> getAll(String keyspace, Collection<Bytes> keys) {
     Set<Bytes> unknown = new LinkedHashSet<>();
     for (Bytes key : keys) {
-      EntryId id = new EntryId(keyspace, key);
-      Change change = writes.get(id);
-      if (!reads.containsKey(id) && (change == null || change instanceof Added)) {
+      if (isUnknown(new EntryId(keyspace, key))) {
         unknown.add(key);
       }
     }
     if (!unknown.isEmpty()) {
-      Map<Bytes, Entry> read = store.keyspace(keyspace).getAll(unknown, LINEARIZABLE);
+      Map<Bytes, Entry> read = store.keyspace(keyspace).getAll(unknown, nextReadOptions());
       unknown.forEach(
           key -> reads.put(new EntryId(keyspace, key), Optional.ofNullable(read.get(key))));
     }

@@ -78,7 +78,8 @@ public final class TransactionRunner {
     List<Bytes> nestedCauses = new ArrayList<>();
     try {
       for (int attempt = 0; ; attempt++) {
-        RunningTransaction transaction = new RunningTransaction(store, platform.clock());
+        RunningTransaction transaction =
+            new RunningTransaction(store, platform.clock(), attempt == 0);
         Supplier<T> completion = attempt(transaction, work);
         long leftNanos = end - platform.clock().nanos();
         conflict = end(transaction, leftNanos, marginNanos, conflict);
