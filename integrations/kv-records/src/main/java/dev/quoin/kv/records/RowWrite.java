@@ -41,7 +41,11 @@ final class RowWrite<V> {
         draft -> {
           RowChanges<V> changes = new RowChanges<>(layout, draft, tx, search);
           last = changes;
-          return change.apply(changes);
+          T result = change.apply(changes);
+          if (tx != null && !layout.isWrittenInTransactions) {
+            layout.isWrittenInTransactions = true;
+          }
+          return result;
         });
   }
 }

@@ -31,9 +31,13 @@ public class TableReader<K, V> {
 
   /** Returns the row with a key, or empty if there is none. */
   public Optional<V> get(K key) {
-    return Optional.ofNullable(reads.get(layout.rowKey(layout.id(key))))
-        .map(entry -> layout.stored(entry).value(null));
+    Bytes rowKey = layout.rowKey(layout.id(key));
+    prepareGet(rowKey);
+    return Optional.ofNullable(reads.get(rowKey)).map(entry -> layout.stored(entry).value(null));
   }
+
+  /** Lets a transaction fetch what a later write of the row would need. */
+  void prepareGet(Bytes rowKey) {}
 
   /**
    * Returns the rows that exist for the given keys, in the iteration order of the keys. The map has

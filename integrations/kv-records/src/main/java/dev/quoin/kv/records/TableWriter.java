@@ -7,6 +7,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.spi.internal.EscapedWrites;
+import dev.quoin.kv.spi.internal.ValidatedReads;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,19 @@ public class TableWriter<K, V> extends TableReader<K, V> {
   TableWriter(TableLayout<K, V> layout, @Nullable Transaction tx) {
     super(layout, tx == null ? layout.context.reads() : layout.context.reads(tx));
     this.tx = tx;
+  }
+
+  /**
+   * A write needs the list of indexes. A process that only reads the table may have no grant for
+   * that list, and an embedded store would save no request.
+   */
+  @Override
+  void prepareGet(Bytes rowKey) {
+    if (tx instanceof ValidatedReads.Prefetcher prefetcher
+        && layout.isWrittenInTransactions
+        && !layout.context.isEmbedded()) {
+      prefetcher.readWith(layout.context.keyspace().name(), rowKey, layout.listKey);
+    }
   }
 
   /**

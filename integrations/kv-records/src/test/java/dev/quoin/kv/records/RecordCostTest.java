@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.testkit.simulation.Testbed;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -98,5 +100,34 @@ class RecordCostTest {
 
   private static long logIndex(Application app) {
     return app.kv.keyspace(Application.KEYSPACE).put(utf8("marker"), Bytes.EMPTY).index();
+  }
+
+  @Test
+  void transactionThatReadsARowNeedsOneMoreRequestToWriteIt() {
+    try (Testbed cluster = Application.startCluster(1, RouteRule.single());
+        Application app = new Application(cluster)) {
+      Table<Long, Order> orders = app.store.table("orders", Long.class, Order.CODEC, CUSTOMER);
+      orders.insert(0L, Order.of("ann", "a"));
+      Runnable get =
+          () -> app.kv.inTransaction(tx -> assertThat(orders.in(tx).get(0L)).isPresent());
+      Runnable getAndPut =
+          () ->
+              app.kv.inTransaction(
+                  tx -> orders.in(tx).put(0L, orders.in(tx).get(0L).orElseThrow().next()));
+
+      assertThat(requestsOf(app, get))
+          .as("a reader does not fetch the list of indexes")
+          .singleElement()
+          .satisfies(read -> assertThat(RequestType.keys(read)).hasSize(1));
+      getAndPut.run();
+      assertThat(requestsOf(app, getAndPut)).hasSize(2);
+      assertThat(requestsOf(app, get)).hasSize(1);
+    }
+  }
+
+  private static List<Request> requestsOf(Application app, Runnable call) {
+    app.requests.clear();
+    call.run();
+    return List.copyOf(app.requests);
   }
 }
