@@ -4,12 +4,16 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.cli.command.KeyCommand;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.Progress;
 import dev.quoin.kv.cli.command.RangeOptions;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response.Lifetime;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.io.BufferedOutputStream;
@@ -23,7 +27,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -157,12 +163,24 @@ public final class DumpCommand extends KeyCommand {
    * Returns lookups that are concurrent for a remote store, and synchronous for an embedded store,
    * where asynchronous calls would be slower.
    */
-  private static DumpReader.Lookups lookups(OpenStore opened, Keyspace keyspace) {
-    return opened.embedded() == null
-        ? new DumpReader.Lookups(keyspace.async()::expiry, keyspace.async()::get)
-        : new DumpReader.Lookups(
-            key -> CompletableFuture.completedFuture(keyspace.expiry(key)),
-            key -> CompletableFuture.completedFuture(keyspace.get(key)));
+  private DumpReader.Lookups lookups(Keyspace keyspace) {
+    if (keyspace instanceof RemoteKeyspace remote) {
+      // Keyspace.expiry cannot tell an absent entry from one that never expires.
+      return new DumpReader.Lookups(
+          key ->
+              remote
+                  .send(new Request.GetExpiry(keyspace.name(), key, ReadOptions.DEFAULT), timeout())
+                  .thenApply(Lifetime.class::cast),
+          keyspace.async()::get);
+    }
+    return new DumpReader.Lookups(
+        key -> CompletableFuture.completedFuture(withoutWriters(keyspace.expiry(key))),
+        key -> CompletableFuture.completedFuture(keyspace.get(key)));
+  }
+
+  /** Without writers, an entry that has expired stays absent, so the reader's next scan notices. */
+  private static Lifetime withoutWriters(Optional<Instant> expiry) {
+    return new Lifetime(true, expiry.map(Instant::toEpochMilli).orElse(0L));
   }
 
   private long copy(
@@ -170,7 +188,7 @@ public final class DumpCommand extends KeyCommand {
       throws IOException {
     boolean hasExpiries = chosen == RecordFormat.JSON;
     if (!snapshot) {
-      var expiries = hasExpiries ? lookups(opened, keyspace) : null;
+      var expiries = hasExpiries ? lookups(keyspace) : null;
       return copy(new DumpReader(keyspace::scan, range, expiries), out, chosen, progress);
     }
     String name = keyspace.name();
@@ -187,7 +205,9 @@ public final class DumpCommand extends KeyCommand {
               view -> {
                 DumpReader.Lookups expiries =
                     new DumpReader.Lookups(
-                        key -> CompletableFuture.supplyAsync(() -> view.expiry(name, key), lookups),
+                        key ->
+                            CompletableFuture.supplyAsync(
+                                () -> withoutWriters(view.expiry(name, key)), lookups),
                         key -> CompletableFuture.supplyAsync(() -> view.get(name, key), lookups));
                 DumpReader dumped =
                     new DumpReader(

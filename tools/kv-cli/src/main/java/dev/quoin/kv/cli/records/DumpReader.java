@@ -9,13 +9,15 @@ import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.message.Response.Lifetime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Reads the entries to dump, one page at a time. Scan results do not include expiry times, so these
  * are fetched with concurrent requests. Not thread-safe.
  *
- * <p>A lookup may find a later entry than the scan did, or none, which looks like an entry that
- * never expires. So it counts only if the entry's version is the same afterwards. Otherwise the
- * entry is read again.
+ * <p>A lookup may find a later entry than the scan did, or none. So it counts only if the entry's
+ * version is the same afterwards. Otherwise the entry is read again, and looked up again. A busy
+ * entry may never keep its version for so long, so two equal lookups around that read suffice too.
  *
  * <p>The dump ends at the key that was last when it began. It would otherwise follow a writer that
  * appends faster than the output is written.
@@ -35,12 +37,12 @@ final class DumpReader {
   /** The maximum number of concurrent expiry lookups, equal to the concurrency of a load. */
   private static final int MAX_IN_FLIGHT = 2048;
 
-  /** How often the expiry of an entry that keeps changing is looked up. */
-  private static final int MAX_ROUNDS = 8;
+  /** How often an expiry that keeps changing is looked up. The last one then counts. */
+  private static final int MAX_ROUNDS = 4;
 
   /** The reads of single keys. */
   record Lookups(
-      Function<Bytes, CompletableFuture<Optional<Instant>>> expiry,
+      Function<Bytes, CompletableFuture<Lifetime>> lifetime,
       Function<Bytes, CompletableFuture<Optional<Entry>>> get) {}
 
   private final Function<Scan, Page> reader;
@@ -95,36 +97,40 @@ final class DumpReader {
   }
 
   private List<FileRecord> withExpiries(List<Entry> page, Lookups reads) {
-    Map<Bytes, FileRecord> records = new LinkedHashMap<>();
-    List<Entry> unconfirmed = page;
-    for (int round = 0; round < MAX_ROUNDS && !unconfirmed.isEmpty(); round++) {
-      List<Optional<Instant>> expiries = forEach(unconfirmed, reads.expiry);
-      List<Optional<Entry>> after =
-          round == 0 ? rereadChanged(page, reads) : forEach(unconfirmed, reads.get);
-      List<Entry> changed = new ArrayList<>();
-      for (int i = 0; i < unconfirmed.size(); i++) {
-        Entry entry = unconfirmed.get(i);
-        Entry now = after.get(i).orElse(null);
-        FileRecord record =
-            new FileRecord(
-                entry.key(), entry.value(), expiries.get(i).map(Expiry::at).orElse(Expiry.NEVER));
-        if (now == null) {
-          records.remove(entry.key());
-        } else if (now.version().equals(entry.version())) {
-          records.put(entry.key(), record);
-        } else {
-          // If no round confirms it, an expiry that was seen is safer than a lookup that found
-          // none.
-          records.merge(
-              entry.key(),
-              record,
-              (earlier, later) -> later.expires() || !earlier.expires() ? later : earlier);
-          changed.add(now);
+    Map<Bytes, FileRecord> records = new TreeMap<>();
+    Map<Bytes, Lifetime> earlier = new HashMap<>();
+    List<Entry> pending = page;
+    for (int round = 0; round < MAX_ROUNDS && !pending.isEmpty(); round++) {
+      Iterator<Lifetime> lifetimes = forEach(pending, reads.lifetime).iterator();
+      List<Entry> unconfirmed = new ArrayList<>();
+      for (Entry entry : pending) {
+        Lifetime found = lifetimes.next();
+        if (found.exists()) {
+          records.put(entry.key(), record(entry, found.expiresAtMillis()));
+        }
+        if (!found.equals(earlier.put(entry.key(), found)) || !found.exists()) {
+          unconfirmed.add(entry);
         }
       }
-      unconfirmed = changed;
+      Iterator<Optional<Entry>> current =
+          (round == 0 ? rereadChanged(page, reads) : forEach(unconfirmed, reads.get)).iterator();
+      pending = new ArrayList<>();
+      for (Entry entry : unconfirmed) {
+        Entry now = current.next().orElse(null);
+        if (now == null) {
+          records.remove(entry.key());
+        } else if (!now.version().equals(entry.version()) || !records.containsKey(entry.key())) {
+          pending.add(now);
+        }
+      }
     }
     return List.copyOf(records.values());
+  }
+
+  private static FileRecord record(Entry entry, long expiresAtMillis) {
+    Expiry expiry =
+        expiresAtMillis == 0 ? Expiry.NEVER : Expiry.at(Instant.ofEpochMilli(expiresAtMillis));
+    return new FileRecord(entry.key(), entry.value(), expiry);
   }
 
   /** Returns the current entries of a page. One scan of the keys finds most of them unchanged. */

@@ -44,6 +44,9 @@ class DumpAndLoadSearchTest {
   /** Those with even numbers always exist, and are enough for a load to save a checkpoint. */
   private static final int KEYS = 26_000;
 
+  /** Has no factor in common with the number of keys. */
+  private static final int STRIDE = 7_919;
+
   private static final Instant FAR = Instant.parse("2900-01-01T00:00:00Z");
 
   /** What happens to the loaded keyspace between the two runs. */
@@ -73,12 +76,15 @@ class DumpAndLoadSearchTest {
       address = String.valueOf(node.endpoints().get("main"));
       Keyspace source = kv.keyspace("source");
       IntStream.range(0, KEYS).forEach(number -> write(source, number, random));
+      int first = random.nextInt(KEYS);
       SplittableRandom ofWriter = random.split();
       CompletableFuture<?> writer =
           CompletableFuture.runAsync(
               () -> {
-                while (!isOver) {
-                  write(source, ofWriter.nextInt(KEYS), ofWriter);
+                // A dump cannot notice an expiry that changes and changes back, so each key has one
+                // turn.
+                for (int turn = 0; turn < KEYS && !isOver; turn++) {
+                  write(source, (first + turn * STRIDE) % KEYS, ofWriter);
                   LockSupport.parkNanos(50_000);
                 }
               });

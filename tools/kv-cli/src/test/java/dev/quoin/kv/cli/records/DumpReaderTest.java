@@ -15,6 +15,7 @@ import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.records.Index;
 import dev.quoin.kv.records.RecordStore;
 import dev.quoin.kv.records.Table;
+import dev.quoin.kv.spi.message.Response.Lifetime;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
 import java.nio.file.Path;
@@ -96,10 +97,7 @@ class DumpReaderTest {
   private List<FileRecord> read(
       @Nullable Function<Bytes, CompletableFuture<Optional<Instant>>> expiry) {
     DumpReader dumped =
-        new DumpReader(
-            keyspace::scan,
-            KeyRange.all(),
-            expiry == null ? null : new DumpReader.Lookups(expiry, keyspace.async()::get));
+        new DumpReader(keyspace::scan, KeyRange.all(), expiry == null ? null : lookups(expiry));
     List<FileRecord> records = new ArrayList<>();
     for (List<FileRecord> page = dumped.next(); page != null; page = dumped.next()) {
       records.addAll(page);
@@ -155,28 +153,52 @@ class DumpReaderTest {
         .hasSize(12);
   }
 
-  @Test
-  void entryThatIsRefilledAfterItsLookupFoundNoneIsDumpedWithItsExpiry() {
-    assertThat(readWhileRefilling(2)).contains(new FileRecord(utf8("a"), utf8("refilled"), LATER));
+  private DumpReader.Lookups lookups(Function<Bytes, CompletableFuture<Optional<Instant>>> expiry) {
+    return new DumpReader.Lookups(
+        key ->
+            expiry
+                .apply(key)
+                .thenApply(
+                    end ->
+                        new Lifetime(
+                            keyspace.get(key).isPresent(),
+                            end.map(Instant::toEpochMilli).orElse(0L))),
+        keyspace.async()::get);
   }
 
-  private List<FileRecord> readWhileRefilling(int times) {
-    AtomicInteger left = new AtomicInteger(times);
-    return read(
+  @Test
+  void entryThatIsRefilledAfterEachLookupFoundNoneIsNotDumpedAsPermanent() {
+    Function<Bytes, CompletableFuture<Lifetime>> refilling =
         key -> {
-          if (!key.equals(utf8("a")) || left.getAndDecrement() <= 0) {
-            return keyspace.async().expiry(key);
-          }
           keyspace.put(key, utf8("refilled"), PutOptions.ALWAYS.expires(LATER));
-          return CompletableFuture.completedFuture(Optional.empty());
-        });
+          return CompletableFuture.completedFuture(Lifetime.NOTHING);
+        };
+    DumpReader.Lookups lookups = new DumpReader.Lookups(refilling, keyspace.async()::get);
+
+    assertThat(new DumpReader(keyspace::scan, KeyRange.all(), lookups).next()).isEmpty();
+  }
+
+  @Test
+  void valueIsNotDumpedWithTheExpiryOfTheOneThatReplacedIt() {
+    List<FileRecord> records =
+        read(
+            key -> {
+              if (keyspace.expiry(key).isPresent()) {
+                keyspace.put(key, utf8("permanent"));
+              }
+              return keyspace.async().expiry(key);
+            });
+
+    assertThat(records).contains(new FileRecord(utf8("a"), utf8("permanent")));
   }
 
   @Test
   void entriesThatNeverStopChangingAreDumpedWithOrWithoutTheirExpiry() {
+    AtomicInteger lookups = new AtomicInteger();
     List<FileRecord> records =
         read(
             key -> {
+              lookups.incrementAndGet();
               keyspace.increment(key, 1);
               return CompletableFuture.completedFuture(keyspace.expiry(key));
             });
@@ -184,5 +206,6 @@ class DumpReaderTest {
     assertThat(records)
         .extracting(FileRecord::expiry)
         .containsExactly(LATER, Expiry.NEVER, Expiry.NEVER);
+    assertThat(lookups).hasValue(6);
   }
 }
