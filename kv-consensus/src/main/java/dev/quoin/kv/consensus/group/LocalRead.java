@@ -90,7 +90,7 @@ record LocalRead(
   private CompletableFuture<ReadResult> overcome(
       Throwable first,
       CompletableFuture<Long> ready,
-      boolean waitsOnFollower,
+      boolean isLinearizable,
       LongFunction<CompletableFuture<Long>> logTime) {
     return repeat(first, null, logTime)
         .exceptionallyCompose(
@@ -98,7 +98,7 @@ record LocalRead(
               if (!isLockConflict(failure)) {
                 return CompletableFuture.failedFuture(failure);
               }
-              LockWait wait = new LockWait(this, ready.join(), waitsOnFollower);
+              LockWait wait = new LockWait(this, ready.join(), isLinearizable);
               return retry(wait, ready, logTime)
                   .whenComplete((result, last) -> wait.admitTransactions())
                   .exceptionallyCompose(

@@ -37,7 +37,7 @@ final class LockWait {
   private static final long COMPOUND_TIMEOUT_NANOS = Duration.ofMillis(5).toNanos();
 
   private final LocalRead read;
-  private final boolean waitsOnFollower;
+  private final boolean isLinearizable;
   private final long beganNanos;
   private final long endNanos;
 
@@ -52,10 +52,10 @@ final class LockWait {
   /** Ends the holding back of transactions, or null. */
   private @Nullable Runnable release;
 
-  LockWait(LocalRead read, long beganIndex, boolean waitsOnFollower) {
+  LockWait(LocalRead read, long beganIndex, boolean isLinearizable) {
     this.read = read;
     this.beganIndex = beganIndex;
-    this.waitsOnFollower = waitsOnFollower;
+    this.isLinearizable = isLinearizable;
     this.keys = read.query() instanceof Query.ReadPage ? null : read.query();
     this.beganNanos = read.clock().nanos();
     long half = (read.deadlineNanos() - beganNanos) / 2;
@@ -68,15 +68,7 @@ final class LockWait {
 
   /** Returns whether the query is worth executing, on the state at {@code index} or a later one. */
   boolean beginAttempt(Locks locks, long index) {
-    if (keys == null) {
-      return true;
-    }
-    long lockedAt = locks.firstIndex(keys);
-    if (lockedAt == Locks.NONE && read.query().extent() == Query.Extent.RANGE) {
-      // A count may take seconds, but fixes its state at once.
-      admitTransactions();
-    }
-    return passes(lockedAt, index);
+    return keys == null || passes(locks.firstIndex(keys), index);
   }
 
   /** Returns whether a response may be used, given the locks from before it was read. */
@@ -94,7 +86,14 @@ final class LockWait {
 
   private boolean passes(long lockedAt, long stateIndex) {
     isOvertaken = lockedAt > beganIndex;
-    return isOvertaken && (lockedAt >= stateIndex || read.query().extent() == Query.Extent.KEY);
+    return isOvertaken && (lockedAt >= stateIndex || ignoresLaterLocks());
+  }
+
+  /** A count and a sequential read do not promise to show one instant of the serial order. */
+  private boolean ignoresLaterLocks() {
+    return !isLinearizable
+        || read.query().extent() == Query.Extent.KEY
+        || read.query() instanceof Query.Count;
   }
 
   /** Returns the part of a scan's range whose keys can change a page. */
@@ -116,7 +115,7 @@ final class LockWait {
   @Nullable CompletableFuture<Long> after(long index) {
     long now = read.clock().nanos();
     boolean leads = read.member().leads();
-    boolean needsLeader = !isCompound() && (isOvertaken || !waitsOnFollower);
+    boolean needsLeader = !isCompound() && (isOvertaken || !isLinearizable);
     if (now - endNanos >= 0 || (needsLeader && !leads)) {
       return null;
     }

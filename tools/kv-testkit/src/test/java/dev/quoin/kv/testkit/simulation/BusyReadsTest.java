@@ -31,7 +31,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads beside transactions across shards. */
@@ -102,13 +101,12 @@ class BusyReadsTest {
   }
 
   /** The later write may have followed from the transaction's effect on another shard. */
-  @ParameterizedTest
-  @EnumSource(names = {"LINEARIZABLE", "SEQUENTIAL"})
-  void pageDoesNotShowAWriteWithoutAnEarlierTransactionAndThenHoldsBackNewOnes(Consistency level) {
+  @Test
+  void pageDoesNotShowAWriteWithoutAnEarlierTransactionAndThenHoldsBackNewOnes() {
     start(3, 1);
     cluster.await(prepare(1, "a"));
     writeFor(Duration.ofMillis(50));
-    CompletableFuture<Page> page = keyspace.async().scan(Scan.all().with(ReadOptions.of(level)));
+    CompletableFuture<Page> page = keyspace.async().scan(Scan.all());
     writeFor(Duration.ofMillis(50));
     cluster.await(prepare(2, "b"));
     keyspace.put(utf8("c"), utf8("later"));
@@ -125,6 +123,25 @@ class BusyReadsTest {
         .extracting(entry -> entry.key().toUtf8())
         .containsExactly("a", "b", "c");
     assertThat(timeOf(() -> cluster.await(third))).isLessThan(Duration.ofMillis(50));
+  }
+
+  @Test
+  void countAndSequentialScanWaitOnlyForTheTransactionsBeforeThem() {
+    start(3, 1);
+    cluster.await(prepare(1, "a"));
+    writeFor(Duration.ofMillis(50));
+    CompletableFuture<Long> count = keyspace.async().count(KeyRange.all());
+    CompletableFuture<Page> page =
+        keyspace.async().scan(Scan.all().with(ReadOptions.of(Consistency.SEQUENTIAL)));
+    writeFor(Duration.ofMillis(50));
+    cluster.await(prepare(2, "b"));
+    assertThat(List.of(count, page)).noneMatch(CompletableFuture::isDone);
+
+    commit(1);
+    cluster.run(Duration.ofMillis(50));
+
+    assertThat(count).isCompletedWithValue(2L);
+    assertThat(page).isCompletedWithValueMatching(found -> found.entries().size() == 2);
   }
 
   @Test
