@@ -45,6 +45,8 @@ class ScenariosTest {
     assertThat(run(TransactionsCommand::new))
         .containsPattern("one-shard transaction / put +\\d\\S*x")
         .contains("2 clients insert a row", "2 clients look up", "2 clients add jobs")
+        .contains("2 clients reserve a product", "1 client reserves a product")
+        .contains("2 clients read and update a row", "2 clients count 100 rows")
         .containsPattern("transfer with tryDecrement / with get and put +\\d\\S*x")
         .containsPattern("increment one key: slowest client / mean +\\d\\S*x");
   }

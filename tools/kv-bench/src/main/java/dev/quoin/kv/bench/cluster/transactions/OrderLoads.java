@@ -1,78 +1,50 @@
 package dev.quoin.kv.bench.cluster.transactions;
 
+import static dev.quoin.kv.bench.cluster.transactions.BlockingClients.expect;
+
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.KvException;
-import dev.quoin.kv.bench.run.Phase;
 import dev.quoin.kv.bench.run.Result;
 import java.io.IOException;
-import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntFunction;
 
-/** Blocking clients of a table with a plain and a unique index. */
+/** Inserts and index lookups in a table that keeps growing. */
 final class OrderLoads {
-  static final int ROWS_PER_LOOKUP = 10;
   private static final int CUSTOMERS = 50;
-
-  record Order(long customer, long reference, Bytes body) {}
-
-  /** The table in one store. */
-  interface Orders {
-    void insert(int client, long key, Order order) throws IOException;
-
-    /** Returns the {@link #ROWS_PER_LOOKUP} orders of a customer that have the highest keys. */
-    List<Order> latest(int client, long customer) throws IOException;
-  }
 
   private final Orders orders;
   private final Bytes body;
-  private final int clients;
-  private final double warmupSeconds;
-  private final AtomicLong numbers = new AtomicLong();
+  private final BlockingClients clients;
+  private final AtomicLong keys = new AtomicLong();
+  private final AtomicLong inserted = new AtomicLong();
 
-  /** Inserts the rows that the first lookups need. */
-  OrderLoads(Orders orders, Bytes body, int clients, double warmupSeconds) throws IOException {
+  /** Inserts the rows that the first lookups need into an empty table. */
+  OrderLoads(Orders orders, Bytes body, BlockingClients clients) throws IOException {
     this.orders = orders;
     this.body = body;
     this.clients = clients;
-    this.warmupSeconds = warmupSeconds;
-    for (int i = 0; i < CUSTOMERS * ROWS_PER_LOOKUP; i++) {
+    for (int i = 0; i < CUSTOMERS * Orders.ROWS_PER_LOOKUP; i++) {
       insert(0);
     }
   }
 
-  private void insert(int client) throws IOException {
-    long number = numbers.incrementAndGet();
-    // Reversing the bits scatters the unique values, as random references would be.
-    orders.insert(client, number, new Order(number % CUSTOMERS, Long.reverse(number), body));
-  }
-
-  private void lookUp(int client) throws IOException {
-    int found = orders.latest(client, numbers.incrementAndGet() % CUSTOMERS).size();
-    if (found != ROWS_PER_LOOKUP) {
-      throw new IllegalStateException(
-          "a lookup found %s of %s rows".formatted(found, ROWS_PER_LOOKUP));
-    }
-  }
-
   Result inserts(double seconds) throws IOException, InterruptedException {
-    return measure(clients, warmupSeconds, seconds, client -> slot -> insert(client));
+    return clients.measure(
+        seconds, this::insert, () -> expect("rows in the table", orders.size(), inserted.get()));
   }
 
   Result lookups(double seconds) throws IOException, InterruptedException {
-    return measure(clients, warmupSeconds, seconds, client -> slot -> lookUp(client));
+    return clients.measure(seconds, this::lookUp);
   }
 
-  /** Measures the calls of blocking clients, after a warm-up. */
-  static Result measure(
-      int clients, double warmupSeconds, double seconds, IntFunction<Phase.Operations> calls)
-      throws IOException, InterruptedException {
-    try {
-      new Phase(clients, 1, (long) (warmupSeconds * 1e9)).run(Phase.FOREVER, calls);
-      Phase.Totals totals = new Phase(clients, 1, (long) (seconds * 1e9)).run(Phase.FOREVER, calls);
-      return Result.of(totals.latencies(), totals.seconds(), 0, null);
-    } catch (KvException e) {
-      return Result.failed(e.toString());
-    }
+  private void insert(int client) throws IOException {
+    long key = keys.incrementAndGet();
+    orders.insert(client, key, Order.of(key, key % CUSTOMERS, body));
+    inserted.incrementAndGet();
+  }
+
+  private void lookUp(int client) throws IOException {
+    long customer = ThreadLocalRandom.current().nextLong(CUSTOMERS);
+    expect("rows of a lookup", orders.latest(client, customer).size(), Orders.ROWS_PER_LOOKUP);
   }
 }

@@ -1,6 +1,7 @@
 package dev.quoin.kv.bench.cluster.transactions;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Codec;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.bench.cluster.scenario.ScenarioCluster;
 import dev.quoin.kv.bench.cluster.scenario.ScenarioCommand;
@@ -12,6 +13,7 @@ import dev.quoin.kv.bench.report.Ratio;
 import dev.quoin.kv.bench.run.Metric;
 import dev.quoin.kv.bench.run.Result;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.records.RecordStore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -30,8 +32,9 @@ import picocli.CommandLine.Option;
     name = "transactions",
     description = {
       "Compares one-shard and two-shard transactions with plain writes, and measures many clients"
-          + " incrementing one key, moving money between ten accounts, using a table, and using a"
-          + " work queue. Optionally compares the transfers and the table with PostgreSQL.",
+          + " incrementing one key, moving money between ten accounts, reserving products, using a"
+          + " table, and using a work queue. Optionally compares the transfers, the reservations"
+          + " and the table with PostgreSQL.",
       "Starts three nodes on this machine."
     })
 public final class TransactionsCommand extends ScenarioCommand {
@@ -43,7 +46,7 @@ public final class TransactionsCommand extends ScenarioCommand {
       description =
           "A running PostgreSQL to compare with, such as "
               + EXAMPLE_URL
-              + ". Replaces its schema quoin_bench.")
+              + ". Replaces its schema quoin_bench. The burn-in of its loads is at most --seconds.")
   @Nullable String postgresUrl;
 
   /** The workloads, in the order in which they run. */
@@ -58,10 +61,19 @@ public final class TransactionsCommand extends ScenarioCommand {
     TRANSFERS("%s clients transfer with tryDecrement"),
     SPREAD_TRANSFERS("%s clients transfer with tryDecrement, on four KvClients"),
     POSTGRES_TRANSFERS("%s clients transfer in PostgreSQL"),
+    RESERVATIONS("%s clients reserve a product"),
+    POSTGRES_RESERVATIONS("%s clients reserve a product in PostgreSQL"),
+    RESERVATION("1 client reserves a product"),
+    POSTGRES_RESERVATION("1 client reserves a product in PostgreSQL"),
     INSERTS("%s clients insert a row with two indexes"),
     POSTGRES_INSERTS("%s clients insert that row in PostgreSQL"),
     LOOKUPS("%s clients look up ten rows by an index"),
     POSTGRES_LOOKUPS("%s clients look up ten rows in PostgreSQL"),
+    UPDATES("%s clients read and update a row"),
+    POSTGRES_UPDATES("%s clients read and update a row in PostgreSQL"),
+    POSTGRES_BLIND_UPDATES("%s clients update a row in PostgreSQL without reading it"),
+    COUNTS("%s clients count 100 rows by an index"),
+    POSTGRES_COUNTS("%s clients count 100 rows in PostgreSQL"),
     JOBS("%s clients add jobs, and as many workers run them");
 
     final String text;
@@ -69,11 +81,20 @@ public final class TransactionsCommand extends ScenarioCommand {
     Work(String text) {
       this.text = text;
     }
+
+    boolean isInPostgres() {
+      return name().startsWith("POSTGRES_");
+    }
   }
 
   /** One round of a workload. */
   private interface Load {
     Result run(double seconds) throws IOException, InterruptedException;
+  }
+
+  /** Vacuums and analyzes the tables of a load in PostgreSQL. */
+  private interface Vacuum {
+    void run() throws IOException;
   }
 
   @Override
@@ -120,10 +141,16 @@ public final class TransactionsCommand extends ScenarioCommand {
           round -> {
             for (Map.Entry<Work, Load> load : loads.entrySet()) {
               rounds.progress(describe(load.getKey()));
-              add(describe(load.getKey()), load.getValue().run(timing.seconds(round)));
+              add(describe(load.getKey()), load.getValue().run(seconds(load.getKey(), round)));
             }
           });
     }
+  }
+
+  /** Only the JDBC driver needs a burn-in for PostgreSQL's loads, so a short one suffices. */
+  private double seconds(Work work, int round) {
+    double seconds = timing.seconds(round);
+    return work.isInPostgres() ? Math.min(seconds, timing.seconds(1)) : seconds;
   }
 
   private void addKeyLoads(Map<Work, Load> loads, QuoinStore store, Runner runner) {
@@ -157,24 +184,61 @@ public final class TransactionsCommand extends ScenarioCommand {
   }
 
   private void addRecordLoads(Map<Work, Load> loads, Kv kv, Bytes body) throws IOException {
-    RecordLoads records = new RecordLoads(kv, body, clients, timing.warmupSeconds());
-    OrderLoads orders = new OrderLoads(records, body, clients, timing.warmupSeconds());
-    loads.put(Work.INSERTS, orders::inserts);
-    loads.put(Work.LOOKUPS, orders::lookups);
-    loads.put(Work.JOBS, records::jobs);
+    BlockingClients all = blocking(clients);
+    Reservations reservations = new Reservations(new QuoinShop(kv), body);
+    loads.put(Work.RESERVATIONS, seconds -> reservations.run(all, seconds));
+    loads.put(Work.RESERVATION, seconds -> reservations.run(blocking(1), seconds));
+
+    RecordStore store = RecordStore.of(kv, "records");
+    OrderLoads growing = new OrderLoads(QuoinOrders.open(store, "orders"), body, all);
+    loads.put(Work.INSERTS, growing::inserts);
+    loads.put(Work.LOOKUPS, growing::lookups);
+
+    FixedTableLoads fixed = new FixedTableLoads(QuoinOrders.open(store, "fixed"), body, all);
+    loads.put(Work.UPDATES, fixed::updates);
+    loads.put(Work.COUNTS, fixed::counts);
+
+    loads.put(Work.JOBS, new Jobs(store.queue("jobs", Codec.bytes()), body, all)::run);
   }
 
   private void addPostgresLoads(Map<Work, Load> loads, Postgres postgres, Bytes body)
       throws IOException {
-    OrderLoads orders = new OrderLoads(postgres, body, clients, timing.warmupSeconds());
-    loads.put(Work.POSTGRES_TRANSFERS, transfers(postgres));
-    loads.put(Work.POSTGRES_INSERTS, orders::inserts);
+    BlockingClients all = blocking(clients);
+    PostgresAccounts accounts = new PostgresAccounts(postgres);
+    loads.put(Work.POSTGRES_TRANSFERS, after(accounts::vacuum, transfers(accounts)));
+
+    PostgresShop shop = new PostgresShop(postgres);
+    Reservations reservations = new Reservations(shop, body);
     loads.put(
-        Work.POSTGRES_LOOKUPS,
-        seconds -> {
-          postgres.analyze();
-          return orders.lookups(seconds);
-        });
+        Work.POSTGRES_RESERVATIONS, after(shop::vacuum, seconds -> reservations.run(all, seconds)));
+    loads.put(
+        Work.POSTGRES_RESERVATION,
+        after(shop::vacuum, seconds -> reservations.run(blocking(1), seconds)));
+
+    PostgresOrders orders = new PostgresOrders(postgres, "orders");
+    OrderLoads growing = new OrderLoads(orders, body, all);
+    loads.put(Work.POSTGRES_INSERTS, growing::inserts);
+    loads.put(Work.POSTGRES_LOOKUPS, after(orders::vacuum, growing::lookups));
+
+    PostgresOrders rows = new PostgresOrders(postgres, "fixed_orders");
+    FixedTableLoads fixed = new FixedTableLoads(rows, body, all);
+    loads.put(Work.POSTGRES_UPDATES, after(rows::vacuum, fixed::updates));
+    loads.put(
+        Work.POSTGRES_BLIND_UPDATES,
+        after(rows::vacuum, seconds -> fixed.updates(seconds, rows::updateBlindly)));
+    loads.put(Work.POSTGRES_COUNTS, after(rows::vacuum, fixed::counts));
+  }
+
+  /** Autovacuum runs only once a minute, so a short load would see stale statistics. */
+  private static Load after(Vacuum vacuum, Load load) {
+    return seconds -> {
+      vacuum.run();
+      return load.run(seconds);
+    };
+  }
+
+  private BlockingClients blocking(int count) {
+    return new BlockingClients(count, timing.warmupSeconds());
   }
 
   private Result closed(Runner runner, Store store, int clients, double seconds)
@@ -209,8 +273,16 @@ public final class TransactionsCommand extends ScenarioCommand {
                   "the same on four KvClients / PostgreSQL",
                   Work.SPREAD_TRANSFERS,
                   Work.POSTGRES_TRANSFERS),
+              rate("reservation / PostgreSQL", Work.RESERVATIONS, Work.POSTGRES_RESERVATIONS),
+              rate(
+                  "reservation / PostgreSQL, 1 client",
+                  Work.RESERVATION,
+                  Work.POSTGRES_RESERVATION),
               rate("insert / PostgreSQL", Work.INSERTS, Work.POSTGRES_INSERTS),
-              rate("lookup / PostgreSQL", Work.LOOKUPS, Work.POSTGRES_LOOKUPS)));
+              rate("lookup / PostgreSQL", Work.LOOKUPS, Work.POSTGRES_LOOKUPS),
+              rate("update / PostgreSQL", Work.UPDATES, Work.POSTGRES_UPDATES),
+              rate("update / PostgreSQL without a read", Work.UPDATES, Work.POSTGRES_BLIND_UPDATES),
+              rate("count / PostgreSQL", Work.COUNTS, Work.POSTGRES_COUNTS)));
     }
     return ratios;
   }
