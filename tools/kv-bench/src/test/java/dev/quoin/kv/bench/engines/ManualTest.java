@@ -147,6 +147,72 @@ class ManualTest {
     expectTable("transactions.json", rows);
   }
 
+  @Test
+  void performancePageHasTheRatiosToPostgres() throws Exception {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("load", "Quoin's rate relative to PostgreSQL's"));
+    for (Versus load : Versus.values()) {
+      rows.add(List.of(load.title, Numbers.ratio(load.ratio())));
+    }
+    expectTable("the medians of transactions.json", rows);
+  }
+
+  @Test
+  void readmeQuotesTheRatiosToPostgres() throws Exception {
+    assertThat(Files.readString(Path.of("../../README.md")).replaceAll("\\s+", " "))
+        .contains(
+            "about %s times as fast as in PostgreSQL".formatted(Versus.TRANSFER.win()),
+            "reservation runs at %s times its rate, inserts at %s, and updates that read the row at %s"
+                .formatted(Versus.RESERVATION.win(), Versus.INSERT.win(), Versus.UPDATE.win()),
+            "about %s times as fast at index lookups**, %s at counts, and %s at reservations"
+                .formatted(Versus.LOOKUP.loss(), Versus.COUNT.loss(), Versus.ONE_THREAD.loss()),
+            "%s times as fast if an update needs no read, and %s if Quoin's transfers use `get`"
+                .formatted(Versus.BLIND_UPDATE.loss(), Versus.READ_TRANSFER.loss()));
+  }
+
+  /** A load of Quoin and its counterpart in PostgreSQL, each named by the end of its label. */
+  private enum Versus {
+    TRANSFER("transfer with `tryDecrement`", "with tryDecrement", "transfer in PostgreSQL"),
+    READ_TRANSFER("transfer with `get` and `put`", "with get and put", "transfer in PostgreSQL"),
+    RESERVATION("reservation", "reserve a product", "reserve a product in PostgreSQL"),
+    ONE_THREAD("reservation, one thread", "reserves a product", "reserves a product in PostgreSQL"),
+    INSERT("insert", "with two indexes", "insert that row in PostgreSQL"),
+    UPDATE("update, where both read the row", "update a row", "update a row in PostgreSQL"),
+    BLIND_UPDATE("update, where PostgreSQL does not read it", "update a row", "without reading it"),
+    LOOKUP("index lookup", "ten rows by an index", "ten rows in PostgreSQL"),
+    COUNT("count", "100 rows by an index", "100 rows in PostgreSQL");
+
+    private final String title;
+    private final String quoin;
+    private final String postgres;
+
+    Versus(String title, String quoin, String postgres) {
+      this.title = title;
+      this.quoin = quoin;
+      this.postgres = postgres;
+    }
+
+    double ratio() throws IOException {
+      return rateOf(quoin) / rateOf(postgres);
+    }
+
+    String win() throws IOException {
+      return String.format(Locale.ROOT, "%.1f", ratio());
+    }
+
+    String loss() throws IOException {
+      return String.format(Locale.ROOT, "%.1f", 1 / ratio());
+    }
+
+    private static double rateOf(String load) throws IOException {
+      return rounds("transactions.json").medians().stream()
+          .filter(result -> result.get(Label.LOAD).endsWith(load))
+          .findFirst()
+          .orElseThrow()
+          .get(Metric.RATE);
+    }
+  }
+
   private static void expectTable(String source, List<List<String>> rows) throws IOException {
     List<String> lines = new ArrayList<>();
     rows.forEach(
