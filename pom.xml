@@ -134,12 +134,9 @@
     <jspecify.version>1.0.1</jspecify.version>
     <slf4j.version>2.0.20</slf4j.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <jedis.version>7.5.3</jedis.version>
-    <lettuce.version>7.5.2.RELEASE</lettuce.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <lmdbjava.native.version>0.9.33-5</lmdbjava.native.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <foundationdb.version>7.4.1</foundationdb.version>
     <guice.version>7.0.0</guice.version>
     <micrometer.version>1.18.1</micrometer.version>
     <!-- The version that micrometer-registry-prometheus is built with. -->
@@ -184,6 +181,9 @@
     <helm-java.version>0.0.21</helm-java.version>
     <fabric8.version>8.0.0</fabric8.version>
     <snakeyaml.version>2.5</snakeyaml.version>
+    <jedis.version>7.5.3</jedis.version>
+    <lettuce.version>7.5.2.RELEASE</lettuce.version>
+    <foundationdb.version>7.4.1</foundationdb.version>
 
     <!-- The stores that the benchmarks compare against. -->
     <h2.version>2.4.240</h2.version>
