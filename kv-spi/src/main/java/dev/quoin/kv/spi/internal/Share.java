@@ -93,6 +93,17 @@ public enum Share {
   CONNECTION_READ_RESPONSES(Kind.OF_LISTENER, 2, 3),
   /** The values that the writes of one connection return. */
   CONNECTION_WRITE_RESULTS(Kind.OF_LISTENER, 1, 2),
+  /** The memory in use at which a listener stops reading pipelined commands. */
+  PIPELINES(Kind.OF_LISTENER, 7, 8),
+  /**
+   * The pipeline of one connection. It has a maximum because each copy of its buffer delays the
+   * other connections of the event loop.
+   */
+  CONNECTION_PIPELINE(Kind.OF_LISTENER, 3, 4, 96 << 20),
+  /** Replaces {@link #PIPELINES} for those that begin while others have long held the memory. */
+  LATE_PIPELINES(Kind.OF_LISTENER, 5, 4),
+  /** One such pipeline. */
+  CONNECTION_LATE_PIPELINE(Kind.OF_LISTENER, 1, 8, 96 << 20),
 
   STANDALONE_SESSIONS(Kind.OF_BUDGET, 1, 4),
   /** The unfinished asynchronous calls of one client or store. */

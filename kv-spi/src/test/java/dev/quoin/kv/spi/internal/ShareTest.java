@@ -44,6 +44,17 @@ class ShareTest {
     assertThat(sum(Share.Kind.OF_SPARE_BUDGET, 1000)).isBetween(1L, 1000L);
   }
 
+  /** Pipelines may exceed a listener's limit, and other calls keep half of it beside them. */
+  @Test
+  void buffersReachTwoThirdsOfTheirBaseWhilePipelinesExceedTheirListener() {
+    long base = 960 << 20;
+    long listener = Share.NETTY_LISTENER.of(base);
+    long peak = Share.LATE_PIPELINES.of(listener) + listener / 2;
+
+    assertThat(peak).isEqualTo(listener / 4 * 7);
+    assertThat(sum(Share.Kind.BUFFERS, base) - listener + peak).isBetween(base / 2, base / 3 * 2);
+  }
+
   @Test
   void queuesFollowTheIndexesWhileLimitsOfOneCallStay() {
     long queue = Share.READ_VALUES.ofHeap();

@@ -50,7 +50,7 @@ public final class ConnectionContext {
   private final ListenerContext shared;
   private final ArrivalEstimator arrivals;
   private final InboundBudget inbound;
-  private final ReadAhead readAhead;
+  private final PipelineBuffer pipelined;
   private final MemoryReservation unread;
   private final MemoryReservation queued;
   private final MemoryReservation subscribed;
@@ -82,7 +82,7 @@ public final class ConnectionContext {
     this.shared = shared;
     this.arrivals = arrivals;
     this.inbound = new InboundBudget(shared);
-    this.readAhead = new ReadAhead(shared.memory(), shared.clock());
+    this.pipelined = new PipelineBuffer(shared.memory(), shared.clock());
     this.unread = new MemoryReservation(shared.memory());
     this.queued = new MemoryReservation(shared.memory());
     this.subscribed = new MemoryReservation(shared.memory());
@@ -238,7 +238,7 @@ public final class ConnectionContext {
   /** Records that no request bytes are buffered, and stops the receive timeout. */
   public void clearInbound() {
     inbound.clearInbound();
-    clearReadAhead();
+    clearPipeline();
   }
 
   /**
@@ -250,23 +250,23 @@ public final class ConnectionContext {
    */
   public boolean reservePartial(int partBytes) {
     boolean hasRoom = inbound.reservePartial(partBytes);
-    clearReadAhead();
+    clearPipeline();
     return hasRoom;
   }
 
   /**
    * Sets the memory used by pipelined requests that have not been started. Reading is paused while
-   * {@link ReadAhead} has no room.
+   * {@link PipelineBuffer} has no room.
    */
   public void trackPipelined(int waitingBytes) {
     inbound.trackPipelined(waitingBytes);
-    readAhead.record(waitingBytes);
+    pipelined.record(waitingBytes);
     updateReading();
   }
 
   /**
    * Lets the connection read while its client has too many unread responses, as far as the memory
-   * for {@link ReadAhead} allows. The protocol must start no request meanwhile, and report its
+   * for {@link PipelineBuffer} allows. The protocol must start no request meanwhile, and report its
    * input to {@link #trackPipelined}.
    */
   public void enableReadAhead() {
@@ -275,7 +275,7 @@ public final class ConnectionContext {
 
   /** Returns whether more commands are waiting than a connection with a prompt reader holds. */
   boolean hasLongPipeline() {
-    return readAhead.bytes() > MAX_BYTES;
+    return pipelined.bytes() > MAX_BYTES;
   }
 
   /**
@@ -294,9 +294,9 @@ public final class ConnectionContext {
     return subscribed.resize(subscribedBytes);
   }
 
-  private void clearReadAhead() {
-    if (readAhead.bytes() > 0) {
-      readAhead.record(0);
+  private void clearPipeline() {
+    if (pipelined.bytes() > 0) {
+      pipelined.record(0);
       updateReading();
     }
   }
@@ -404,7 +404,7 @@ public final class ConnectionContext {
   /** Releases all reservations of a closed connection. */
   void release() {
     inbound.clearInbound();
-    readAhead.record(0);
+    pipelined.record(0);
     unread.record(0);
     queued.record(0);
     subscribed.record(0);
@@ -414,8 +414,8 @@ public final class ConnectionContext {
   void updateReading() {
     boolean pause =
         channel.isWritable()
-            ? bytes > MAX_BYTES || !readAhead.hasRoom()
-            : !(readsAhead && readAhead.hasRoomWhileStalled());
+            ? bytes > MAX_BYTES || !pipelined.hasRoom()
+            : !(readsAhead && pipelined.hasRoomWhileStalled());
     if (pause == paused) {
       return;
     }

@@ -19,14 +19,14 @@ public final class MemoryBudget {
   private final long limitBytes;
   private final AtomicLong held = new AtomicLong();
 
-  /** The part of {@link #held} that is {@link ReadAhead}. */
-  private final ReadAhead.Total readAhead;
+  /** The part of {@link #held} that is {@link PipelineBuffer}. */
+  private final PipelineBuffer.Total pipelines;
 
   private final PostponedReads.Limit readResponses;
 
   public MemoryBudget(long limitBytes) {
     this.limitBytes = limitBytes;
-    this.readAhead = new ReadAhead.Total(limitBytes);
+    this.pipelines = new PipelineBuffer.Total(limitBytes);
     this.readResponses = new PostponedReads.Limit(Share.NETTY_READ_RESPONSES.of(limitBytes));
   }
 
@@ -66,20 +66,22 @@ public final class MemoryBudget {
   }
 
   /**
-   * Charges {@link ReadAhead} only up to half of the limit. Clients that never read thus leave the
-   * other half to those that do, even if they had taken more before anyone else needed it.
+   * Charges {@link PipelineBuffer} only up to half of the limit. Clients that never read thus leave
+   * the other half to those that do, even if they had taken more before anyone else needed it.
    */
   private long roomBytes(long heldBytes) {
-    return limitBytes - heldBytes + readAhead.excessBytes();
+    return limitBytes - heldBytes + pipelines.excessBytes();
   }
 
-  /** Returns whether more than half of the budget is in use, not counting {@link ReadAhead}. */
+  /**
+   * Returns whether more than half of the budget is in use, not counting {@link PipelineBuffer}.
+   */
   boolean isLow() {
-    return held.get() - readAhead.bytes() > limitBytes / 2;
+    return held.get() - pipelines.bytes() > limitBytes / 2;
   }
 
-  ReadAhead.Total readAhead() {
-    return readAhead;
+  PipelineBuffer.Total pipelines() {
+    return pipelines;
   }
 
   /** Reserves bytes; returns false if they do not fit. */

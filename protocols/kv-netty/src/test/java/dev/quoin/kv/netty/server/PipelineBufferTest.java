@@ -10,7 +10,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a connection reads on although its client leaves the replies unread. */
-final class ReadAheadTest {
+final class PipelineBufferTest {
   private static final int MIB = 1 << 20;
 
   private final FakeClock clock = new FakeClock();
@@ -88,7 +88,7 @@ final class ReadAheadTest {
   }
 
   @Test
-  void commandsCountAsReadAheadUntilTheyHaveRun() {
+  void commandsCountAsPipelinedUntilTheyHaveRun() {
     Client jedis = new Client();
     assertThat(jedis.hasSent(50 * MIB)).isTrue();
 

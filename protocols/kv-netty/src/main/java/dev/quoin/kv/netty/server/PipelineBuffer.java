@@ -1,5 +1,6 @@
 package dev.quoin.kv.netty.server;
 
+import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,15 +17,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Clients that never read thus keep their memory until the stall timeout. A further share is
  * left for the pipelines that begin meanwhile.
  */
-final class ReadAhead {
+final class PipelineBuffer {
   /** Pipelines that compete from their start have filled the memory by then. */
   private static final long SETTLED_NANOS = Duration.ofSeconds(2).toNanos();
-
-  /**
-   * The limit of one connection on a large heap. A client that streams commands and reads slowly
-   * fills its buffer, and each copy of that buffer delays the other connections of its event loop.
-   */
-  private static final long MAX_BYTES = 96 << 20;
 
   /** The commands of all connections of a listener. Thread-safe. */
   static final class Total {
@@ -66,7 +61,7 @@ final class ReadAhead {
   /** Whether others had long held the memory when these commands began to wait. */
   private boolean isLatecomer;
 
-  ReadAhead(MemoryBudget memory, Clock clock) {
+  PipelineBuffer(MemoryBudget memory, Clock clock) {
     this.memory = memory;
     this.clock = clock;
   }
@@ -74,8 +69,8 @@ final class ReadAhead {
   /** Sets the size of these commands, which the connection also counts as its input. */
   void record(long newBytes) {
     if (newBytes != bytes) {
-      isLatecomer = bytes == 0 ? memory.readAhead().hasLongBeenCrowded(clock) : isLatecomer;
-      memory.readAhead().add(newBytes - bytes, clock);
+      isLatecomer = bytes == 0 ? memory.pipelines().hasLongBeenCrowded(clock) : isLatecomer;
+      memory.pipelines().add(newBytes - bytes, clock);
       bytes = newBytes;
     }
   }
@@ -86,17 +81,18 @@ final class ReadAhead {
 
   /** Returns whether a connection that can run its commands may read more. */
   boolean hasRoom() {
-    return bytes <= MemoryBudget.SMALL_BYTES || memory.heldBytes() <= eighths(7);
+    return bytes <= MemoryBudget.SMALL_BYTES || memory.heldBytes() <= limit(Share.PIPELINES);
   }
 
   /** Returns whether a connection whose replies are unread may read more. */
   boolean hasRoomWhileStalled() {
-    return bytes < MAX_BYTES
-        && ((bytes < eighths(6) && hasRoom())
-            || (isLatecomer && bytes < eighths(1) && memory.heldBytes() <= eighths(10)));
+    return (bytes < limit(Share.CONNECTION_PIPELINE) && hasRoom())
+        || (isLatecomer
+            && bytes < limit(Share.CONNECTION_LATE_PIPELINE)
+            && memory.heldBytes() <= limit(Share.LATE_PIPELINES));
   }
 
-  private long eighths(int count) {
-    return memory.limitBytes() / 8 * count;
+  private long limit(Share share) {
+    return share.of(memory.limitBytes());
   }
 }
