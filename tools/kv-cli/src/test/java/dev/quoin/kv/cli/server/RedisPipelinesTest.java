@@ -99,9 +99,10 @@ final class RedisPipelinesTest {
       String large = "y".repeat(1_000_000);
       AtomicInteger disconnected = new AtomicInteger();
       for (int i = 0; i < 50; i++) {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         var unused =
             CompletableFuture.runAsync(
-                    this::sendUntilDisconnected, task -> new Thread(task).start())
+                    () -> sendUntilDisconnected(socket), task -> new Thread(task).start())
                 .thenRun(disconnected::incrementAndGet);
       }
 
@@ -113,9 +114,9 @@ final class RedisPipelinesTest {
     }
   }
 
-  private void sendUntilDisconnected() {
+  private static void sendUntilDisconnected(Socket socket) {
     byte[] commands = "GET page\r\n".repeat(5_000).getBytes(UTF_8);
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+    try (socket) {
       while (true) {
         socket.getOutputStream().write(commands);
       }
