@@ -1,6 +1,7 @@
 package dev.quoin.kv.netty.server;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -20,6 +21,9 @@ import java.util.concurrent.TimeUnit;
 final class GracefulClose extends ChannelInboundHandlerAdapter {
   private static final long TIMEOUT_MILLIS = 1_000;
 
+  /** Whether the replies and the final message have been written to the socket. */
+  private boolean isSent;
+
   private GracefulClose() {}
 
   /**
@@ -35,23 +39,24 @@ final class GracefulClose extends ChannelInboundHandlerAdapter {
         handler = pipeline.last()) {
       pipeline.remove(handler);
     }
-    pipeline.addLast(new GracefulClose());
+    GracefulClose close = new GracefulClose();
+    pipeline.addLast(close);
     channel.config().setAutoRead(true);
-    channel
-        .writeAndFlush(finalMessage)
-        .addListener(
-            sent -> {
-              if (sent.isSuccess()
-                  && channel instanceof DuplexChannel socket
-                  && !socket.isInputShutdown()) {
-                shutDownOutput(socket);
-                channel
-                    .eventLoop()
-                    .schedule(() -> channel.close(), TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-              } else {
-                channel.close();
-              }
-            });
+    channel.writeAndFlush(finalMessage).addListener(sent -> close.end(channel, sent.isSuccess()));
+  }
+
+  private void end(Channel channel, boolean isSuccess) {
+    isSent = isSuccess;
+    ChannelHandlerContext first = channel.pipeline().firstContext();
+    if (isSuccess && channel instanceof DuplexChannel socket && !socket.isInputShutdown()) {
+      shutDownOutput(socket);
+      channel.eventLoop().schedule(() -> channel.close(), TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    } else if (isSuccess || first == null) {
+      channel.close();
+    } else {
+      // After the client's close_notify, TLS fails a write while earlier replies are still queued.
+      first.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> channel.close());
+    }
   }
 
   /** Half-closes the socket. TLS needs close_notify first, or the client suspects truncation. */
@@ -71,7 +76,8 @@ final class GracefulClose extends ChannelInboundHandlerAdapter {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-    if (event == ChannelInputShutdownEvent.INSTANCE) {
+    // A client may half-close before it reads, and closing would discard the queued replies.
+    if (event == ChannelInputShutdownEvent.INSTANCE && isSent) {
       ctx.channel().close();
     }
   }
