@@ -20,12 +20,14 @@ import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.transport.netty.codec.Frame;
 import dev.quoin.kv.transport.netty.codec.Hello;
 import dev.quoin.kv.transport.netty.codec.Welcome;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -196,6 +198,29 @@ final class ListenerTest {
     peer.send(gets(count, utf8("k")));
     peer.send(new byte[] {0, 0, 0, 6, 99, 0, 0, 0, 0, 1});
     assertThat(peer.readAll().length).isGreaterThan(count * value.length());
+  }
+
+  @Test
+  @Tag("integration")
+  void slowNativeClientGetsTheResponsesInTheSocketAtAShutdown() throws Exception {
+    StoreHandler store = new StoreHandler();
+    Bytes value = UnsafeBytes.wrap(new byte[20_000]);
+    store.execute(new Request.Put("default", utf8("k"), value, PutOptions.ALWAYS));
+    Listener listener = listen(options(), store);
+    RawPeer peer = closing(RawPeer.welcomed(listener.endpoint()));
+    int count = 100;
+    peer.send(gets(count, utf8("k")));
+    Awaits.until("the requests have run", () -> store.requests().size() == count);
+    CompletableFuture<Boolean> drained =
+        CompletableFuture.supplyAsync(() -> listener.drain(TIMEOUT));
+
+    for (int i = 0; i < count; i++) {
+      assertThat(peer.skipFrame()).isEqualTo(Frame.ANSWER);
+      peer.send(new byte[] {0, 0, 0, 6, Frame.PING, 0, 0, 0, 0, 1});
+      Thread.sleep(25);
+    }
+    peer.close();
+    assertThat(drained.get()).isTrue();
   }
 
   @Test

@@ -12,10 +12,14 @@ import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
+import dev.quoin.kv.tck.Awaits;
 import java.io.BufferedInputStream;
 import java.io.InputStream;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -53,6 +57,44 @@ final class SlowReaderTest {
         in.skipNBytes(VALUE_BYTES);
         assertThat(read.get()).isBetween(received, received + MAX_AHEAD);
       }
+    }
+  }
+
+  @Test
+  @Tag("integration")
+  void slowReaderGetsAResponseToEveryStartedRequestAtAShutdown() throws Exception {
+    Bytes value = Bytes.copyOf(new byte[20_000]);
+    AtomicInteger read = new AtomicInteger();
+    RequestHandler handler =
+        (context, request, responder) -> {
+          if (request instanceof Request.Get get) {
+            read.incrementAndGet();
+            responder.answer(
+                new Response.Found(new Entry(get.key(), value, new Version(1, 0))), true);
+          } else {
+            responder.answer(new Response.Lifetime(true, 0), true);
+          }
+        };
+    ListenOptions anyPort = ListenOptions.at(new Endpoint("localhost", 0));
+    try (Listener listener = HttpTransport.server().listen(anyPort, handler);
+        Socket socket = new Socket("localhost", listener.endpoint().port())) {
+      String get = "GET /v1/keyspaces/a/entries/b HTTP/1.1\r\nHost: localhost\r\n\r\n";
+      socket.getOutputStream().write(get.repeat(REQUESTS).getBytes(US_ASCII));
+      Awaits.until("the requests have run", () -> read.get() >= REQUESTS / 4);
+      var drained = CompletableFuture.supplyAsync(() -> listener.drain(Duration.ofSeconds(30)));
+
+      InputStream in = new BufferedInputStream(socket.getInputStream());
+      int received = 0;
+      while (in.read() >= 0) {
+        skipHead(in);
+        in.skipNBytes(value.length());
+        received++;
+        socket.getOutputStream().write(get.getBytes(US_ASCII));
+        Thread.sleep(25);
+      }
+
+      assertThat(received).isEqualTo(read.get());
+      assertThat(drained.get()).isTrue();
     }
   }
 

@@ -49,6 +49,7 @@ public final class ConnectionContext {
   private final Channel channel;
   private final ListenerContext shared;
   private final ArrivalEstimator arrivals;
+  private final ClientActivity activity;
   private final InboundBudget inbound;
   private final PipelineBuffer pipelined;
   private final MemoryReservation unread;
@@ -60,7 +61,7 @@ public final class ConnectionContext {
   private boolean readsAhead;
   private boolean established;
   private boolean draining;
-  private boolean readingStopped;
+  private boolean dropsInput;
   private boolean closing;
   private boolean allowsHalfClose = true;
   private volatile String wire = "";
@@ -81,6 +82,7 @@ public final class ConnectionContext {
     this.channel = channel;
     this.shared = shared;
     this.arrivals = arrivals;
+    this.activity = new ClientActivity(channel, shared.clock());
     this.inbound = new InboundBudget(shared);
     this.pipelined = new PipelineBuffer(shared.memory(), shared.clock());
     this.unread = new MemoryReservation(shared.memory());
@@ -385,6 +387,15 @@ public final class ConnectionContext {
     return established;
   }
 
+  /** Returns whether the client has made a request, and has logged in if the node requires it. */
+  boolean isAdmitted() {
+    return established && !needsAuthentication();
+  }
+
+  ClientActivity activity() {
+    return activity;
+  }
+
   /** Returns whether an incomplete request has exceeded its receive timeout. */
   boolean isOverdue(long now) {
     return !paused && inbound.isOverdue(now);
@@ -412,10 +423,7 @@ public final class ConnectionContext {
 
   /** Pauses or resumes reading, based on in-flight bytes, the memory budget and writability. */
   void updateReading() {
-    boolean pause =
-        channel.isWritable()
-            ? bytes > MAX_BYTES || !pipelined.hasRoom()
-            : !(readsAhead && pipelined.hasRoomWhileStalled());
+    boolean pause = !dropsInput && !hasRoomForInput();
     if (pause == paused) {
       return;
     }
@@ -428,11 +436,17 @@ public final class ConnectionContext {
     }
   }
 
+  private boolean hasRoomForInput() {
+    return channel.isWritable()
+        ? bytes <= MAX_BYTES && pipelined.hasRoom()
+        : readsAhead && pipelined.hasRoomWhileStalled();
+  }
+
   private void resume() {
     if (!paused && channel.isActive()) {
       inbound.resume();
       channel.pipeline().fireUserEventTriggered(ConnectionEvent.RESUME);
-      if (!paused && !readingStopped) {
+      if (!paused) {
         channel.config().setAutoRead(true);
       }
     }
@@ -441,15 +455,16 @@ public final class ConnectionContext {
   /**
    * Starts draining the connection.
    *
-   * @param announced whether the protocol asks the client to disconnect; if not, reading stops now
+   * @param announced whether the protocol asks the client to disconnect; if not, it must drop
+   *     further input. Reading goes on, because some clients read only after they have sent all.
    * @param whenDrained runs once no request is in flight and all responses have been sent
    */
   void drain(boolean announced, Runnable whenDrained) {
     draining = true;
     onDrained = whenDrained;
     if (!announced) {
-      readingStopped = true;
-      channel.config().setAutoRead(false);
+      dropsInput = true;
+      updateReading();
     }
     channel.pipeline().fireUserEventTriggered(ConnectionEvent.DRAIN);
     if (requests == 0) {
@@ -468,7 +483,8 @@ public final class ConnectionContext {
       finalMessage.release();
     } else {
       closing = true;
-      GracefulClose.begin(channel, finalMessage);
+      dropsInput = true;
+      GracefulClose.begin(channel, this, finalMessage);
     }
   }
 
@@ -484,7 +500,16 @@ public final class ConnectionContext {
             () ->
                 channel
                     .writeAndFlush(channel.alloc().buffer(0))
-                    .addListener(written -> onDrained.run()));
+                    .addListener(written -> runIfDrained()));
+  }
+
+  /** A request may have started meanwhile. Its end calls {@link #drained} again. */
+  private void runIfDrained() {
+    if (requests == 0) {
+      Runnable task = onDrained;
+      onDrained = () -> {};
+      task.run();
+    }
   }
 
   /**

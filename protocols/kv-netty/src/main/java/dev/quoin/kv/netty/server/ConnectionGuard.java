@@ -8,6 +8,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +75,17 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
   private void rejectUndetected() {
     if (protocol == null) {
       context.close(ByteBufUtil.writeUtf8(channel.alloc(), TOO_MANY));
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    context.activity().recordInput();
+    if (context.isClosing() && channel instanceof DuplexChannel s && s.isOutputShutdown()) {
+      // TLS has ended too, and would close the socket if it got more input.
+      ReferenceCountUtil.release(message);
+    } else {
+      ctx.fireChannelRead(message);
     }
   }
 
@@ -169,7 +182,10 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     channel.close();
   }
 
-  /** Starts draining the connection, and runs {@code whenDone} once no request is in flight. */
+  /**
+   * Starts draining the connection, and runs {@code whenDone} once its responses are in the socket.
+   * The connection then closes by itself.
+   */
   void drain(Runnable whenDone) {
     whenDrained = whenDone;
     if (protocol == null) {
@@ -177,7 +193,8 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
       return;
     }
     if (context.isClosing()) {
-      channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> channel.close());
+      ChannelHandlerContext belowTls = channel.pipeline().context(this);
+      belowTls.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> drained());
       return;
     }
     boolean announced = protocol.announcesDrain();
@@ -185,8 +202,13 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
         announced,
         () -> {
           drained();
-          if (!announced) {
+          if (announced) {
+            GracefulClose.closeWhenQuiet(channel, context);
+          } else if (!context.isClosing() && GracefulClose.isIdle(context)) {
+            // The idle connections of a pool do not notice a half-close.
             channel.close();
+          } else {
+            context.close(Unpooled.EMPTY_BUFFER);
           }
         });
   }

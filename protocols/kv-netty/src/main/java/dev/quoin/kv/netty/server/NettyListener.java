@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A bound server socket with its connections and event loops. Thread-safe. */
 final class NettyListener implements Listener {
-  /** How long to wait for connections to close during shutdown, once their responses are sent. */
+  /** How long {@link #close} waits for the event loops to close their connections. */
   private static final long GRACE_NANOS = 500_000_000;
 
   /** A loop that dies never runs the task that closes the socket. */
@@ -70,7 +70,7 @@ final class NettyListener implements Listener {
     long deadline = clock.nanos() + timeout.toNanos();
     boolean all = await(CompletableFuture.allOf(started), deadline) && await(all(drains), deadline);
     if (all) {
-      await(all(closes), Math.min(deadline, clock.nanos() + GRACE_NANOS));
+      await(all(closes), deadline);
     }
     close();
     return all;

@@ -38,8 +38,8 @@ public interface WireProtocol {
 
   /**
    * Returns whether the handlers respond to {@link ConnectionEvent#DRAIN} by asking the client to
-   * stop sending and disconnect. If not, the server stops reading and closes the connection once
-   * its in-flight requests have completed.
+   * stop sending and disconnect. If not, they must drop further input, and the server closes the
+   * connection once its in-flight requests have completed.
    */
   default boolean announcesDrain() {
     return false;

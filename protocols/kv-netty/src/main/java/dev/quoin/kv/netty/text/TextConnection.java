@@ -89,7 +89,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     ByteBuf read = (ByteBuf) message;
-    if (gone) {
+    if (gone || context.isDraining()) {
       read.release();
       return;
     }
@@ -120,7 +120,8 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event instanceof ChannelInputShutdownEvent || event == ConnectionEvent.PUSH) {
-      inputEnded |= event instanceof ChannelInputShutdownEvent;
+      // A drain drops input, so the buffer may end in the middle of a complete request.
+      inputEnded |= event instanceof ChannelInputShutdownEvent && !context.isDraining();
       endStream();
       pump(ctx);
       flush(ctx);
@@ -383,10 +384,10 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Flushes the replies and, if no command is pending, ends the in-flight accounting. */
+  /** Flushes the replies, and ends the in-flight accounting unless a command may be waiting. */
   private void flush(ChannelHandlerContext ctx) {
     replies.send(ctx);
-    if (!isWaiting()) {
+    if (!isWaiting() && ctx.channel().isWritable()) {
       inFlight.end();
     }
   }
