@@ -107,15 +107,13 @@ final class CrowdTest {
   }
 
   @Test
-  void incompleteRequestTimesOutInEveryProtocol() throws Exception {
+  void incompleteFirstCommandOrNativeFrameTimesOut() throws Exception {
     Listener listener = listen(10, Duration.ofMillis(200));
-    assertThat(received(peer(listener, "PING\r\n*2\r\n$3\r\nGET\r\n")))
-        .isEqualTo("+PONG\r\n-TIMEOUT no complete request was received within 200 ms\r\n");
-    assertThat(received(peer(listener, "{\"Get\":{\"key\":\"a\"}}\n{\"Get\"")))
+    assertThat(received(peer(listener, "*2\r\n$3\r\nGET\r\n")))
+        .isEqualTo("-TIMEOUT no complete request was received within 200 ms\r\n");
+    assertThat(received(peer(listener, "{\"Get\"")))
         .isEqualTo(
-            "{\"Ok\":null}\n"
-                + "{\"Err\":\"DEADLINE_EXCEEDED: no complete request was received within 200"
-                + " ms\"}\n");
+            "{\"Err\":\"DEADLINE_EXCEEDED: no complete request was received within 200 ms\"}\n");
     RawPeer nativePeer = closing(RawPeer.welcomed(listener.endpoint()));
     nativePeer.send(new byte[] {0, 0, 0, 9, 1});
     assertThat(received(nativePeer)).contains("no complete request was received within 200 ms");

@@ -111,4 +111,9 @@ public final class RespProtocol implements WireProtocol {
     RespWriter.error(out, RespErrors.of(why));
     return out;
   }
+
+  @Override
+  public boolean allowsPauses() {
+    return true;
+  }
 }

@@ -46,4 +46,9 @@ public final class JsonProtocol implements WireProtocol {
     JsonReplies.error(out, Response.Failed.of(why));
     return out;
   }
+
+  @Override
+  public boolean allowsPauses() {
+    return true;
+  }
 }

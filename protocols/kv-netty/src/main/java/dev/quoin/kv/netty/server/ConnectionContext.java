@@ -515,7 +515,8 @@ public final class ConnectionContext {
   /**
    * Accounts for the bytes that a connection has received but not yet dispatched: an incomplete
    * request or pipelined requests. An incomplete request has a timeout from its first byte, so a
-   * client cannot pin memory by never finishing it. Not thread-safe: used on the event loop.
+   * client cannot pin memory by never finishing it. {@link ConnectionGuard} decides whom it applies
+   * to. Not thread-safe: used on the event loop.
    */
   private static final class InboundBudget {
     /** The minimum rate at which a client must send a request. */

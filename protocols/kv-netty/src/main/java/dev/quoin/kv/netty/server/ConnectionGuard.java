@@ -131,13 +131,24 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     // Nothing else resumes a paused connection when others have released memory.
     context.updateReading();
     long timeout = context.options().handshakeTimeout().toNanos();
-    if (context.isOverdue(now)) {
+    if (context.isOverdue(now) && !mayBeSlow()) {
       refuse(context.isMemoryLow() ? context.overloaded() : tooSlow());
     } else if (!context.isEstablished() && now - acceptedAt >= timeout && connections.isFull()) {
       rejectUndetected();
     } else if (context.shouldReconnect()) {
       context.close(Unpooled.EMPTY_BUFFER);
     }
+  }
+
+  /**
+   * Jedis sends its buffer whenever that is full, which is in the middle of a command, and reads
+   * only after the last command. Such a client costs nothing until others need its memory.
+   */
+  private boolean mayBeSlow() {
+    return protocol != null
+        && protocol.allowsPauses()
+        && context.isAdmitted()
+        && !context.isMemoryLow();
   }
 
   private KvException tooSlow() {
@@ -162,9 +173,20 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
       stalledProgress = progress;
       stalledSince = now;
     }
+    if (mayBeSlow()) {
+      stalledSince = now - Math.min(now - stalledSince, nanosSinceProgress());
+    }
     long timeout = context.options().writeStallTimeout().toNanos();
     return now - stalledSince
         >= (context.isMemoryLow() ? Math.min(timeout, LOW_MEMORY_STALL_NANOS) : timeout);
+  }
+
+  private long nanosSinceProgress() {
+    ClientActivity activity = context.activity();
+    long sinceOutput = activity.nanosSinceOutput(stalledSince);
+    // Dropped input is no progress, or a client that never reads would never be closed.
+    boolean dropsInput = context.isClosing() || context.isDraining();
+    return dropsInput ? sinceOutput : Math.min(sinceOutput, activity.nanosSinceInput());
   }
 
   /** Sends an error in the client's protocol, if known, and closes the connection. */

@@ -44,4 +44,12 @@ public interface WireProtocol {
   default boolean announcesDrain() {
     return false;
   }
+
+  /**
+   * Returns whether ordinary clients pause within a request, or send for a long time before they
+   * read. If so, neither counts against an admitted client while there is memory to spare.
+   */
+  default boolean allowsPauses() {
+    return false;
+  }
 }
