@@ -16,6 +16,7 @@ import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledHeapByteBuf;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the ordering, back-pressure and shutdown of a {@link TextConnection}, using RESP. */
 final class TextConnectionTest {
+  private static final int UNREAD_BYTES = 128 << 10;
+
   private final ManualExecutor executor = new ManualExecutor();
   private final StoreHandler node = new StoreHandler(executor);
 
@@ -179,7 +182,7 @@ final class TextConnectionTest {
   }
 
   @Test
-  void noCommandIsDispatchedWhileTheChannelIsUnwritable() {
+  void shortPipelineIsNotDispatchedWhileTheChannelIsUnwritable() {
     int[] handled = new int[1];
     StoreHandler inner = new StoreHandler();
     RequestHandler counting =
@@ -189,12 +192,13 @@ final class TextConnectionTest {
         };
     try (EmbeddedClient client = resp(counting)) {
       client.ask("SET a " + "x".repeat(10_000) + "\r\n");
-      client.channel().unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+      var unflushed = client.channel().write(Unpooled.wrappedBuffer(new byte[UNREAD_BYTES]));
       handled[0] = 0;
       client.send("GET a\r\n".repeat(100));
       assertThat(handled[0]).isZero();
-      client.channel().unsafe().outboundBuffer().setUserDefinedWritability(1, true);
-      assertThat(client.receive()).hasSize(100 * ("$10000\r\n\r\n".length() + 10_000));
+      client.channel().flush();
+      assertThat(client.receive())
+          .hasSize(UNREAD_BYTES + 100 * ("$10000\r\n\r\n".length() + 10_000));
       assertThat(handled[0]).isEqualTo(100);
     }
   }

@@ -8,10 +8,13 @@ import static dev.quoin.kv.transport.netty.text.TextListener.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quoin.kv.Version;
 import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
@@ -20,7 +23,10 @@ import dev.quoin.kv.tck.internal.FakeClock;
 import io.netty.channel.epoll.Epoll;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -146,6 +152,59 @@ final class SlowClientsTest {
         expect(reader, page);
         Thread.sleep(i < 60 ? 50 : 0);
       }
+    }
+  }
+
+  private TextListener listenWithLittleMemory(ListenOptions options) {
+    RequestHandler forgetful =
+        (context, request, responder) ->
+            responder.answer(
+                request instanceof Request.Many many
+                    ? new Response.Many(many.requests().stream().map(this::skipPut).toList())
+                    : skipPut(request),
+                true);
+    MemoryBudget memory = new MemoryBudget(16 * MIB);
+    return new TextListener(forgetful, options, Platform.system().clock(), memory);
+  }
+
+  /** Answers the puts of an import without storing them. */
+  private Response skipPut(Request request) {
+    return request instanceof Request.Put put && put.key().toUtf8().equals("row")
+        ? new Response.Written(new Version(1, 0))
+        : store.execute(request);
+  }
+
+  @Test
+  void importThatExceedsTheMemoryGetsEveryReply() throws Exception {
+    try (TextListener node = listenWithLittleMemory(DEFAULTS)) {
+      String page = node.storePage(20_000);
+      Socket socket = node.connect();
+      String sets = "*3\r\n$3\r\nSET\r\n$3\r\nrow\r\n$5\r\nvalue\r\n".repeat(10_000);
+      int rounds = 160;
+
+      for (int i = 0; i < rounds; i++) {
+        send(socket, sets + "GET page\r\n");
+      }
+
+      for (int i = 0; i < rounds; i++) {
+        expect(socket, "+OK\r\n".repeat(10_000) + page);
+      }
+    }
+  }
+
+  @Test
+  void pipelineThatCannotFitIsClosedWithALogLineThatNamesTheLimit() throws Exception {
+    Logger logger = Logger.getLogger("dev.quoin.kv.netty.server.ConnectionGuard");
+    List<String> lines = new CopyOnWriteArrayList<>();
+    logger.setFilter(line -> lines.add(line.getMessage()));
+    try (TextListener node = listenWithLittleMemory(SHORT_STALL)) {
+      node.storePage(20_000);
+
+      keepSending(node.connect(), "GET page\r\n".repeat(10_000), 0).get();
+
+      assertThat(lines).anyMatch(line -> line.contains("may keep " + 12 * MIB + " bytes"));
+    } finally {
+      logger.setFilter(null);
     }
   }
 }

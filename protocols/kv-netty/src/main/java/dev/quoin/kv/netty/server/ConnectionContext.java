@@ -262,14 +262,42 @@ public final class ConnectionContext {
    */
   public void trackPipelined(int waitingBytes) {
     inbound.trackPipelined(waitingBytes);
-    pipelined.record(waitingBytes);
+    if (waitingBytes < pipelined.commandBytes()) {
+      // Reading may pause while a slow store works through the commands, which is no stall.
+      activity.recordInput();
+    }
+    pipelined.recordCommands(waitingBytes);
     updateReading();
+  }
+
+  /** Sets how many of the {@link #unreadBytes} have taken the place of pipelined requests. */
+  public void trackPipelinedReplies(long replyBytes) {
+    if (replyBytes != pipelined.replyBytes()) {
+      pipelined.recordReplies(replyBytes);
+      countUnread();
+      updateReading();
+    }
+  }
+
+  /** Returns the size of the responses that the socket has not taken yet. */
+  public long unreadBytes() {
+    ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
+    return waiting == null ? 0 : waiting.totalPendingWriteBytes();
+  }
+
+  /** Returns whether reading is paused because a pipeline with unread replies has no room. */
+  boolean isPipelineFull() {
+    return readsAhead && paused && bytes <= MAX_BYTES && !channel.isWritable();
+  }
+
+  String describePipelineLimit() {
+    return pipelined.describeLimit();
   }
 
   /**
    * Lets the connection read while its client has too many unread responses, as far as the memory
-   * for {@link PipelineBuffer} allows. The protocol must start no request meanwhile, and report its
-   * input to {@link #trackPipelined}.
+   * for {@link PipelineBuffer} allows. The protocol must bound the requests that it starts meanwhile,
+   * and report its input to {@link #trackPipelined}.
    */
   public void enableReadAhead() {
     readsAhead = true;
@@ -277,7 +305,7 @@ public final class ConnectionContext {
 
   /** Returns whether more commands are waiting than a connection with a prompt reader holds. */
   boolean hasLongPipeline() {
-    return pipelined.bytes() > MAX_BYTES;
+    return pipelined.commandBytes() > MAX_BYTES;
   }
 
   /**
@@ -297,8 +325,8 @@ public final class ConnectionContext {
   }
 
   private void clearPipeline() {
-    if (pipelined.bytes() > 0) {
-      pipelined.record(0);
+    if (pipelined.commandBytes() > 0) {
+      pipelined.recordCommands(0);
       updateReading();
     }
   }
@@ -408,14 +436,16 @@ public final class ConnectionContext {
 
   /** Charges the bytes that are waiting to be sent to the memory budget. */
   void countUnread() {
-    ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
-    unread.record(waiting == null ? 0 : waiting.totalPendingWriteBytes());
+    long unreadBytes = unreadBytes();
+    unread.record(unreadBytes);
+    pipelined.recordReplies(Math.min(pipelined.replyBytes(), unreadBytes));
   }
 
   /** Releases all reservations of a closed connection. */
   void release() {
     inbound.clearInbound();
-    pipelined.record(0);
+    pipelined.recordCommands(0);
+    pipelined.recordReplies(0);
     unread.record(0);
     queued.record(0);
     subscribed.record(0);
@@ -437,9 +467,10 @@ public final class ConnectionContext {
   }
 
   private boolean hasRoomForInput() {
-    return channel.isWritable()
-        ? bytes <= MAX_BYTES && pipelined.hasRoom()
-        : readsAhead && pipelined.hasRoomWhileStalled();
+    return bytes <= MAX_BYTES
+        && (channel.isWritable()
+            ? pipelined.hasRoom()
+            : readsAhead && pipelined.hasRoomWhileStalled());
   }
 
   private void resume() {

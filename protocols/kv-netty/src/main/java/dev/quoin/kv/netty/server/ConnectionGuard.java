@@ -10,6 +10,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.ReferenceCountUtil;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * the client does not read its responses. Not thread-safe: runs on the event loop.
  */
 final class ConnectionGuard extends ChannelInboundHandlerAdapter {
+  private static final Logger LOG = System.getLogger(ConnectionGuard.class.getName());
+
   /** How long to wait for an excess connection's first bytes, to reject it in its own protocol. */
   private static final long REFUSAL_TIMEOUT_MILLIS = 200;
 
@@ -122,6 +126,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
   void check(long now) {
     context.countUnread();
     if (isStalled(now)) {
+      logIfPipelineIsFull();
       channel.close();
       return;
     }
@@ -137,6 +142,22 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
       rejectUndetected();
     } else if (context.shouldReconnect()) {
       context.close(Unpooled.EMPTY_BUFFER);
+    }
+  }
+
+  /**
+   * A full pipeline is not closed sooner, because the node cannot distinguish a client that will
+   * never read from one that streams commands and reads after a pause.
+   */
+  private void logIfPipelineIsFull() {
+    if (context.isPipelineFull() && context.isAdmitted()) {
+      LOG.log(
+          Level.WARNING,
+          "closing the connection of "
+              + context.client()
+              + " with its pipeline partly applied: the client reads no replies, and "
+              + context.describePipelineLimit()
+              + "; send shorter pipelines");
     }
   }
 
@@ -184,14 +205,16 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
   private long nanosSinceProgress() {
     ClientActivity activity = context.activity();
     long sinceOutput = activity.nanosSinceOutput(stalledSince);
-    // Dropped input is no progress, or a client that never reads would never be closed.
-    boolean dropsInput = context.isClosing() || context.isDraining();
-    return dropsInput ? sinceOutput : Math.min(sinceOutput, activity.nanosSinceInput());
+    // Dropped input is no progress, or a client that never reads would never be closed. Nor is
+    // input to a full pipeline, which gets a little room whenever another such client is closed.
+    boolean ignoresInput = context.isClosing() || context.isDraining() || context.isPipelineFull();
+    return ignoresInput ? sinceOutput : Math.min(sinceOutput, activity.nanosSinceInput());
   }
 
   /** Sends an error in the client's protocol, if known, and closes the connection. */
   void refuse(KvException why) {
     if (protocol != null) {
+      channel.pipeline().fireUserEventTriggered(ConnectionEvent.FORCE_CLOSE);
       context.close(protocol.refusal(channel.alloc(), why));
     } else {
       context.close(ByteBufUtil.writeUtf8(channel.alloc(), "ERR " + why.getMessage() + "\n"));

@@ -25,6 +25,6 @@ public interface Dialect {
     return false;
   }
 
-  /** Writes the next pending push message. Called only while the connection is writable. */
+  /** Writes the next pending push message. Called only while a reply would have room. */
   default void writePush(ByteBuf out) {}
 }

@@ -20,6 +20,13 @@ final class ReplyBuffer {
   /** The size of the next buffer, which follows the recent ones because growing copies it. */
   private int expectedBytes = MIN_BYTES;
 
+  private long takenBytes;
+
+  /** Returns the size of all replies so far. */
+  long totalBytes() {
+    return takenBytes + (unsent == null ? 0 : unsent.readableBytes());
+  }
+
   /** Returns the buffer to write the next reply to. */
   ByteBuf buffer(ChannelHandlerContext ctx) {
     ByteBuf buffer = unsent;
@@ -42,12 +49,24 @@ final class ReplyBuffer {
     if (unsent != null) {
       expectedBytes =
           Math.min(FLUSH_BYTES, Math.max(unsent.readableBytes() + MIN_BYTES, expectedBytes / 2));
-      ctx.writeAndFlush(take(), ctx.voidPromise());
+      ByteBuf replies = take();
+      ctx.writeAndFlush(
+          ctx.channel().isWritable() ? replies : trimmed(ctx, replies), ctx.voidPromise());
+    }
+  }
+
+  /** Many buffers may wait for a client that does not read, and no budget counts their slack. */
+  private static ByteBuf trimmed(ChannelHandlerContext ctx, ByteBuf replies) {
+    try {
+      return ctx.alloc().ioBuffer(replies.readableBytes()).writeBytes(replies);
+    } finally {
+      replies.release();
     }
   }
 
   /** Removes and returns the buffered replies. The caller must release them. */
   ByteBuf take() {
+    takenBytes = totalBytes();
     ByteBuf taken = unsent;
     unsent = null;
     return taken == null ? Unpooled.EMPTY_BUFFER : taken;

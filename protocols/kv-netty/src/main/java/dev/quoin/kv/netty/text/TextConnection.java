@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * has been asynchronous, pipelined commands with distinct keys are dispatched as a {@link
  * CommandBatch}. Pipelined writes are always batched, because stores apply batches efficiently.
  *
- * <p>No command starts while the client is not reading its replies, but its input is still
- * {@linkplain ConnectionContext#enableReadAhead buffered}. Otherwise reading pauses while too much
- * input is pending; see {@link InFlightBytes}. Except for {@link #callCompleted} and {@link
- * #isGone}, methods must be called on the event loop.
+ * <p>While the client is not reading its replies, commands run only if that saves memory (see
+ * {@link RunAhead}), and the others are {@linkplain ConnectionContext#enableReadAhead buffered}.
+ * Reading pauses while too much input waits for the store; see {@link InFlightBytes}. Except for
+ * {@link #callCompleted} and {@link #isGone}, methods must be called on the event loop.
  */
 public final class TextConnection extends ChannelInboundHandlerAdapter {
   /** The default timeout of a command. */
@@ -40,6 +40,10 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
   private final ReplyBuffer replies = new ReplyBuffer();
   private final InFlightBytes inFlight;
   private final BatchLimit batchLimit = new BatchLimit();
+  private final RunAhead runAhead = new RunAhead();
+
+  /** The size of all input so far. */
+  private long receivedBytes;
 
   /** Input that has not been parsed yet. */
   private ByteBuf in = Unpooled.EMPTY_BUFFER;
@@ -97,6 +101,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
       read.release();
       rejectPartial(ctx);
     }
+    receivedBytes += read.readableBytes();
     in.discardSomeReadBytes();
     in = InputBuffers.append(ctx.alloc(), in, read);
     pump(ctx);
@@ -151,8 +156,8 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     if (outstanding != null && !gone) {
       call = null;
       outstanding.abandon(replies.buffer(ctx));
-      replies.send(ctx);
     }
+    replies.send(ctx);
   }
 
   @Override
@@ -187,7 +192,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     boolean hasBegun = false;
     try {
       RequestContext until = RequestContext.until(nanos() + timeoutNanos);
-      while (call == null && !gone && replies.hasRoom(ctx)) {
+      while (call == null && !gone && mayRun(ctx)) {
         if (rest == null && dialect.hasPush()) {
           dialect.writePush(replies.buffer(ctx));
           continue;
@@ -210,12 +215,11 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     } finally {
       pumping = false;
     }
-    if (isWaiting()) {
-      inFlight.update(callBytes + in.readableBytes());
-    }
+    inFlight.update(call == null ? 0 : callBytes + in.readableBytes());
     if (gone) {
       return;
     }
+    context.trackPipelinedReplies(runAhead.replacedBytes(context.unreadBytes()));
     if (hasPartialCommand) {
       if (hasBegun) {
         context.clearInbound();
@@ -231,6 +235,16 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
       dropInput();
       context.clearInbound();
     }
+  }
+
+  private boolean mayRun(ChannelHandlerContext ctx) {
+    if (replies.hasRoom(ctx)) {
+      runAhead.reset();
+      return true;
+    }
+    long parsedBytes = receivedBytes - in.readableBytes();
+    return runAhead.allows(
+        replies.totalBytes() - parsedBytes, context.unreadBytes(), in.readableBytes());
   }
 
   /** Keeps earlier commands from using up a command's timeout. Fast commands share a context. */
@@ -384,9 +398,14 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Flushes the replies, and ends the in-flight accounting unless a command may be waiting. */
+  /**
+   * Flushes the replies, and ends the in-flight accounting unless a command or a reply may be
+   * waiting. While the client is not reading, short replies are collected in full buffers instead.
+   */
   private void flush(ChannelHandlerContext ctx) {
-    replies.send(ctx);
+    if (ctx.channel().isWritable()) {
+      replies.send(ctx);
+    }
     if (!isWaiting() && ctx.channel().isWritable()) {
       inFlight.end();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.tck.internal.FakeClock;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,6 @@ final class PipelineBufferTest {
   @Test
   void oneClientMaySendThreeQuartersOfTheBudgetAndShortensNoTimeout() {
     Client jedis = new Client();
-    jedis.context.requestStarted(50 * MIB);
 
     assertThat(jedis.hasSent(59 * MIB)).isTrue();
     assertThat(jedis.hasSent(60 * MIB)).isFalse();
@@ -100,6 +100,24 @@ final class PipelineBufferTest {
     assertThat(memory.heldBytes()).isZero();
     assertThat(memory.tryReserve(41 * MIB)).isTrue();
     assertThat(memory.isLow()).isTrue();
+  }
+
+  @Test
+  void repliesThatReplaceCommandsCountLikeThem() {
+    Client importer = new Client();
+    var unflushed = importer.channel.write(Unpooled.wrappedBuffer(new byte[50 * MIB]));
+    importer.context.trackPipelinedReplies(50 * MIB);
+
+    assertThat(memory.isLow()).isFalse();
+    assertThat(importer.hasSent(9 * MIB)).isTrue();
+    assertThat(importer.context.isPipelineFull()).isFalse();
+    assertThat(importer.hasSent(10 * MIB)).isFalse();
+    assertThat(importer.context.isPipelineFull()).isTrue();
+    assertThat(importer.context.describePipelineLimit()).contains(60 * MIB + " bytes");
+
+    importer.context.release();
+    assertThat(memory.heldBytes()).isZero();
+    assertThat(memory.pipelines().bytes()).isZero();
   }
 
   @Test
