@@ -71,6 +71,7 @@ public final class ConnectionContext {
   private volatile @Nullable Identity accepted;
 
   private Runnable onDrained = () -> {};
+  private @Nullable Runnable afterRequests;
   private BooleanSupplier canReconnect = () -> false;
 
   /** Creates a context that does not share its arrival estimator with other connections. */
@@ -206,6 +207,11 @@ public final class ConnectionContext {
     return requests > 0;
   }
 
+  /** Runs a task once the requests in flight have ended. It replaces any earlier such task. */
+  void afterRequests(Runnable task) {
+    afterRequests = task;
+  }
+
   public ListenOptions options() {
     return shared.options();
   }
@@ -296,8 +302,8 @@ public final class ConnectionContext {
 
   /**
    * Lets the connection read while its client has too many unread responses, as far as the memory
-   * for {@link PipelineBuffer} allows. The protocol must bound the requests that it starts meanwhile,
-   * and report its input to {@link #trackPipelined}.
+   * for {@link PipelineBuffer} allows. The protocol must bound the requests that it starts
+   * meanwhile, and report its input to {@link #trackPipelined}.
    */
   public void enableReadAhead() {
     readsAhead = true;
@@ -384,6 +390,10 @@ public final class ConnectionContext {
   /** Records that the client gave up a request. Its bytes count until {@link #requestReleased}. */
   public void requestAbandoned() {
     requests--;
+    if (afterRequests != null && requests == 0) {
+      channel.eventLoop().execute(afterRequests);
+      afterRequests = null;
+    }
     if (draining && requests == 0) {
       drained();
     }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This handler sits before the engine. It holds back a final record that has the size of an
  * alert, and the end of the stream after it, until the outstanding replies are sent. The record may
- * be data, so it is always passed on.
+ * be data, so it is always passed on, and without delay once no reply is outstanding: Jedis ends
+ * each large command with such a record.
  */
 final class TlsHalfClose extends ChannelInboundHandlerAdapter {
 
@@ -72,6 +73,23 @@ final class TlsHalfClose extends ChannelInboundHandlerAdapter {
   }
 
   @Override
+  public void channelReadComplete(ChannelHandlerContext ctx) {
+    ctx.fireChannelReadComplete();
+    passIfAnswered(ctx);
+  }
+
+  private void passIfAnswered(ChannelHandlerContext ctx) {
+    if (held == null) {
+      return;
+    }
+    if (context.hasRequests()) {
+      context.afterRequests(() -> passIfAnswered(ctx));
+    } else if (ctx.channel().isWritable()) {
+      endHold(ctx);
+    }
+  }
+
+  @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event == ChannelInputShutdownEvent.INSTANCE && held != null) {
       inputEnded = true;
@@ -94,8 +112,12 @@ final class TlsHalfClose extends ChannelInboundHandlerAdapter {
     boolean isBehind = !ctx.channel().isWritable() || context.hasLongPipeline();
     if (isBehind || (context.hasRequests() && count < MAX_HOLDS)) {
       hold(ctx, isBehind ? count : count + 1);
-      return;
+    } else {
+      endHold(ctx);
     }
+  }
+
+  private void endHold(ChannelHandlerContext ctx) {
     pass(ctx);
     ctx.fireChannelReadComplete();
     if (inputEnded) {
