@@ -35,7 +35,7 @@ jobs:
       - if: matrix.stage == 'coverage'
         uses: mamba-org/setup-micromamba@v2
       - if: matrix.stage == 'integration'
-        run: .ci/install nginx haproxy && mvn -B verify -Pintegration
+        run: .ci/install nginx haproxy redis-server && mvn -B verify -Pintegration
       - if: matrix.stage != 'integration'
         run: .ci/campaigns ${{ matrix.stage }}
       - if: failure()
