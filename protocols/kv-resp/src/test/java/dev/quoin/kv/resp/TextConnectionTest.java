@@ -192,7 +192,7 @@ final class TextConnectionTest {
         };
     try (EmbeddedClient client = resp(counting)) {
       client.ask("SET a " + "x".repeat(10_000) + "\r\n");
-      var unflushed = client.channel().write(Unpooled.wrappedBuffer(new byte[UNREAD_BYTES]));
+      var unused = client.channel().write(Unpooled.wrappedBuffer(new byte[UNREAD_BYTES]));
       handled[0] = 0;
       client.send("GET a\r\n".repeat(100));
       assertThat(handled[0]).isZero();

@@ -74,7 +74,7 @@ final class JedisPrograms {
       List<String> sent = new ArrayList<>();
       try (Pipeline pipeline = jedis.pipelined()) {
         for (int i = random.nextInt(50); i >= 0; i--) {
-          String[] words = COMMANDS.get(random.nextInt(COMMANDS.size())).split(" ");
+          String[] words = COMMANDS.get(random.nextInt(COMMANDS.size())).split(" ", -1);
           Arrays.setAll(words, at -> argument(words[at], random));
           sent.add(String.join(" ", words));
           pipeline.sendCommand(

@@ -74,15 +74,16 @@ final class LettucePrograms implements AutoCloseable {
 
   /** Pipelines the transactions of a rate limiter. */
   List<Object> transactions() {
+    List<RedisFuture<?>> calls = new ArrayList<>();
     List<RedisFuture<TransactionResult>> results = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      commands.multi();
-      commands.incr("calls:" + i % 3);
-      commands.expire("calls:" + i % 3, 1_000);
-      commands.hset("last", "caller", "c" + i);
+      calls.add(commands.multi());
+      calls.add(commands.incr("calls:" + i % 3));
+      calls.add(commands.expire("calls:" + i % 3, 1_000));
+      calls.add(commands.hset("last", "caller", "c" + i));
       results.add(commands.exec());
     }
-    List<Object> replies = new ArrayList<>();
+    List<Object> replies = join(calls);
     results.forEach(result -> result.toCompletableFuture().join().forEach(replies::add));
     return replies;
   }
