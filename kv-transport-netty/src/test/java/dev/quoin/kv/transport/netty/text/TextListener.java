@@ -17,6 +17,7 @@ import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.transport.netty.json.JsonProtocol;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -55,7 +56,8 @@ final class TextListener implements AutoCloseable {
     sockets.add(socket);
     socket.setReceiveBufferSize(64 << 10);
     socket.setSoTimeout(30_000);
-    socket.connect(new InetSocketAddress("127.0.0.1", listener.endpoint().port()));
+    socket.connect(
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), listener.endpoint().port()));
     return socket;
   }
 
