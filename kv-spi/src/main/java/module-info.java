@@ -65,6 +65,7 @@ module dev.quoin.kv.spi {
       dev.quoin.kv.client,
       dev.quoin.kv.core,
       dev.quoin.kv.netty,
+      dev.quoin.kv.resp,
       dev.quoin.kv.server,
       dev.quoin.kv.transport.netty;
   exports dev.quoin.kv.spi.internal.connect to

@@ -42,4 +42,12 @@ public final class WriteWait {
   public static long commitMarginNanos(long timeoutNanos) {
     return Math.min(timeoutNanos / MARGIN_DIVISOR, MAX_COMMIT_MARGIN_NANOS);
   }
+
+  /**
+   * The same for a Redis command that a node retries, such as {@code EXEC}: 1 s of 10 s. The node
+   * runs no application code between two attempts, so a longer margin fails no slow function.
+   */
+  public static long redisCommitMarginNanos(long timeoutNanos) {
+    return timeoutNanos / 10;
+  }
 }

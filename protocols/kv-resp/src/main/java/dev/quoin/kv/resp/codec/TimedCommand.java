@@ -3,6 +3,7 @@ package dev.quoin.kv.resp.codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.spi.internal.call.WriteWait;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -18,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  * class makes all steps share the deadline of the first. Used only on the connection's event loop.
  */
 public final class TimedCommand implements Step.Call {
-  /** A commit that times out is in doubt, so none is repeated in this last part of the timeout. */
-  private static final int MARGIN_DIVISOR = 10;
-
   private final Clock clock;
   private Step.Call step;
   private @Nullable RequestContext deadline;
@@ -52,7 +50,7 @@ public final class TimedCommand implements Step.Call {
     long now = clock.nanos();
     if (deadline == null) {
       deadline = context;
-      marginNanos = context.remainingNanos(now) / MARGIN_DIVISOR;
+      marginNanos = WriteWait.redisCommitMarginNanos(context.remainingNanos(now));
     }
     boolean isCommit = RequestType.of(request()) == RequestType.TRANSACT;
     if (deadline.remainingNanos(now) <= (isCommit && hasTriedCommit ? marginNanos : 0)) {
