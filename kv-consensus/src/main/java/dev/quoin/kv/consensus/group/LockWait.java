@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While transactions overlap, a wide read may never meet such a state: it is <em>overtaken</em>.
  * The leader then holds back new transactions on its keys until those in progress have ended. A
- * follower cannot, and fails with CONFLICT, so that its caller asks the leader.
+ * follower cannot, so it fails such a read with CONFLICT, and its caller asks the leader.
  */
 final class LockWait {
   /**
@@ -115,7 +115,7 @@ final class LockWait {
   @Nullable CompletableFuture<Long> after(long index) {
     long now = read.clock().nanos();
     boolean leads = read.member().leads();
-    boolean needsLeader = !isCompound() && (isOvertaken || !isLinearizable);
+    boolean needsLeader = !isCompound() && !(isLinearizable && ignoresLaterLocks());
     if (now - endNanos >= 0 || (needsLeader && !leads)) {
       return null;
     }
