@@ -67,7 +67,7 @@ class DumpAndLoadSearchTest {
   void commandsThatSucceedHaveTheValuesAndExpiriesOfTheModel(Meanwhile meanwhile)
       throws IOException {
     SplittableRandom random =
-        new SplittableRandom(Seeds.next("a dump and a load") + meanwhile.ordinal());
+        new SplittableRandom(Seeds.next("a dump and a load") + meanwhile.name().hashCode());
     NodeSettings anyPort =
         NodeSettings.parse("quoin.listeners.main.endpoint = \"localhost:0\"", "test", Map.of());
     try (EmbeddedKv kv =
