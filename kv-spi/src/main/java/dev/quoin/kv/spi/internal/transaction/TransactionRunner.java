@@ -75,6 +75,7 @@ public final class TransactionRunner {
     long marginNanos = WriteWait.commitMarginNanos(left.toNanos());
     ConflictQueues.@Nullable Turn turn = null;
     Check conflict = null;
+    boolean hadOtherAnswer = false;
     List<Bytes> nestedCauses = new ArrayList<>();
     try {
       for (int attempt = 0; ; attempt++) {
@@ -94,8 +95,11 @@ public final class TransactionRunner {
             throw nestedConflict(conflict.keyspace(), cause, nestedCauses.size());
           }
         }
-        // If only the answer of a tryDecrement has changed, many transactions can commit at once.
-        if (!counterChecks.hasOnlyBounds(conflict) && (turn == null || !turn.isAt(conflict))) {
+        // When a counter runs out, all its buyers can commit in their next attempt. If the answer
+        // changes again, the counter hovers near 0, and only a few can.
+        boolean hasRunOut = !hadOtherAnswer && counterChecks.hasOnlyBounds(conflict);
+        hadOtherAnswer |= hasRunOut;
+        if (!hasRunOut && (turn == null || !turn.isAt(conflict))) {
           if (turn != null) {
             turn.close();
           }

@@ -104,4 +104,35 @@ class LastSeatsTest {
     assertThat(Duration.ofNanos(cluster.world().time().nanos() - began))
         .isLessThan(Duration.ofMillis(400));
   }
+
+  @Test
+  void buyersTakeTurnsAtACounterThatHoversNearZero() {
+    cluster.createKeyspace(NAME, "", RouteRule.single());
+    Kv kv = cluster.client();
+    kv.keyspace(NAME).increment(SEATS, 1);
+    int[] calls = new int[1];
+
+    for (int thread = 0; thread < THREADS; thread++) {
+      Bytes log = utf8("log" + thread);
+      cluster.thread(
+          "borrower",
+          () -> {
+            for (; calls[0] < 300; calls[0]++) {
+              boolean hasSeat =
+                  kv.transact(
+                      tx -> {
+                        attempts++;
+                        tx.put(NAME, log, SEATS);
+                        return tx.tryDecrement(NAME, SEATS, 1);
+                      });
+              if (hasSeat) {
+                kv.keyspace(NAME).increment(SEATS, 1);
+              }
+            }
+          });
+    }
+    cluster.join();
+
+    assertThat(attempts).isLessThan(3 * calls[0]);
+  }
 }
