@@ -98,6 +98,10 @@ final class ClosingTest {
           new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
       send(socket, view.repeat(300));
       Awaits.until("the replies arrive", in::ready);
+      // The first replies can leave before the node has read the later commands.
+      try (Socket other = node.connect()) {
+        awaitEventLoop(other);
+      }
       CompletableFuture<Boolean> stopped = shutDown(node);
 
       long counted = 0;

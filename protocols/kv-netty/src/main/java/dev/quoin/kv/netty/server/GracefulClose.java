@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class GracefulClose extends ChannelInboundHandlerAdapter {
   private static final long QUIET_NANOS = 1_000_000_000;
+  private static final long RECHECK_NANOS = QUIET_NANOS / 10;
 
   private final ConnectionContext context;
 
@@ -66,19 +67,20 @@ final class GracefulClose extends ChannelInboundHandlerAdapter {
 
   /** Closes a connection whose replies are all in the socket, once its client is quiet. */
   static void closeWhenQuiet(Channel channel, ConnectionContext context) {
-    checkLater(channel, context, context.clock().nanos());
+    checkLater(channel, context, context.clock().nanos(), QUIET_NANOS);
   }
 
-  private static void checkLater(Channel channel, ConnectionContext context, long writtenNanos) {
+  private static void checkLater(
+      Channel channel, ConnectionContext context, long writtenNanos, long delayNanos) {
     Runnable check =
         () -> {
           if (channel.isOpen() && context.isAdmitted() && !isQuiet(context, writtenNanos)) {
-            checkLater(channel, context, writtenNanos);
+            checkLater(channel, context, writtenNanos, RECHECK_NANOS);
           } else {
             channel.close();
           }
         };
-    channel.eventLoop().schedule(check, QUIET_NANOS, TimeUnit.NANOSECONDS);
+    channel.eventLoop().schedule(check, delayNanos, TimeUnit.NANOSECONDS);
   }
 
   /**
