@@ -24,10 +24,10 @@ final class ConcurrentPuts implements LoadTarget {
   }
 
   @Override
-  public CompletableFuture<Version> write(List<FileRecord> records) {
+  public CompletableFuture<List<Version>> write(List<FileRecord> records) {
     List<CompletableFuture<Version>> puts = records.stream().map(this::write).toList();
     return CompletableFuture.allOf(puts.toArray(CompletableFuture[]::new))
-        .thenCompose(all -> puts.get(puts.size() - 1));
+        .thenApply(all -> puts.stream().map(CompletableFuture::join).toList());
   }
 
   private CompletableFuture<Version> write(FileRecord record) {

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * keyspace of the target store, so it is never ahead of the loaded records. It may lag behind them,
  * in which case the resumed load writes some records again with the same values.
  *
- * <p>A checkpoint outlives a drop or a restore of the loaded keyspace. So it also names the last
- * record before its position, and counts only while that record has the version that the load gave
+ * <p>A checkpoint outlives a drop or a restore of the loaded keyspace. So it also names a record
+ * shortly before its position, and counts only while that record has the version that the load gave
  * it.
  */
 final class LoadCheckpoint {
@@ -109,7 +109,7 @@ final class LoadCheckpoint {
             .putLong(saved.position.checksum)
             .putLong(saved.version.index())
             .putInt(saved.version.ordinal());
-    checkpoints.put(key, Bytes.copyOf(fixed.flip()).concat(saved.lastKey));
+    checkpoints.put(key, Bytes.copyOf(fixed.flip()).concat(saved.witness));
   }
 
   void remove() {
@@ -119,16 +119,16 @@ final class LoadCheckpoint {
   /** The byte offset of a record, with the lines, records and checksum of the input before it. */
   record Position(long offset, long lines, long records, long checksum) {}
 
-  /** A position, and the key and version of the record before it. */
-  record Saved(Position position, Bytes lastKey, Version version) {
+  /** A position, and the key and version of a record shortly before it. */
+  record Saved(Position position, Bytes witness, Version version) {
     /**
      * Returns why the records before the position may not be stored any more, or null if they are.
      */
     @Nullable String doubt(Keyspace loaded) {
       try {
-        return loaded.get(lastKey).map(Entry::version).equals(Optional.of(version))
+        return loaded.get(witness).map(Entry::version).equals(Optional.of(version))
             ? null
-            : "the keyspace has changed since the interrupted load";
+            : "records of the interrupted load have changed or expired";
       } catch (KvException e) {
         if (e.code() != ErrorCode.FORBIDDEN) {
           throw e;

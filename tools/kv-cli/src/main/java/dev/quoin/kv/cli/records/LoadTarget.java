@@ -4,6 +4,7 @@ import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Version;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -14,9 +15,9 @@ interface LoadTarget {
    * Starts writing records. If a key occurs more than once, within a call or across calls, the last
    * value wins.
    *
-   * @return the version of the last record, once the store has acknowledged all of them
+   * @return the version of each record, once the store has acknowledged all of them
    */
-  CompletableFuture<Version> write(List<FileRecord> records);
+  CompletableFuture<List<Version>> write(List<FileRecord> records);
 
   /** Returns how many writes may be in flight while the next records are read. */
   int maxInFlight();
@@ -26,7 +27,7 @@ interface LoadTarget {
     LoadTarget target = this;
     return new LoadTarget() {
       @Override
-      public CompletableFuture<Version> write(List<FileRecord> records) {
+      public CompletableFuture<List<Version>> write(List<FileRecord> records) {
         records.forEach(record -> observer.accept(record.key()));
         return target.write(records);
       }
@@ -46,13 +47,14 @@ interface LoadTarget {
     LoadTarget puts = new ConcurrentPuts(keyspace.async());
     return new LoadTarget() {
       @Override
-      public CompletableFuture<Version> write(List<FileRecord> records) {
+      public CompletableFuture<List<Version>> write(List<FileRecord> records) {
         if (records.stream().anyMatch(FileRecord::expires)) {
           return puts.write(records);
         }
         Batch.Builder batch = Batch.builder();
         records.forEach(record -> batch.put(record.key(), record.value()));
-        return CompletableFuture.completedFuture(keyspace.batch(batch.build()));
+        return CompletableFuture.completedFuture(
+            Collections.nCopies(records.size(), keyspace.batch(batch.build())));
       }
 
       @Override

@@ -1,6 +1,7 @@
 package dev.quoin.kv.cli.records;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.cli.command.Progress;
 import dev.quoin.kv.spi.internal.Futures;
@@ -24,9 +25,9 @@ final class RecordLoader {
 
   private static final int RECORDS_BETWEEN_CHECKPOINTS = 16 * CHUNK_RECORDS;
 
-  /** A write in flight, its last key, and the file position after that record. */
+  /** A write in flight, one of its keys with that key's version, and the file position after it. */
   private record Chunk(
-      CompletableFuture<Version> written, Bytes lastKey, LoadCheckpoint.Position end) {}
+      CompletableFuture<Version> written, Bytes key, LoadCheckpoint.Position end) {}
 
   private final RecordReader reader;
   private final LoadTarget target;
@@ -58,10 +59,11 @@ final class RecordLoader {
     try {
       for (List<FileRecord> records = next(); !records.isEmpty(); records = next()) {
         read += records.size();
+        int witness = longestLived(records);
         inFlight.add(
             new Chunk(
-                target.write(records),
-                records.get(records.size() - 1).key(),
+                target.write(records).thenApply(versions -> versions.get(witness)),
+                records.get(witness).key(),
                 new LoadCheckpoint.Position(
                     reader.offset(), reader.lines(), read, reader.checksum())));
         if (inFlight.size() > target.maxInFlight()) {
@@ -94,11 +96,28 @@ final class RecordLoader {
     return records;
   }
 
+  /**
+   * Returns the last of the records that expire latest, because a checkpoint needs one that stays.
+   */
+  private static int longestLived(List<FileRecord> records) {
+    int best = 0;
+    long bestMillis = Long.MIN_VALUE;
+    for (int i = 0; i < records.size(); i++) {
+      long millis =
+          records.get(i).expiry() instanceof Expiry.At at ? at.epochMillis() : Long.MAX_VALUE;
+      if (millis >= bestMillis) {
+        best = i;
+        bestMillis = millis;
+      }
+    }
+    return best;
+  }
+
   private void acknowledge(Chunk oldest) {
     Version version = Futures.join(oldest.written);
     acknowledged = oldest.end.records();
     if (checkpoint != null && acknowledged - checkpointed >= RECORDS_BETWEEN_CHECKPOINTS) {
-      checkpoint.write(new LoadCheckpoint.Saved(oldest.end, oldest.lastKey, version));
+      checkpoint.write(new LoadCheckpoint.Saved(oldest.end, oldest.key, version));
       checkpointed = acknowledged;
     }
     progress.at(acknowledged, oldest.end.offset());

@@ -95,15 +95,10 @@ class DumpAndLoadSearchTest {
         assertThat(dumped.stream().map(FileRecord::key).filter(key -> number(key) % 2 == 0))
             .hasSize(KEYS / 2);
 
-        // A load does not resume after a record that has expired meanwhile.
-        List<String> lines = Files.readAllLines(file);
-        int[] lasting =
-            IntStream.range(0, dumped.size())
-                .filter(i -> number(dumped.get(i).key()) % 2 == 0)
-                .toArray();
-        loadInTwoRuns(
-            file, IntStream.of(lasting).mapToObj(lines::get).toList(), kv, meanwhile, random);
-        IntStream.of(lasting).forEach(i -> assertStored(kv.keyspace("copy"), dumped.get(i)));
+        loadInTwoRuns(file, Files.readAllLines(file), kv, meanwhile, random);
+        dumped.stream()
+            .filter(record -> number(record.key()) % 2 == 0)
+            .forEach(record -> assertStored(kv.keyspace("copy"), record));
       } finally {
         isOver = true;
         writer.join();
