@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A transaction that was prepared before the read began may already be visible on another shard,
  * so the read waits for it. A later one was undecided when its prepare committed, so the read may
  * take effect at that instant, if it shows nothing newer. A single key has not changed since it was
- * locked. Several keys are known not to have changed only if the newest entry took the lock.
+ * locked. Several keys are known not to have changed only if the newest entry took the lock. Counts
+ * and sequential reads need no such instant, and pass all later locks.
  *
  * <p>While transactions overlap, a wide read may never meet such a state: it is <em>overtaken</em>.
  * The leader then holds back new transactions on its keys until those in progress have ended. A

@@ -35,11 +35,13 @@ import org.jspecify.annotations.Nullable;
 final class OverlappingTransactions implements Caller {
   private static final String NAME = Kv.DEFAULT_KEYSPACE;
   private static final String PREFIX = "Overlapping/";
-  private static final int WRITERS = 16;
+  private static final int WRITERS = 32;
   private static final int LISTS_PER_WRITER = 3;
 
+  private static final Duration MAX_READ_TIME = Duration.ofSeconds(2);
+
   /** So many writers are costly to simulate, so the rounds in between have one. */
-  private static final Duration CROWD_INTERVAL = Duration.ofSeconds(40);
+  private static final Duration CROWD_INTERVAL = Duration.ofSeconds(60);
 
   private final OrdinaryTenant tenant;
   private final Kv writers;
@@ -88,7 +90,7 @@ final class OverlappingTransactions implements Caller {
         tenant.startThread(() -> append(own));
       }
       try {
-        tenant.pauseUntil(() -> commits >= 2 * count || failure != null);
+        tenant.pauseUntil(() -> commits >= 2 * count || failure != null || running == 0);
         read();
       } finally {
         isOver = true;
@@ -106,16 +108,16 @@ final class OverlappingTransactions implements Caller {
       Bytes first = utf8(lists.get(0));
       judge(lists.subList(0, 1), () -> reader.get(first).stream().toList());
       List<Bytes> keys = lists.stream().map(Bytes::utf8).toList();
-      switch (crowds % 4) {
-        case 0 -> judge(lists, () -> reader.getAll(keys).values());
-        case 1 -> judge(lists, () -> reader.scan(scan).entries());
-        case 2 -> assertThat(reader.count(scan.range())).isLessThanOrEqualTo(keys.size());
-        default -> reader.getAll(keys, ReadOptions.of(Consistency.SEQUENTIAL));
+      judge(lists, () -> reader.scan(scan).entries());
+      assertThat(reader.count(scan.range())).isLessThanOrEqualTo(keys.size());
+      reader.getAll(keys, ReadOptions.of(Consistency.SEQUENTIAL));
+      if (crowds % 3 == 0) {
+        judge(lists, () -> reader.getAll(keys).values());
       }
       if (!tenant.wasDisturbedSince(began)) {
         assertThat(Duration.ofNanos(tenant.nanos() - began))
             .as("the time without progress of a read beside transactions")
-            .isLessThan(Duration.ofSeconds(2));
+            .isLessThan(MAX_READ_TIME);
       }
     }
 
@@ -141,7 +143,9 @@ final class OverlappingTransactions implements Caller {
     /** No other writer has these lists, so their contents need no read. */
     private void append(List<String> own) {
       try {
-        for (String names = ""; !isOver; ) {
+        // A read that starves has failed by then, and the lists would only fill the disks.
+        long end = tenant.nanos() + MAX_READ_TIME.plusMillis(500).toNanos();
+        for (String names = ""; !isOver && tenant.nanos() - end < 0; ) {
           long began = tenant.nanos();
           String name = String.valueOf(++commits);
           Map<String, String> before = new HashMap<>();
@@ -156,6 +160,8 @@ final class OverlappingTransactions implements Caller {
               new TransactionHistory.Done(
                   name, began, tenant.nanos(), Fate.DONE, before, Set.copyOf(own)));
           names = after;
+          // Otherwise the writers soon share their log entries, and release their locks together.
+          tenant.pauseBriefly();
         }
       } catch (KvException e) {
         failure = e;

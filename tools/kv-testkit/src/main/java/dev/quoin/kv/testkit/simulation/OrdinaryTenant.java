@@ -260,6 +260,11 @@ public final class OrdinaryTenant {
     }
   }
 
+  /** Pauses the calling thread for up to about a commit, so that threads do not move in step. */
+  public void pauseBriefly() {
+    cluster.run(Duration.ofNanos(random.nextInt(3_000_000)));
+  }
+
   // ---- called by the events
 
   /** Waits until every caller has completed a round that began after this call. */

@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Reads beside transactions across shards. */
 class BusyReadsTest {
   private static final String NAME = Kv.DEFAULT_KEYSPACE;
-  private static final int WRITERS = 16;
+  private static final int WRITERS = 32;
 
   private VirtualCluster cluster;
   private Keyspace keyspace;
@@ -67,6 +68,7 @@ class BusyReadsTest {
 
   /** With five nodes, some shards have no replica on the node that gets the call. */
   @ParameterizedTest
+  @Tag("integration")
   @ValueSource(ints = {3, 5})
   void wideReadsEndBesideTransactionsThatAlwaysOverlap(int nodes) {
     start(nodes, 3);
@@ -82,6 +84,9 @@ class BusyReadsTest {
           () -> {
             while (!isOver) {
               kv.transact(request.build());
+              // Otherwise the writers soon share their log entries, and release their locks
+              // together.
+              cluster.run(Duration.ofNanos(cluster.world().random().nextInt(3_000_000)));
             }
           });
     }
