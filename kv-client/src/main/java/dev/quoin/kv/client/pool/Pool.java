@@ -6,7 +6,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.BreakerState;
 import dev.quoin.kv.client.ClientListener;
 import dev.quoin.kv.client.PoolOptions;
-import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Renewals;
@@ -18,7 +17,6 @@ import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
-import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.runtime.SerialTask;
@@ -73,7 +71,7 @@ final class Pool implements Interceptor {
   /** The open connection that only renewals use. It becomes a shared one if no other is left. */
   private volatile @Nullable PooledConnection forRenewals;
 
-  /** How long the last call that had waited here took from its sending to its response. */
+  /** How long the latest response took, unless it was that of a long poll. */
   private volatile long responseNanos;
 
   @GuardedBy("this")
@@ -376,28 +374,15 @@ final class Pool implements Interceptor {
         waiting.failAll(forCalls(rejection));
         continue;
       }
-      if (!waiting.startInTime(
-          responseNanos,
-          (context, request, reply) -> connection.call(context, request, timed(reply)))) {
+      if (!waiting.startInTime(responseNanos, connection::call)) {
         connection.release();
       }
     }
   }
 
-  private Reply timed(Reply reply) {
-    long sentNanos = platform.clock().nanos();
-    return new ForwardingReply(reply) {
-      @Override
-      public void sent() {
-        reply.sent();
-      }
-
-      @Override
-      public void answered(Response response) {
-        responseNanos = platform.clock().nanos() - sentNanos;
-        super.answered(response);
-      }
-    };
+  /** Records how long a call has taken from its sending to its response. */
+  void recordResponseTime(long nanos) {
+    responseNanos = nanos;
   }
 
   /** Marks the failure of an unusable node, so that it ends no call that another could serve. */

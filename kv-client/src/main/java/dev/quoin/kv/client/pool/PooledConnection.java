@@ -269,6 +269,7 @@ final class PooledConnection {
     private final Request request;
     private final Reply reply;
     private final boolean holdsSlot;
+    private final long sentNanos = clock.nanos();
     private boolean ended;
 
     ActiveCall(RequestContext context, Request request, Reply reply, boolean holdsSlot) {
@@ -297,6 +298,9 @@ final class PooledConnection {
       if (end()) {
         if (!last) {
           cancel();
+        }
+        if (holdsSlot) {
+          pool.recordResponseTime(clock.nanos() - sentNanos);
         }
         releaseSlot();
         reply.answered(response);
