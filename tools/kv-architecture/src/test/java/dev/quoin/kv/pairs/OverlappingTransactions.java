@@ -58,7 +58,7 @@ final class OverlappingTransactions implements Caller {
 
   @Override
   public void round(String id) {
-    boolean isCrowded = tenant.nanos() - crowdAtNanos >= 0;
+    boolean isCrowded = tenant.allowsCrowds() && tenant.nanos() - crowdAtNanos >= 0;
     if (isCrowded) {
       crowdAtNanos = tenant.nanos() + CROWD_INTERVAL.toNanos();
       crowds++;

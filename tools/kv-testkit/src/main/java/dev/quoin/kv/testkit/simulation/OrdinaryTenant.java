@@ -69,6 +69,7 @@ public final class OrdinaryTenant {
   private boolean mayWrite = true;
   private boolean hasLargeValues;
   private boolean outrunsBackups;
+  private boolean allowsCrowds = true;
 
   /** When the current event's condition ended; the maximum while it holds, the minimum before. */
   private long conditionEndNanos = Long.MIN_VALUE;
@@ -201,6 +202,11 @@ public final class OrdinaryTenant {
     return outrunsBackups;
   }
 
+  /** Returns whether a load may now start many writers, for up to {@link #MAX_PAUSE_MILLIS}. */
+  public boolean allowsCrowds() {
+    return allowsCrowds;
+  }
+
   public Platform platform() {
     return process.platform();
   }
@@ -312,6 +318,16 @@ public final class OrdinaryTenant {
     cluster.run(Duration.ofSeconds(1));
     step.run();
     outrunsBackups = false;
+  }
+
+  /**
+   * Runs a step once the last crowd of writers has ended, and the logs have released its entries.
+   */
+  void withoutCrowds(Runnable step) {
+    allowsCrowds = false;
+    cluster.run(Duration.ofMillis(2 * MAX_PAUSE_MILLIS));
+    step.run();
+    allowsCrowds = true;
   }
 
   void writeLargeValues() {

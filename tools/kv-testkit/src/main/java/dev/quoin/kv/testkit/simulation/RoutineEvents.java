@@ -175,7 +175,10 @@ final class RoutineEvents {
       case SPLIT -> meet(() -> disturb(this::split));
       case BACKUP -> meet(tenant == null ? this::backUp : this::backUpBesideAppends);
       case FULL_DISK ->
-          jobs.inNewKeyspaces(keyspaces -> meet(() -> disturb(() -> fillDisk(node, keyspaces))));
+          withoutCrowds(
+              () ->
+                  jobs.inNewKeyspaces(
+                      keyspaces -> meet(() -> disturb(() -> fillDisk(node, keyspaces)))));
       case LARGE_DROP -> meet(() -> jobs.inNewKeyspaces(jobs::loadManyKeys));
       case LARGE_VALUES -> meet(this::writeLargeValues);
       case NEW_POOL -> {
@@ -215,6 +218,15 @@ final class RoutineEvents {
 
   private OrdinaryTenant tenant() {
     return Objects.requireNonNull(tenant, "this event needs a tenant");
+  }
+
+  /** Runs a step that bounds the logs by its own writes, which a crowd of writers would exceed. */
+  private void withoutCrowds(Runnable step) {
+    if (tenant == null) {
+      step.run();
+    } else {
+      tenant.withoutCrowds(step);
+    }
   }
 
   /** The bound on the logs holds only for the job's own values. */
