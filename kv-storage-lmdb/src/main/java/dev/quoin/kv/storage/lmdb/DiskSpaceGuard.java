@@ -47,12 +47,6 @@ final class DiskSpaceGuard {
   private final Clock clock;
   private final long margin;
 
-  /**
-   * What each write of a batch may copy, or 0 without a margin. A commit then fails cleanly on a
-   * full disk, so an estimate that is too low does no harm.
-   */
-  private final long copiedBytesPerWrite;
-
   /** Whether the file is as long as the map, so that its length says nothing about disk space. */
   private final boolean isSparse;
 
@@ -64,13 +58,11 @@ final class DiskSpaceGuard {
 
   private long measuredNanos;
 
-  DiskSpaceGuard(
-      LmdbOptions options, EngineDisk disk, int pageBytes, Supplier<EngineStatistics> statistics) {
+  DiskSpaceGuard(LmdbOptions options, EngineDisk disk, Supplier<EngineStatistics> statistics) {
     this.disk = disk;
     this.directory = options.directory;
     this.clock = options.platform.clock();
     this.margin = options.writeMap ? WRITE_MAP_MARGIN_BYTES : 0;
-    this.copiedBytesPerWrite = options.writeMap ? pageBytes : 0;
     this.isSparse = options.writeMap || !options.platform.files().canChangeMappedFiles();
     this.statistics = statistics;
   }
@@ -83,24 +75,20 @@ final class DiskSpaceGuard {
   /** Throws NO_SPACE if a group of writes might not fit. The caller must be outside the gate. */
   void check(List<WriteRequest> group) {
     long bytes = 0;
-    long copied = 0;
     boolean adds = false;
     boolean onlyExpiries = true;
     for (WriteRequest request : group) {
       bytes += 2 * request.bytes() + OVERHEAD_BYTES_PER_WRITE;
-      copied += request.change().count() * copiedBytesPerWrite;
       adds |= request.change().addsData();
       onlyExpiries &= request.change().isExpiryChange() || !request.change().addsData();
     }
-    credit -= bytes + copied;
+    credit -= bytes;
     if (credit >= 0 && (margin == 0 || clock.nanos() - measuredNanos < WRITE_MAP_INTERVAL_NANOS)) {
       return;
     }
     credit = 0;
     measuredNanos = clock.nanos();
     long spare = disk.usableBytes() - margin - bytes;
-    // A large batch for a small store copies each page only once.
-    spare -= copied > Math.max(0, spare) ? Math.min(copied, statistics.get().diskBytes()) : copied;
     // Deletes may use half of the margin, so that a store that has reached it can be emptied.
     long missing = -spare - (adds ? 0 : margin / 2);
     if (margin > 0 && missing > 0) {

@@ -5,12 +5,10 @@ import static dev.quoin.kv.storage.lmdb.EngineFixture.value;
 import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Table;
-import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.internal.FakeClock;
 import java.nio.file.Path;
@@ -41,40 +39,6 @@ class LmdbWriteMapMarginTest {
       files.limitSpace(60 << 20);
       clock.advance(Duration.ofMillis(10));
       assertFails(ErrorCode.NO_SPACE, () -> engine.delete(table, key(1), Durability.BUFFERED));
-    }
-  }
-
-  @Test
-  void batchCountsAPageForEachWriteButNoMoreThanTheStoreHas(@TempDir Path data) {
-    FakeClock clock = new FakeClock();
-    FaultyFiles files = new FaultyFiles(Platform.system().files());
-    Platform platform = Platform.system().withClock(clock).withFiles(files);
-    try (LmdbEngine engine =
-        LmdbEngine.open(LmdbOptions.builder(data).writeMap(true).platform(platform).build())) {
-      Table table = engine.table("t");
-      files.limitSpace(150 << 20);
-      clock.advance(Duration.ofMillis(10));
-      try (WriteBatch batch = engine.newBatch()) {
-        for (int i = 0; i < 20_000; i++) {
-          batch.put(table, key(i), Bytes.EMPTY, value(i, 400));
-        }
-        engine.write(batch, Durability.BUFFERED);
-      }
-
-      files.limitSpace(68 << 20);
-      clock.advance(Duration.ofMillis(10));
-      assertFails(ErrorCode.NO_SPACE, () -> deleteEvery(10, engine, table));
-      deleteEvery(100, engine, table);
-      assertThat(engine.get(table, key(100))).isNull();
-    }
-  }
-
-  private static void deleteEvery(int step, LmdbEngine engine, Table table) {
-    try (WriteBatch batch = engine.newBatch()) {
-      for (int i = 0; i < 20_000; i += step) {
-        batch.delete(table, key(i));
-      }
-      engine.write(batch, Durability.BUFFERED);
     }
   }
 }
