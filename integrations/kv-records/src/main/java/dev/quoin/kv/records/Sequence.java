@@ -47,31 +47,44 @@ public final class Sequence {
     return advance(last -> Math.addExact(last, 1));
   }
 
-  /**
-   * Makes all later numbers greater than {@code used}, as after an import of numbered rows. Outside
-   * a transaction, it may skip further numbers if others take some meanwhile.
-   */
+  /** Makes all later numbers greater than {@code used}, as after an import of numbered rows. */
   public void skipPast(long used) {
     if (tx != null) {
       var unused = advance(last -> Math.max(last, used));
     } else {
       context.checkNoCapacity();
-      var unused = EscapedWrites.intended(() -> skipAlone(used));
+      var unused = EscapedWrites.intended(() -> trySkip(used) || skipBesideWriters(used));
     }
   }
 
-  /**
-   * A conditional write leaves no gap, even if several processes skip at once. Beside frequent
-   * calls of {@link #next} it might never succeed, so the second try is an increment.
-   */
-  private long skipAlone(long used) {
+  /** Returns false if another writer has changed the sequence meanwhile. */
+  private boolean trySkip(long used) {
     Draft draft = Draft.reading(context, context.reads());
-    long last = number(draft.get(key));
-    if (last < used) {
+    if (number(draft.get(key)) < used) {
       draft.put(key, Codec.int64().encode(used));
-      last = draft.commit() ? used : number(Draft.reading(context, context.reads()).get(key));
     }
-    return last < used ? context.keyspace().increment(key, used - last) : last;
+    return draft.commit();
+  }
+
+  /**
+   * Beside frequent calls of {@link #next}, a write that depends on the last number might never
+   * commit. With {@code tryDecrement}, it depends only on whether that number has reached {@code
+   * used}. Returns whether it had.
+   */
+  private boolean skipBesideWriters(long used) {
+    String keyspace = context.keyspace().name();
+    return context
+        .kv()
+        .transact(
+            own -> {
+              boolean isPast = own.tryDecrement(keyspace, key, used);
+              if (isPast) {
+                own.increment(keyspace, key, used);
+              } else {
+                own.put(keyspace, key, Codec.int64().encode(used));
+              }
+              return isPast;
+            });
   }
 
   private static long number(@Nullable Bytes stored) {

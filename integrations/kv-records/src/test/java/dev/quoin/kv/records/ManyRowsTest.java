@@ -14,11 +14,15 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.testkit.TestKv;
+import dev.quoin.kv.testkit.simulation.SimulatedCluster;
+import dev.quoin.kv.testkit.simulation.VirtualCluster;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -284,6 +288,43 @@ class ManyRowsTest {
     skipping.skipPast(50);
 
     assertThat(numbers.next()).isEqualTo(101);
+  }
+
+  @SimulatedCluster(seeds = 2)
+  void processesThatSkipBesideCallsOfNextLeaveNoGap(VirtualCluster cluster) {
+    long used = 1_000_000_000;
+    Sequence numbers = tickets(cluster);
+    Set<Long> taken = ConcurrentHashMap.newKeySet();
+    AtomicInteger skipping = new AtomicInteger(4);
+    for (int i = 0; i < 4; i++) {
+      Sequence own = tickets(cluster);
+      cluster.thread(
+          "taker " + i,
+          () -> {
+            while (skipping.get() > 0) {
+              taken.add(numbers.next());
+            }
+          });
+      cluster.thread(
+          "import " + i,
+          () -> {
+            try {
+              own.skipPast(used);
+            } finally {
+              skipping.decrementAndGet();
+            }
+          });
+    }
+    cluster.join();
+
+    long afterSkip = taken.stream().filter(number -> number > used).count();
+    assertThat(numbers.next()).isEqualTo(used + afterSkip + 1);
+  }
+
+  private static Sequence tickets(VirtualCluster cluster) {
+    return RecordStore.of(cluster.client(), "shop")
+        .withPlatform(cluster.platform())
+        .sequence("tickets");
   }
 
   @Test
