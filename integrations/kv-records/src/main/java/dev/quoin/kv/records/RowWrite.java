@@ -35,15 +35,16 @@ final class RowWrite<V> {
   }
 
   private <T> T run(Bytes id, Function<RowChanges<V>, T> change, @Nullable EntrySearch search) {
-    return layout.context.write(
+    StoreContext context = layout.context;
+    return context.write(
         tx,
         () -> layout.describe(null, id),
         draft -> {
           RowChanges<V> changes = new RowChanges<>(layout, draft, tx, search);
           last = changes;
           T result = change.apply(changes);
-          if (tx != null && !layout.isWrittenInTransactions) {
-            layout.isWrittenInTransactions = true;
+          if (tx != null && !context.isEmbedded()) {
+            context.shared().lists.allowPrefetch(context.keyspace().name(), layout.listKey);
           }
           return result;
         });

@@ -53,10 +53,6 @@ final class TableLayout<K, V> {
   final TupleCodec<K> keys;
   final Bytes rows;
   final Bytes listKey;
-
-  /** Whether a transaction of the application has written a row through this instance. */
-  volatile boolean isWrittenInTransactions;
-
   final Map<IndexId, Indexer<V>> indexers = new LinkedHashMap<>();
   private final String name;
   private final Codec<V> codec;

@@ -46,10 +46,11 @@ public class TableWriter<K, V> extends TableReader<K, V> {
    */
   @Override
   void prepareGet(Bytes rowKey) {
+    String keyspace = layout.context.keyspace().name();
     if (tx instanceof ValidatedReads.Prefetcher prefetcher
-        && layout.isWrittenInTransactions
-        && !layout.context.isEmbedded()) {
-      prefetcher.readWith(layout.context.keyspace().name(), rowKey, layout.listKey);
+        && !layout.context.isEmbedded()
+        && layout.context.shared().lists.tryPrefetch(keyspace, layout.listKey)) {
+      prefetcher.readWith(keyspace, rowKey, layout.listKey);
     }
   }
 

@@ -122,6 +122,31 @@ class RecordCostTest {
       getAndPut.run();
       assertThat(requestsOf(app, getAndPut)).hasSize(2);
       assertThat(requestsOf(app, get)).hasSize(1);
+      assertThat(requestsOf(app, get))
+          .as("a write lets only one read fetch the list")
+          .singleElement()
+          .satisfies(read -> assertThat(RequestType.keys(read)).hasSize(1));
+    }
+  }
+
+  @Test
+  void tableObjectThatIsCreatedInATransactionNeedsNoFurtherRequest() {
+    try (Testbed cluster = Application.startCluster(1, RouteRule.single());
+        Application app = new Application(cluster)) {
+      Supplier<Table<Long, Order>> orders =
+          () -> app.store.table("orders", Long.class, Order.CODEC, CUSTOMER);
+      orders.get().insert(0L, Order.of("ann", "a"));
+      Runnable getAndPut =
+          () ->
+              app.kv.inTransaction(
+                  tx -> {
+                    Order order = orders.get().in(tx).get(0L).orElseThrow();
+                    orders.get().in(tx).put(0L, order.next());
+                  });
+
+      getAndPut.run();
+
+      assertThat(requestsOf(app, getAndPut)).hasSize(2);
     }
   }
 
