@@ -11,6 +11,7 @@ import dev.quoin.kv.cli.command.AdminCommand;
 import dev.quoin.kv.cli.command.DurationConverter;
 import dev.quoin.kv.cli.command.Engines;
 import dev.quoin.kv.cli.command.FailureReport;
+import dev.quoin.kv.cli.command.LoadCheckpoints;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.RouteOption;
 import dev.quoin.kv.cli.command.StoreOptions;
@@ -278,6 +279,7 @@ public final class RestoreCommand extends AdminCommand {
         target.limit();
       }
       target.warnAboutDifferences(rule);
+      LoadCheckpoints.discard(opened.kv(), name, terminal().err());
     }
     return "into keyspace " + name;
   }

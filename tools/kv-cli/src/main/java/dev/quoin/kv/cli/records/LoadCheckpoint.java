@@ -1,12 +1,14 @@
 package dev.quoin.kv.cli.records;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Capacity;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.cli.command.LoadCheckpoints;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -22,18 +24,19 @@ import org.jspecify.annotations.Nullable;
  * keyspace of the target store, so it is never ahead of the loaded records. It may lag behind them,
  * in which case the resumed load writes some records again with the same values.
  *
- * <p>A checkpoint outlives a drop or a restore of the loaded keyspace. So it also names a record
- * shortly before its position, and counts only while that record has the version that the load gave
- * it.
+ * <p>A checkpoint outlives a drop of the loaded keyspace. So it also names a <em>witness</em>, a
+ * record shortly before its position, and counts only while that record exists. A later version
+ * will do, because loading again would undo an application's writes. A restore gives older values
+ * later versions too, so {@code kv restore} discards the checkpoints.
  */
 final class LoadCheckpoint {
-  /** The keyspace of checkpoints, keyed by target keyspace and real path of the file. */
-  static final String KEYSPACE = "_load";
+  private static final String KEYSPACE = LoadCheckpoints.KEYSPACE;
 
-  /**
-   * The position and the version, which the key follows. Earlier releases wrote only a position.
-   */
-  private static final int FIXED_BYTES = 5 * Long.BYTES + Integer.BYTES;
+  /** Earlier releases wrote only this much. */
+  private static final int POSITION_BYTES = 4 * Long.BYTES;
+
+  /** The position and the witness's version, which its key follows. */
+  private static final int FIXED_BYTES = POSITION_BYTES + Long.BYTES + Integer.BYTES;
 
   /** Whether an earlier load has left a checkpoint. */
   final boolean existed;
@@ -58,7 +61,8 @@ final class LoadCheckpoint {
     // The path may exceed the key length limit, so use its tail and a checksum of all of it.
     int tailLength = Math.min(path.length(), 300);
     Bytes key =
-        Bytes.utf8(keyspace + " %08x ".formatted(crc.getValue()))
+        LoadCheckpoints.prefix(keyspace)
+            .concat(Bytes.utf8("%08x ".formatted(crc.getValue())))
             .concat(path.slice(path.length() - tailLength, path.length()));
     try {
       if (kv instanceof KvClient client) {
@@ -87,29 +91,31 @@ final class LoadCheckpoint {
     }
   }
 
-  /** Returns the checkpoint, or null if there is none that can be checked. */
+  /** Returns the checkpoint, or null if there is none. */
   @Nullable Saved read() {
     Bytes value = checkpoints.get(key).map(Entry::value).orElse(Bytes.EMPTY);
-    if (value.length() < FIXED_BYTES) {
+    if (value.length() < POSITION_BYTES) {
       return null;
     }
     ByteBuffer in = value.asByteBuffer();
-    return new Saved(
-        new Position(in.getLong(), in.getLong(), in.getLong(), in.getLong()),
-        value.slice(FIXED_BYTES, value.length()),
-        new Version(in.getLong(), in.getInt()));
+    Position position = new Position(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    if (value.length() < FIXED_BYTES) {
+      return new Saved(position, null);
+    }
+    Version version = new Version(in.getLong(), in.getInt());
+    return new Saved(position, new Witness(value.slice(FIXED_BYTES, value.length()), version));
   }
 
-  void write(Saved saved) {
+  void write(Position position, Witness witness) {
     ByteBuffer fixed =
         ByteBuffer.allocate(FIXED_BYTES)
-            .putLong(saved.position.offset)
-            .putLong(saved.position.lines)
-            .putLong(saved.position.records)
-            .putLong(saved.position.checksum)
-            .putLong(saved.version.index())
-            .putInt(saved.version.ordinal());
-    checkpoints.put(key, Bytes.copyOf(fixed.flip()).concat(saved.witness));
+            .putLong(position.offset)
+            .putLong(position.lines)
+            .putLong(position.records)
+            .putLong(position.checksum)
+            .putLong(witness.version.index())
+            .putInt(witness.version.ordinal());
+    checkpoints.put(key, Bytes.copyOf(fixed.flip()).concat(witness.key));
   }
 
   void remove() {
@@ -119,21 +125,36 @@ final class LoadCheckpoint {
   /** The byte offset of a record, with the lines, records and checksum of the input before it. */
   record Position(long offset, long lines, long records, long checksum) {}
 
-  /** A position, and the key and version of a record shortly before it. */
-  record Saved(Position position, Bytes witness, Version version) {
-    /**
-     * Returns why the records before the position may not be stored any more, or null if they are.
-     */
-    @Nullable String doubt(Keyspace loaded) {
+  /** A loaded record, with the version that the load gave it. */
+  record Witness(Bytes key, Version version) {}
+
+  /** What has become of the records before a position. */
+  enum Loaded {
+    STORED,
+    GONE,
+    UNKNOWN
+  }
+
+  /** A stored checkpoint. That of an earlier release has no witness. */
+  record Saved(Position position, @Nullable Witness witness) {
+    Loaded check(Kv kv, String keyspace) {
+      if (witness == null) {
+        return Loaded.UNKNOWN;
+      }
       try {
-        return loaded.get(witness).map(Entry::version).equals(Optional.of(version))
-            ? null
-            : "records of the interrupted load have changed or expired";
-      } catch (KvException e) {
-        if (e.code() != ErrorCode.FORBIDDEN) {
-          throw e;
+        Optional<Version> now = kv.keyspace(keyspace).get(witness.key).map(Entry::version);
+        if (now.isPresent() && now.get().compareTo(witness.version) >= 0) {
+          return Loaded.STORED;
         }
-        return "resuming the interrupted load requires the grant read:" + loaded.name();
+        // A capacity evicts records, and a drop would have removed it.
+        return kv.capacity(keyspace).equals(Capacity.UNLIMITED) ? Loaded.GONE : Loaded.UNKNOWN;
+      } catch (KvException e) {
+        if (e.isUnsupportedOperation()) {
+          return Loaded.GONE; // This node's release has no capacities.
+        } else if (e.code() == ErrorCode.FORBIDDEN) {
+          return Loaded.UNKNOWN;
+        }
+        throw e;
       }
     }
   }

@@ -108,18 +108,27 @@ public final class LoadCommand extends StoreCommand {
     LoadCheckpoint.Saved saved = restart || checkpoint == null ? null : checkpoint.read();
     if (saved != null) {
       LoadCheckpoint.Position position = saved.position();
-      String doubt = saved.doubt(keyspace);
+      LoadCheckpoint.Loaded loaded = saved.check(opened.kv(), keyspace.name());
       try (InputStream in = Files.newInputStream(file)) {
         RecordReader reader = new RecordReader(in, chosen);
-        if (doubt == null
+        if (loaded != LoadCheckpoint.Loaded.GONE
             && reader.skip(position.offset())
             && reader.checksum() == position.checksum()) {
           terminal().err().println("resuming after record " + position.records());
+          if (loaded == LoadCheckpoint.Loaded.UNKNOWN) {
+            new HintPrinter(terminal())
+                .warn(
+                    "cannot check that the earlier records are still stored; if the keyspace has"
+                        + " been dropped since, load the file again with --restart");
+          }
           copy(reader, target, checkpoint, position.records());
           return;
         }
       }
-      String why = doubt != null ? doubt : "the file has changed since the interrupted load";
+      String why =
+          loaded == LoadCheckpoint.Loaded.GONE
+              ? "records of the interrupted load have been deleted or have expired"
+              : "the file has changed since the interrupted load";
       terminal().err().println(why + "; loading from the start");
     }
     try (InputStream in = Files.newInputStream(file)) {

@@ -117,7 +117,7 @@ final class RecordLoader {
     Version version = Futures.join(oldest.written);
     acknowledged = oldest.end.records();
     if (checkpoint != null && acknowledged - checkpointed >= RECORDS_BETWEEN_CHECKPOINTS) {
-      checkpoint.write(new LoadCheckpoint.Saved(oldest.end, oldest.key, version));
+      checkpoint.write(oldest.end, new LoadCheckpoint.Witness(oldest.key, version));
       checkpointed = acknowledged;
     }
     progress.at(acknowledged, oldest.end.offset());

@@ -10,6 +10,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.cli.CommandLineFixture;
+import dev.quoin.kv.cli.command.LoadCheckpoints;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeSettings;
@@ -160,10 +161,9 @@ class DumpAndLoadSearchTest {
       command.succeed("restore", "--from", backups, copy);
     }
     Files.write(file, lines);
-    assertThat(command.succeed("load", file, copy).err())
-        .contains(
-            meanwhile == Meanwhile.NOTHING ? "resuming after record" : "loading from the start");
-    assertThat(kv.keyspace(LoadCheckpoint.KEYSPACE).count(KeyRange.all())).isZero();
+    assertThat(command.succeed("load", file, copy).err().contains("resuming after record"))
+        .isEqualTo(meanwhile == Meanwhile.NOTHING);
+    assertThat(kv.keyspace(LoadCheckpoints.KEYSPACE).count(KeyRange.all())).isZero();
   }
 
   private static void assertStored(Keyspace copy, FileRecord record) {
