@@ -7,17 +7,16 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
-import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Response.Lifetime;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * are fetched with concurrent requests. Not thread-safe.
  *
  * <p>A lookup may find a later entry than the scan did, or none. So it counts only if the entry's
- * version is the same afterwards. Otherwise the entry is read again, and looked up again. A busy
- * entry may never keep its version for so long, so two equal lookups around that read suffice too.
+ * version is the same afterwards. Otherwise the entry is read again. A busy entry may never keep
+ * its version, so that read counts if the lookups before and after it are equal.
  *
  * <p>The dump ends at the key that was last when it began. It would otherwise follow a writer that
  * appends faster than the output is written.
@@ -97,70 +96,84 @@ final class DumpReader {
   }
 
   private List<FileRecord> withExpiries(List<Entry> page, Lookups reads) {
-    Map<Bytes, FileRecord> records = new TreeMap<>();
-    Map<Bytes, Lifetime> earlier = new HashMap<>();
-    List<Entry> pending = page;
-    for (int round = 0; round < MAX_ROUNDS && !pending.isEmpty(); round++) {
-      Iterator<Lifetime> lifetimes = forEach(pending, reads.lifetime).iterator();
-      List<Entry> unconfirmed = new ArrayList<>();
-      for (Entry entry : pending) {
-        Lifetime found = lifetimes.next();
-        if (found.exists()) {
-          records.put(entry.key(), record(entry, found.expiresAtMillis()));
-        }
-        if (!found.equals(earlier.put(entry.key(), found)) || !found.exists()) {
-          unconfirmed.add(entry);
-        }
+    Iterator<Lifetime> lifetimes = forEach(keys(page), reads.lifetime).iterator();
+    List<Entry> current = scanKeysAgain(page);
+    List<FileRecord> records = new ArrayList<>(page.size());
+    Map<Bytes, Lifetime> changed = new HashMap<>();
+    int next = 0;
+    for (Entry entry : page) {
+      while (next < current.size() && current.get(next).key().compareTo(entry.key()) < 0) {
+        next++;
       }
-      Iterator<Optional<Entry>> current =
-          (round == 0 ? rereadChanged(page, reads) : forEach(unconfirmed, reads.get)).iterator();
-      pending = new ArrayList<>();
-      for (Entry entry : unconfirmed) {
-        Entry now = current.next().orElse(null);
-        if (now == null) {
-          records.remove(entry.key());
-        } else if (!now.version().equals(entry.version()) || !records.containsKey(entry.key())) {
-          pending.add(now);
-        }
+      Lifetime found = lifetimes.next();
+      if (found.exists() && next < current.size() && isSameWrite(entry, current.get(next))) {
+        records.add(record(entry, found));
+        next++;
+      } else {
+        changed.put(entry.key(), found);
       }
     }
-    return List.copyOf(records.values());
+    if (!changed.isEmpty()) {
+      records.addAll(readAgain(changed, reads));
+      records.sort(Comparator.comparing(FileRecord::key));
+    }
+    return records;
   }
 
-  private static FileRecord record(Entry entry, long expiresAtMillis) {
-    Expiry expiry =
-        expiresAtMillis == 0 ? Expiry.NEVER : Expiry.at(Instant.ofEpochMilli(expiresAtMillis));
-    return new FileRecord(entry.key(), entry.value(), expiry);
+  private static boolean isSameWrite(Entry one, Entry other) {
+    return one.key().equals(other.key()) && one.version().equals(other.version());
   }
 
-  /** Returns the current entries of a page. One scan of the keys finds most of them unchanged. */
-  private List<Optional<Entry>> rereadChanged(List<Entry> page, Lookups reads) {
+  /** Returns the keys and versions that the range of a page has now, in order. */
+  private List<Entry> scanKeysAgain(List<Entry> page) {
     Bytes last = page.get(page.size() - 1).key();
-    Map<Bytes, Version> versions = new HashMap<>();
+    List<Entry> entries = new ArrayList<>(page.size());
     Scan rest = Scan.range(new KeyRange(page.get(0).key(), KeyRange.after(last))).keysOnly();
     while (rest != null) {
       Page part = reader.apply(rest);
-      part.entries().forEach(entry -> versions.put(entry.key(), entry.version()));
+      entries.addAll(part.entries());
       rest = part.next();
     }
-    return forEachEntry(
-        page,
-        entry ->
-            entry.version().equals(versions.get(entry.key()))
-                ? CompletableFuture.completedFuture(Optional.of(entry))
-                : reads.get.apply(entry.key()));
+    return entries;
   }
 
-  private static <T> List<T> forEach(
-      List<Entry> entries, Function<Bytes, CompletableFuture<T>> read) {
-    return forEachEntry(entries, read.compose(Entry::key));
+  /** Returns the records of those keys that still exist, given the latest lookup of each. */
+  private static List<FileRecord> readAgain(Map<Bytes, Lifetime> pending, Lookups reads) {
+    List<FileRecord> records = new ArrayList<>();
+    for (int round = 2; round <= MAX_ROUNDS && !pending.isEmpty(); round++) {
+      List<Entry> entries =
+          forEach(List.copyOf(pending.keySet()), reads.get).stream()
+              .flatMap(Optional::stream)
+              .toList();
+      Iterator<Lifetime> lifetimes = forEach(keys(entries), reads.lifetime).iterator();
+      Map<Bytes, Lifetime> unconfirmed = new HashMap<>();
+      for (Entry entry : entries) {
+        Lifetime found = lifetimes.next();
+        if (found.exists() && (found.equals(pending.get(entry.key())) || round == MAX_ROUNDS)) {
+          records.add(record(entry, found));
+        } else {
+          unconfirmed.put(entry.key(), found);
+        }
+      }
+      pending = unconfirmed;
+    }
+    return records;
   }
 
-  private static <T> List<T> forEachEntry(
-      List<Entry> entries, Function<Entry, CompletableFuture<T>> read) {
-    List<T> results = new ArrayList<>(entries.size());
-    for (int from = 0; from < entries.size(); from += MAX_IN_FLIGHT) {
-      List<Entry> chunk = entries.subList(from, Math.min(entries.size(), from + MAX_IN_FLIGHT));
+  private static FileRecord record(Entry entry, Lifetime lifetime) {
+    long millis = lifetime.expiresAtMillis();
+    Expiry expiry = millis == 0 ? Expiry.NEVER : Expiry.at(Instant.ofEpochMilli(millis));
+    return new FileRecord(entry.key(), entry.value(), expiry);
+  }
+
+  private static List<Bytes> keys(List<Entry> entries) {
+    return entries.stream().map(Entry::key).toList();
+  }
+
+  private static <T> List<T> forEach(List<Bytes> keys, Function<Bytes, CompletableFuture<T>> read) {
+    List<T> results = new ArrayList<>(keys.size());
+    for (int from = 0; from < keys.size(); from += MAX_IN_FLIGHT) {
+      List<Bytes> chunk = keys.subList(from, Math.min(keys.size(), from + MAX_IN_FLIGHT));
       chunk.stream().map(read).toList().forEach(lookup -> results.add(Futures.join(lookup)));
     }
     return results;
