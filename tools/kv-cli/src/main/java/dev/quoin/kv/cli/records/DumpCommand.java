@@ -171,11 +171,13 @@ public final class DumpCommand extends KeyCommand {
               remote
                   .send(new Request.GetExpiry(keyspace.name(), key, ReadOptions.DEFAULT), timeout())
                   .thenApply(Lifetime.class::cast),
-          keyspace.async()::get);
+          keyspace.async()::get,
+          /* hasWriters= */ true);
     }
     return new DumpReader.Lookups(
         key -> CompletableFuture.completedFuture(withoutWriters(keyspace.expiry(key))),
-        key -> CompletableFuture.completedFuture(keyspace.get(key)));
+        key -> CompletableFuture.completedFuture(keyspace.get(key)),
+        /* hasWriters= */ false);
   }
 
   /** Without writers, an entry that has expired stays absent, so the reader's next scan notices. */
@@ -208,7 +210,8 @@ public final class DumpCommand extends KeyCommand {
                         key ->
                             CompletableFuture.supplyAsync(
                                 () -> withoutWriters(view.expiry(name, key)), lookups),
-                        key -> CompletableFuture.supplyAsync(() -> view.get(name, key), lookups));
+                        key -> CompletableFuture.supplyAsync(() -> view.get(name, key), lookups),
+                        /* hasWriters= */ false);
                 DumpReader dumped =
                     new DumpReader(
                         scan -> view.scan(name, scan), range, hasExpiries ? expiries : null);

@@ -39,10 +39,15 @@ final class DumpReader {
   /** How often an expiry that keeps changing is looked up. The last one then counts. */
   private static final int MAX_ROUNDS = 4;
 
-  /** The reads of single keys. */
+  /**
+   * The reads of single keys.
+   *
+   * @param hasWriters false for a snapshot or a local store, whose entries can only expire
+   */
   record Lookups(
       Function<Bytes, CompletableFuture<Lifetime>> lifetime,
-      Function<Bytes, CompletableFuture<Optional<Entry>>> get) {}
+      Function<Bytes, CompletableFuture<Optional<Entry>>> get,
+      boolean hasWriters) {}
 
   private final Function<Scan, Page> reader;
   private @Nullable Scan next;
@@ -96,8 +101,11 @@ final class DumpReader {
   }
 
   private List<FileRecord> withExpiries(List<Entry> page, Lookups reads) {
-    Iterator<Lifetime> lifetimes = forEach(keys(page), reads.lifetime).iterator();
-    List<Entry> current = scanKeysAgain(page);
+    List<Lifetime> all = forEach(keys(page), reads.lifetime);
+    boolean isCertain =
+        !reads.hasWriters && all.stream().allMatch(found -> found.expiresAtMillis() != 0);
+    List<Entry> current = isCertain ? page : scanKeysAgain(page);
+    Iterator<Lifetime> lifetimes = all.iterator();
     List<FileRecord> records = new ArrayList<>(page.size());
     Map<Bytes, Lifetime> changed = new HashMap<>();
     int next = 0;

@@ -163,7 +163,8 @@ class DumpReaderTest {
                         new Lifetime(
                             keyspace.get(key).isPresent(),
                             end.map(Instant::toEpochMilli).orElse(0L))),
-        keyspace.async()::get);
+        keyspace.async()::get,
+        true);
   }
 
   @Test
@@ -173,7 +174,7 @@ class DumpReaderTest {
           keyspace.put(key, utf8("refilled"), PutOptions.ALWAYS.expires(LATER));
           return CompletableFuture.completedFuture(Lifetime.NOTHING);
         };
-    DumpReader.Lookups lookups = new DumpReader.Lookups(refilling, keyspace.async()::get);
+    DumpReader.Lookups lookups = new DumpReader.Lookups(refilling, keyspace.async()::get, true);
 
     assertThat(new DumpReader(keyspace::scan, KeyRange.all(), lookups).next()).isEmpty();
   }
