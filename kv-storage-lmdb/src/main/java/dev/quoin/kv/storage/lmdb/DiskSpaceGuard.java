@@ -1,6 +1,5 @@
 package dev.quoin.kv.storage.lmdb;
 
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.disk.EngineDisk;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -47,7 +46,6 @@ final class DiskSpaceGuard {
   private final Path directory;
   private final Clock clock;
   private final long margin;
-  private final long pageBytes;
 
   /** Whether the file is as long as the map, so that its length says nothing about disk space. */
   private final boolean isSparse;
@@ -60,13 +58,11 @@ final class DiskSpaceGuard {
 
   private long measuredNanos;
 
-  DiskSpaceGuard(
-      LmdbOptions options, EngineDisk disk, int pageBytes, Supplier<EngineStatistics> statistics) {
+  DiskSpaceGuard(LmdbOptions options, EngineDisk disk, Supplier<EngineStatistics> statistics) {
     this.disk = disk;
     this.directory = options.directory;
     this.clock = options.platform.clock();
     this.margin = options.writeMap ? WRITE_MAP_MARGIN_BYTES : 0;
-    this.pageBytes = pageBytes;
     this.isSparse = options.writeMap || !options.platform.files().canChangeMappedFiles();
     this.statistics = statistics;
   }
@@ -97,8 +93,6 @@ final class DiskSpaceGuard {
     long missing = -spare - (adds ? 0 : margin / 2);
     if (margin > 0 && missing > 0) {
       throw noSpace(missing);
-    } else if (margin > 0 && spare < 0) {
-      checkCopies(group, spare + margin);
     }
     long headroom = keepsHeadroom ? MAX_HEADROOM_BYTES : 0;
     if (keepsHeadroom && spare <= 2 * MAX_HEADROOM_BYTES) {
@@ -117,21 +111,6 @@ final class DiskSpaceGuard {
       disk.restoreReserve();
     }
     credit = Math.min(surplus, WRITE_MAP_MARGIN_BYTES) / 4;
-  }
-
-  /**
-   * Throws NO_SPACE if deletes on a full store might copy more pages than the disk has room for.
-   * Adjacent keys share their pages, so this estimate would refuse ordinary batches of other
-   * stores.
-   */
-  private void checkCopies(List<WriteRequest> group, long freeBytes) {
-    long keys = group.stream().mapToLong(request -> request.change().count()).sum();
-    if (keys * pageBytes > freeBytes && statistics.get().diskBytes() > freeBytes) {
-      throw KvException.notApplied(
-          ErrorCode.NO_SPACE,
-          "the disk that holds %s is too full for a batch of %s deletes (expected: <= %s); use smaller batches"
-              .formatted(directory, keys, freeBytes / pageBytes));
-    }
   }
 
   /** Throws NO_SPACE if creating or dropping a table might raise SIGBUS. */

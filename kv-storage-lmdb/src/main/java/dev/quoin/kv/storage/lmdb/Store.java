@@ -71,7 +71,7 @@ final class Store {
     this.readers = new ReaderPool(env, options.platform.clock(), maxReaders, options.readerWait);
     this.views =
         new Views(env, readers, options.platform.clock(), options.listener, options.longRead);
-    this.space = new DiskSpaceGuard(options, disk, env.env().stat().pageSize, this::statistics);
+    this.space = new DiskSpaceGuard(options, disk, this::statistics);
     this.repacker = new Repacker(this, options, space);
     this.committer = new Committer(env, options, space, repacker::runSoon);
     this.tables = new Tables(env, options.maxTables, committer);

@@ -21,11 +21,6 @@ final class WriteRequest {
     /** Returns false if the change may use the space that is kept for deletes. */
     boolean addsData();
 
-    /** Returns how many writes the change has whose keys may each lie in another page. */
-    default int count() {
-      return 1;
-    }
-
     /** Returns whether the change may use half of that space although it adds data. */
     default boolean isExpiryChange() {
       return false;

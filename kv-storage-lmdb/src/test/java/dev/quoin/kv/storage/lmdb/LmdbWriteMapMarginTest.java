@@ -5,17 +5,14 @@ import static dev.quoin.kv.storage.lmdb.EngineFixture.value;
 import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Table;
-import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.internal.FakeClock;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,42 +39,6 @@ class LmdbWriteMapMarginTest {
       files.limitSpace(60 << 20);
       clock.advance(Duration.ofMillis(10));
       assertFails(ErrorCode.NO_SPACE, () -> engine.delete(table, key(1), Durability.BUFFERED));
-    }
-  }
-
-  @Test
-  void onlyAFullStoreCountsAPageForEachKeyOfABatch(@TempDir Path data) {
-    FakeClock clock = new FakeClock();
-    FaultyFiles files = new FaultyFiles(Platform.system().files());
-    Platform platform = Platform.system().withClock(clock).withFiles(files);
-    try (LmdbEngine engine =
-        LmdbEngine.open(LmdbOptions.builder(data).writeMap(true).platform(platform).build())) {
-      Table table = engine.table("t");
-      // This makes the store larger than the free space below.
-      for (int i = 0; i < 70; i++) {
-        engine.put(engine.table("large"), key(i), value(i, 1 << 20), Durability.BUFFERED);
-      }
-
-      files.limitSpace(160 << 20);
-      clock.advance(Duration.ofMillis(10));
-      write(engine, 50_000, (batch, key) -> batch.put(table, key, Bytes.EMPTY, Bytes.EMPTY));
-      write(engine, 45_000, (batch, key) -> batch.delete(table, key));
-
-      files.limitSpace(68 << 20);
-      clock.advance(Duration.ofMillis(10));
-      assertFails(
-          ErrorCode.NO_SPACE,
-          () -> write(engine, 20_000, (batch, key) -> batch.delete(table, key)));
-      write(engine, 1_000, (batch, key) -> batch.delete(table, key));
-    }
-  }
-
-  private static void write(LmdbEngine engine, int keys, BiConsumer<WriteBatch, Bytes> add) {
-    try (WriteBatch batch = engine.newBatch()) {
-      for (int i = 0; i < keys; i++) {
-        add.accept(batch, key(i));
-      }
-      engine.write(batch, Durability.BUFFERED);
     }
   }
 }
