@@ -13,14 +13,21 @@ import org.jspecify.annotations.Nullable;
  * them could commit at a time anyway, so they retry one after another. Thread-safe.
  */
 final class ConflictQueues {
-  /** A key or a key range in a keyspace. */
-  private record Target(String keyspace, Object keyOrRange) {
+  /**
+   * A key or a key range in a keyspace.
+   *
+   * @param isOfBounds whether the transactions only need a counter to be within bounds. They have a
+   *     queue of their own, because one that has read a busy counter can starve at the head of its
+   *     queue
+   */
+  private record Target(String keyspace, Object keyOrRange, boolean isOfBounds) {
     static Target of(Check conflict) {
       return new Target(
           conflict.keyspace(),
           conflict instanceof Check.OfKey one
               ? one.key()
-              : ((Check.RangeUnchanged) conflict).range());
+              : ((Check.RangeUnchanged) conflict).range(),
+          conflict instanceof Check.CounterBetween);
     }
   }
 
