@@ -9,6 +9,7 @@ module dev.quoin.kv.netty {
   requires io.netty.transport;
   requires io.netty.transport.classes.epoll;
   requires io.netty.transport.unix.common;
+  requires jdk.net;
   // Only the json package needs Jackson, and clients do not use that package.
   requires static com.fasterxml.jackson.core;
 

@@ -230,7 +230,7 @@ final class TlsTest {
 
     @Override
     public void install(ChannelPipeline pipeline, ConnectionContext context) {
-      context.close(Unpooled.copiedBuffer(String.valueOf(context.subject()), UTF_8));
+      context.close(Unpooled.copiedBuffer(String.valueOf(context.login().subject()), UTF_8));
     }
 
     @Override

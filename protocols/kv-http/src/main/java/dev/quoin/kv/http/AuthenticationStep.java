@@ -58,7 +58,9 @@ record AuthenticationStep(HttpExchange exchange, HttpRequest head, Login login, 
       // Record the denied request in the audit log, with its keyspace.
       ConnectionContext connection = exchange.connection();
       var unused =
-          connection.handler().authorize(Identity.NOBODY, connection.client(), then.request());
+          connection
+              .handler()
+              .authorize(Identity.NOBODY, connection.login().client(), then.request());
     }
     return exchange.end(head, Problem.of(response), out);
   }

@@ -32,7 +32,7 @@ public final class NativeProtocol implements WireProtocol {
         new HelloHandler(
             context.options(),
             Hello.CLIENT,
-            hello -> context.identify(hello.credentials()),
+            hello -> context.login().identify(hello.credentials()),
             hello -> {
               context.markEstablished();
               return new NativeServerHandler(context, hello);

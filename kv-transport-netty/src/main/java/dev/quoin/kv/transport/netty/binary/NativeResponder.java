@@ -154,7 +154,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
 
   @Override
   public String client() {
-    return connection.context().client();
+    return connection.context().login().client();
   }
 
   @Override
@@ -164,7 +164,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
 
   @Override
   public Identity identity() {
-    return connection.context().identity();
+    return connection.context().login().identity();
   }
 
   @Override
@@ -241,7 +241,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     } else if (connection.waitingResponses().add(this)) {
       return true;
     } else {
-      fail(connection.context().overloaded());
+      fail(connection.context().memory().overloaded());
     }
     return false;
   }

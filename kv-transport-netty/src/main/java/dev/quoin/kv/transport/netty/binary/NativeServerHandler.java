@@ -107,10 +107,10 @@ final class NativeServerHandler extends FrameHandler {
 
   @Override
   protected boolean isPaused(ChannelHandlerContext handlerContext) {
-    if (context.isPaused()) {
+    if (context.memory().isPaused()) {
       outbox().flush();
     }
-    return context.isPaused();
+    return context.memory().isPaused();
   }
 
   @Override
@@ -153,16 +153,16 @@ final class NativeServerHandler extends FrameHandler {
   @Override
   protected boolean reserve(int bytes) {
     if (bytes > 0) {
-      return context.reservePartial(bytes);
+      return context.memory().reservePartial(bytes);
     }
-    context.clearInbound();
+    context.memory().clearInbound();
     return true;
   }
 
   @Override
   protected void dropped(int kind, int id) {
     if (kind == Frame.REQUEST) {
-      writeFailure(id, context.overloaded());
+      writeFailure(id, context.memory().overloaded());
     }
   }
 
@@ -286,7 +286,7 @@ final class NativeServerHandler extends FrameHandler {
 
   /** Writes a response, or a failure (returning false) if it is too large or cannot be encoded. */
   boolean write(NativeResponder call, Response answer, boolean last) {
-    Response response = context.admit(answer);
+    Response response = context.memory().admit(answer);
     if (response instanceof Response.Failed overloaded) {
       writeFailure(call.id(), overloaded.toException());
       return false;
@@ -329,7 +329,7 @@ final class NativeServerHandler extends FrameHandler {
   /** Records that a call's result was written, or that the handler finished a cancelled call. */
   void ended(NativeResponder call, boolean wasCancelled) {
     if (wasCancelled) {
-      context.requestReleased(call.bytes());
+      context.memory().requestReleased(call.bytes());
     } else {
       if (calls.get(call.id()) == call) {
         calls.remove(call.id());

@@ -28,14 +28,14 @@ final class WaitingResponses {
 
   WaitingResponses(ConnectionContext context) {
     this.context = context;
-    this.reads = context.newPostponedReads();
-    this.writes = context.newWriteResults();
+    this.reads = context.memory().newPostponedReads();
+    this.writes = context.memory().newWriteResults();
   }
 
   /** Charges the request of a waiting call to the listener. Returns false if it does not fit. */
   boolean add(NativeResponder call) {
     long total = waitingBytes + CALL_BYTES + call.bytes();
-    if (!context.reserveQueued(total)) {
+    if (!context.memory().reserveQueued(total)) {
       return false;
     }
     waitingBytes = total;
@@ -48,7 +48,7 @@ final class WaitingResponses {
       return false;
     }
     waitingBytes -= CALL_BYTES + call.bytes();
-    context.reserveQueued(waitingBytes);
+    context.memory().reserveQueued(waitingBytes);
     return true;
   }
 

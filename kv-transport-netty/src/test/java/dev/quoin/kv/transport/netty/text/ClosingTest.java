@@ -160,4 +160,24 @@ final class ClosingTest {
       sending.get();
     }
   }
+
+  /** Both timeouts are longer than the test may take. */
+  @Test
+  void shutdownDoesNotWaitForClientsThatOnlySend() throws Exception {
+    Duration hour = Duration.ofHours(1);
+    try (TextListener node = new TextListener(store, TextListener.DEFAULTS.timeouts(hour, hour))) {
+      node.storePage(20_000);
+      Socket importer = node.connect();
+      Socket flooded = node.connect();
+      send(flooded, "GET page\r\n".repeat(1_000));
+      expect(flooded, "$");
+      awaitEventLoop(importer);
+      CompletableFuture<Void> importing = keepSending(importer, "SET row 1\r\n", 10);
+      CompletableFuture<Void> pinging = keepSending(flooded, "PING\r\n", 10);
+
+      assertThat(node.listener.drain(hour)).isTrue();
+
+      CompletableFuture.allOf(importing, pinging).get();
+    }
+  }
 }

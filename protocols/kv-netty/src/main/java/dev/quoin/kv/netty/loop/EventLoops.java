@@ -3,15 +3,18 @@ package dev.quoin.kv.netty.loop;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.UnixChannel;
@@ -20,9 +23,11 @@ import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import jdk.net.ExtendedSocketOptions;
 
 /** A group of event loops, each a daemon thread that starts on first use. Thread-safe. */
 public final class EventLoops implements AutoCloseable {
@@ -89,6 +94,22 @@ public final class EventLoops implements AutoCloseable {
   /** Returns the server socket channel class that matches these event loops. */
   public Class<? extends ServerChannel> serverSocket() {
     return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+  }
+
+  /** Returns the options that make the kernel probe a silent connection, as Redis does. */
+  public Map<ChannelOption<Integer>, Integer> keepAliveOptions() {
+    int idleSeconds = 300;
+    int intervalSeconds = 100;
+    int probes = 3;
+    return epoll
+        ? Map.of(
+            EpollChannelOption.TCP_KEEPIDLE, idleSeconds,
+            EpollChannelOption.TCP_KEEPINTVL, intervalSeconds,
+            EpollChannelOption.TCP_KEEPCNT, probes)
+        : Map.of(
+            NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), idleSeconds,
+            NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), intervalSeconds,
+            NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), probes);
   }
 
   /** Closes the socket of a channel whose loop has ended, unless it is closed already. */

@@ -2,7 +2,7 @@ package dev.quoin.kv.netty.server;
 
 /** The user events that are fired through the pipeline of a server connection. */
 public enum ConnectionEvent {
-  /** Reading has resumed; see {@link ConnectionContext#isPaused}. */
+  /** Reading has resumed; see {@link ConnectionMemory#isPaused}. */
   RESUME,
   /** The listener has started draining. */
   DRAIN,

@@ -12,8 +12,8 @@ import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.ReferenceCountUtil;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The first handler of every connection. Enforces the connection's timeouts and pauses reading when
@@ -28,6 +28,12 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
   /** The maximum write stall timeout while memory is low. */
   private static final long LOW_MEMORY_STALL_NANOS = 2_000_000_000;
 
+  /**
+   * The maximum write stall timeout while the listener drains. It outlasts a reader's pause, and
+   * leaves time to close the store within the 10 s that {@code docker stop} allows.
+   */
+  private static final long DRAIN_STALL_NANOS = 5_000_000_000L;
+
   /** The rejection for clients of unknown protocol: Redis's error, which is readable as text. */
   private static final String TOO_MANY = "-ERR max number of clients reached\r\n";
 
@@ -36,8 +42,6 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
   private final ListenerLoop connections;
   private final boolean counted;
   private final long acceptedAt;
-  private @Nullable WireProtocol protocol;
-  private @Nullable Runnable whenDrained;
 
   /** The identity hash and progress of the first pending write, and when either last changed. */
   private int stalledHead;
@@ -63,8 +67,8 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     return counted;
   }
 
-  void onProtocolDetected(WireProtocol detected) {
-    protocol = detected;
+  private ConnectionState state() {
+    return context.lifecycle().state();
   }
 
   @Override
@@ -77,7 +81,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
   }
 
   private void rejectUndetected() {
-    if (protocol == null) {
+    if (context.protocol() == null) {
       context.close(ByteBufUtil.writeUtf8(channel.alloc(), TOO_MANY));
     }
   }
@@ -85,7 +89,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     context.activity().recordInput();
-    if (context.isClosing() && channel instanceof DuplexChannel s && s.isOutputShutdown()) {
+    if (state().isClosing() && channel instanceof DuplexChannel s && s.isOutputShutdown()) {
       // TLS has ended too, and would close the socket if it got more input.
       ReferenceCountUtil.release(message);
     } else {
@@ -96,15 +100,14 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
     connections.remove(this);
-    context.release();
+    context.memory().release();
     ctx.fireChannelInactive();
-    drained();
   }
 
   @Override
   public void channelUnregistered(ChannelHandlerContext ctx) {
     connections.remove(this);
-    context.release();
+    context.memory().release();
     ctx.fireChannelUnregistered();
   }
 
@@ -114,8 +117,8 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
       // Flush first: there is no need to pause if the socket accepts the data immediately.
       channel.flush();
     }
-    context.countUnread();
-    context.updateReading();
+    context.memory().countUnread();
+    context.memory().updateReading();
     ctx.fireChannelWritabilityChanged();
   }
 
@@ -124,23 +127,25 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
    * closed only when the listener is at its connection limit.
    */
   void check(long now) {
-    context.countUnread();
+    context.memory().countUnread();
     if (isStalled(now)) {
       logIfPipelineIsFull();
       channel.close();
       return;
     }
-    if (context.isClosing()) {
+    if (state().isClosing()) {
       return;
     }
     // Nothing else resumes a paused connection when others have released memory.
-    context.updateReading();
+    context.memory().updateReading();
     long timeout = context.options().handshakeTimeout().toNanos();
-    if (context.isOverdue(now) && !mayBeSlow()) {
-      refuse(context.isMemoryLow() ? context.overloaded() : tooSlow());
-    } else if (!context.isEstablished() && now - acceptedAt >= timeout && connections.isFull()) {
+    if (context.memory().isOverdue(now) && !mayBeSlow()) {
+      refuse(context.memory().isLow() ? context.memory().overloaded() : tooSlow());
+    } else if (state() == ConnectionState.NEW
+        && now - acceptedAt >= timeout
+        && connections.isFull()) {
       rejectUndetected();
-    } else if (context.shouldReconnect()) {
+    } else if (context.inFlight() == 0 && context.login().shouldReconnect()) {
       context.close(Unpooled.EMPTY_BUFFER);
     }
   }
@@ -150,13 +155,13 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
    * never read from one that streams commands and reads after a pause.
    */
   private void logIfPipelineIsFull() {
-    if (context.isPipelineFull() && context.isAdmitted()) {
+    if (context.memory().isPipelineFull() && context.lifecycle().isAdmitted()) {
       LOG.log(
           Level.WARNING,
           "closing the connection of "
-              + context.client()
+              + context.login().client()
               + " with its pipeline partly applied: the client reads no replies, and "
-              + context.describePipelineLimit()
+              + context.memory().describePipelineLimit()
               + "; send shorter pipelines");
     }
   }
@@ -166,10 +171,11 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
    * only after the last command. Such a client costs nothing until others need its memory.
    */
   private boolean mayBeSlow() {
+    WireProtocol protocol = context.protocol();
     return protocol != null
         && protocol.allowsPauses()
-        && context.isAdmitted()
-        && !context.isMemoryLow();
+        && context.lifecycle().isAdmitted()
+        && !context.memory().isLow();
   }
 
   private KvException tooSlow() {
@@ -194,12 +200,18 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
       stalledProgress = progress;
       stalledSince = now;
     }
-    if (mayBeSlow()) {
+    if (mayBeSlow() || (state().isDraining() && !context.memory().isLow())) {
       stalledSince = now - Math.min(now - stalledSince, nanosSinceProgress());
     }
+    return now - stalledSince >= stallTimeoutNanos();
+  }
+
+  private long stallTimeoutNanos() {
     long timeout = context.options().writeStallTimeout().toNanos();
-    return now - stalledSince
-        >= (context.isMemoryLow() ? Math.min(timeout, LOW_MEMORY_STALL_NANOS) : timeout);
+    if (context.memory().isLow()) {
+      return Math.min(timeout, LOW_MEMORY_STALL_NANOS);
+    }
+    return state().isDraining() ? Math.min(timeout, DRAIN_STALL_NANOS) : timeout;
   }
 
   private long nanosSinceProgress() {
@@ -207,12 +219,13 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     long sinceOutput = activity.nanosSinceOutput(stalledSince);
     // Dropped input is no progress, or a client that never reads would never be closed. Nor is
     // input to a full pipeline, which gets a little room whenever another such client is closed.
-    boolean ignoresInput = context.isClosing() || context.isDraining() || context.isPipelineFull();
+    boolean ignoresInput = state() != ConnectionState.OPEN || context.memory().isPipelineFull();
     return ignoresInput ? sinceOutput : Math.min(sinceOutput, activity.nanosSinceInput());
   }
 
   /** Sends an error in the client's protocol, if known, and closes the connection. */
   void refuse(KvException why) {
+    WireProtocol protocol = context.protocol();
     if (protocol != null) {
       channel.pipeline().fireUserEventTriggered(ConnectionEvent.FORCE_CLOSE);
       context.close(protocol.refusal(channel.alloc(), why));
@@ -227,42 +240,8 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     channel.close();
   }
 
-  /**
-   * Starts draining the connection, and runs {@code whenDone} once its responses are in the socket.
-   * The connection then closes by itself.
-   */
-  void drain(Runnable whenDone) {
-    whenDrained = whenDone;
-    if (protocol == null) {
-      channel.close();
-      return;
-    }
-    if (context.isClosing()) {
-      ChannelHandlerContext belowTls = channel.pipeline().context(this);
-      belowTls.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> drained());
-      return;
-    }
-    boolean announced = protocol.announcesDrain();
-    context.drain(
-        announced,
-        () -> {
-          drained();
-          if (announced) {
-            GracefulClose.closeWhenQuiet(channel, context);
-          } else if (!context.isClosing() && GracefulClose.isIdle(context)) {
-            // The idle connections of a pool do not notice a half-close.
-            channel.close();
-          } else {
-            context.close(Unpooled.EMPTY_BUFFER);
-          }
-        });
-  }
-
-  private void drained() {
-    Runnable task = whenDrained;
-    whenDrained = null;
-    if (task != null) {
-      task.run();
-    }
+  /** See {@link ConnectionLifecycle#drain}. */
+  CompletableFuture<Void> drain() {
+    return context.lifecycle().drain();
   }
 }

@@ -83,12 +83,11 @@ final class NettyListener implements Listener {
     CompletableFuture<?> started = new CompletableFuture<>();
     listenerLoop.forEach(
         guard -> {
-          CompletableFuture<?> drained = new CompletableFuture<>();
           CompletableFuture<?> closed = new CompletableFuture<>();
-          drains.add(drained);
+
           closes.add(closed);
           guard.channel().closeFuture().addListener(future -> closed.complete(null));
-          guard.drain(() -> drained.complete(null));
+          drains.add(guard.drain());
         },
         () -> started.complete(null));
     return started;

@@ -69,6 +69,8 @@ public final class NettyServer {
     for (EventLoop loop : loops.all()) {
       listenerLoops.put(loop, new ListenerLoop(loop, shared, open));
     }
+    // By default, the first probe comes after two hours, in which a vanished client keeps its slot.
+    Map<ChannelOption<Integer>, Integer> keepAlive = loops.keepAliveOptions();
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops.group())
@@ -89,6 +91,8 @@ public final class NettyServer {
                   protected void initChannel(Channel channel) {
                     ListenerLoop listenerLoop =
                         Objects.requireNonNull(listenerLoops.get(channel.eventLoop()));
+                    // Unlike the bootstrap, this logs no warning where the system lacks an option.
+                    keepAlive.forEach(channel.config()::setOption);
                     accept(channel, listenerLoop, shared);
                   }
                 })

@@ -47,7 +47,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     first = bytes;
     skipBlanks(bytes);
     if (bytes.isReadable()) {
-      context.reservePartial(bytes.readableBytes());
+      context.memory().reservePartial(bytes.readableBytes());
       decide(ctx, bytes);
     } else {
       first = null;
@@ -71,7 +71,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     if (tls != null && TlsHandshake.beginsWith(bytes)) {
       pendingTls = null;
       first = null;
-      context.clearInbound();
+      context.memory().clearInbound();
       TlsHandshake.begin(ctx, tls, context, bytes);
       return;
     }
@@ -106,7 +106,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   }
 
   private void installProtocol(ChannelHandlerContext ctx, WireProtocol protocol, ByteBuf bytes) {
-    guard.onProtocolDetected(protocol);
+    context.setProtocol(protocol);
     if (pendingTls != null) {
       guard.refuse(
           KvException.notApplied(
@@ -122,7 +122,6 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
       return;
     }
     first = null;
-    context.setProtocol(protocol);
     protocol.install(ctx.pipeline(), context);
     ctx.pipeline().addLast(ExceptionHandler.INSTANCE);
     ctx.fireChannelRead(bytes);

@@ -49,14 +49,20 @@ final class TlsHalfClose extends ChannelInboundHandlerAdapter {
     ByteBuf in = (ByteBuf) message;
     int alert = alertBytes(in);
     if (alert > 0
-        && context.allowsHalfClose()
-        && (in.readableBytes() > alert || context.hasRequests() || !ctx.channel().isWritable())) {
+        && allowsHalfClose()
+        && (in.readableBytes() > alert || context.inFlight() > 0 || !ctx.channel().isWritable())) {
       int start = in.writerIndex() - alert;
       held = ctx.alloc().buffer(alert).writeBytes(in, start, alert);
       in.writerIndex(start);
       hold(ctx, 1);
     }
     ctx.fireChannelRead(in);
+  }
+
+  /** Returns false for the framed protocols, whose clients close only when they are done. */
+  private boolean allowsHalfClose() {
+    WireProtocol protocol = context.protocol();
+    return protocol == null || !protocol.announcesDrain();
   }
 
   /** Returns the size of the last record if it may be an alert, and otherwise 0. */
@@ -82,8 +88,8 @@ final class TlsHalfClose extends ChannelInboundHandlerAdapter {
     if (held == null) {
       return;
     }
-    if (context.hasRequests()) {
-      context.afterRequests(() -> passIfAnswered(ctx));
+    if (context.inFlight() > 0) {
+      context.lifecycle().afterRequests(() -> passIfAnswered(ctx));
     } else if (ctx.channel().isWritable()) {
       endHold(ctx);
     }
@@ -109,8 +115,8 @@ final class TlsHalfClose extends ChannelInboundHandlerAdapter {
 
   private void check(ChannelHandlerContext ctx, int count) {
     // The write stall timeout bounds the wait for a client that does not read.
-    boolean isBehind = !ctx.channel().isWritable() || context.hasLongPipeline();
-    if (isBehind || (context.hasRequests() && count < MAX_HOLDS)) {
+    boolean isBehind = !ctx.channel().isWritable() || context.memory().hasLongPipeline();
+    if (isBehind || (context.inFlight() > 0 && count < MAX_HOLDS)) {
       hold(ctx, isBehind ? count : count + 1);
     } else {
       endHold(ctx);

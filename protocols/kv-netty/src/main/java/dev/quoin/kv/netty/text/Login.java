@@ -36,6 +36,7 @@ public record Login(
   public void dispatch(RequestHandler node, RequestContext until, Responder responder) {
     var unused =
         context
+            .login()
             .identify(credentials)
             .whenComplete(
                 (identity, failure) -> {

@@ -87,7 +87,7 @@ final class TextCall implements Responder, Runnable {
 
   @Override
   public String client() {
-    return connection.context().client();
+    return connection.context().login().client();
   }
 
   @Override
@@ -102,7 +102,7 @@ final class TextCall implements Responder, Runnable {
 
   @Override
   public Identity identity() {
-    return connection.context().identity();
+    return connection.context().login().identity();
   }
 
   @Override

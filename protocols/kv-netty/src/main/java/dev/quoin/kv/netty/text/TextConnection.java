@@ -2,6 +2,7 @@ package dev.quoin.kv.netty.text;
 
 import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.netty.server.ConnectionEvent;
+import dev.quoin.kv.netty.server.ConnectionMemory;
 import dev.quoin.kv.netty.server.InputBuffers;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.transport.Arrival;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * CommandBatch}. Pipelined writes are always batched, because stores apply batches efficiently.
  *
  * <p>While the client is not reading its replies, commands run only if that saves memory (see
- * {@link RunAhead}), and the others are {@linkplain ConnectionContext#enableReadAhead buffered}.
+ * {@link RunAhead}), and the others are {@linkplain ConnectionMemory#enableReadAhead buffered}.
  * Reading pauses while too much input waits for the store; see {@link InFlightBytes}. Except for
  * {@link #callCompleted} and {@link #isGone}, methods must be called on the event loop.
  */
@@ -82,7 +83,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     this.context = context;
     this.timeoutNanos = timeout.toNanos();
     this.inFlight = new InFlightBytes(context);
-    context.enableReadAhead();
+    context.memory().enableReadAhead();
   }
 
   @Override
@@ -97,7 +98,8 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
       read.release();
       return;
     }
-    if (hasPartialCommand && !context.reservePartial(in.readableBytes() + read.readableBytes())) {
+    if (hasPartialCommand
+        && !context.memory().reservePartial(in.readableBytes() + read.readableBytes())) {
       read.release();
       rejectPartial(ctx);
     }
@@ -179,7 +181,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     dropInput();
     replies.release();
     inFlight.end();
-    context.clearInbound();
+    context.memory().clearInbound();
   }
 
   /** Runs commands until one must wait for a response, more input or a writable channel. */
@@ -219,21 +221,21 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     if (gone) {
       return;
     }
-    context.trackPipelinedReplies(runAhead.replacedBytes(context.unreadBytes()));
+    context.memory().trackPipelinedReplies(runAhead.replacedBytes(context.memory().unreadBytes()));
     if (hasPartialCommand) {
       if (hasBegun) {
-        context.clearInbound();
+        context.memory().clearInbound();
       }
       keepPartial(ctx);
     } else if (in.isReadable()) {
-      if (in.capacity() > ConnectionContext.MAX_BYTES) {
+      if (in.capacity() > ConnectionMemory.MAX_BYTES) {
         // The budget counts only the commands, so the buffer of a long pipeline must shrink too.
         in = InputBuffers.keep(ctx.alloc(), in);
       }
-      context.trackPipelined(in.readableBytes());
+      context.memory().trackPipelined(in.readableBytes());
     } else {
       dropInput();
-      context.clearInbound();
+      context.memory().clearInbound();
     }
   }
 
@@ -244,7 +246,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     }
     long parsedBytes = receivedBytes - in.readableBytes();
     return runAhead.allows(
-        replies.totalBytes() - parsedBytes, context.unreadBytes(), in.readableBytes());
+        replies.totalBytes() - parsedBytes, context.memory().unreadBytes(), in.readableBytes());
   }
 
   /** Keeps earlier commands from using up a command's timeout. Fast commands share a context. */
@@ -257,7 +259,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
 
   /** Reserves memory for an incomplete command, and shrinks the buffer if it is mostly empty. */
   private void keepPartial(ChannelHandlerContext ctx) {
-    if (!context.reservePartial(in.readableBytes())) {
+    if (!context.memory().reservePartial(in.readableBytes())) {
       rejectPartial(ctx);
     }
     in = InputBuffers.keep(ctx.alloc(), in);
@@ -265,7 +267,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
 
   private void rejectPartial(ChannelHandlerContext ctx) {
     replies.send(ctx);
-    throw context.overloaded();
+    throw context.memory().overloaded();
   }
 
   private @Nullable Step nextStep() {
@@ -392,7 +394,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     call = null;
     ByteBuf buffer = replies.buffer(ctx);
     int before = buffer.readableBytes();
-    rest = ended.step().onResponse(context.admit(ended.response()), buffer);
+    rest = ended.step().onResponse(context.memory().admit(ended.response()), buffer);
     if (ended.step() instanceof CommandBatch batch) {
       batchLimit.update(batch.size(), buffer.readableBytes() - before);
     }

@@ -33,18 +33,18 @@ final class PipelineBufferTest {
     final ConnectionContext context = new ConnectionContext(channel, listener);
 
     Client() {
-      context.enableReadAhead();
+      context.memory().enableReadAhead();
       setReads(false);
     }
 
     void setReads(boolean reads) {
       channel.unsafe().outboundBuffer().setUserDefinedWritability(1, reads);
-      context.updateReading();
+      context.memory().updateReading();
     }
 
     /** Returns whether the node reads more after this much. */
     boolean hasSent(int bytes) {
-      context.trackPipelined(bytes);
+      context.memory().trackPipelined(bytes);
       channel.runPendingTasks();
       return channel.config().isAutoRead();
     }
@@ -83,7 +83,7 @@ final class PipelineBufferTest {
     assertThat(memory.hasRoom(41 * MIB)).isFalse();
     assertThat(memory.isLow()).isFalse();
 
-    first.context.release();
+    first.context.memory().release();
     assertThat(small.hasSent(64 << 10)).isTrue();
   }
 
@@ -96,7 +96,7 @@ final class PipelineBufferTest {
     jedis.hasSent(45 * MIB);
     assertThat(memory.isLow()).isFalse();
 
-    jedis.context.clearInbound();
+    jedis.context.memory().clearInbound();
     assertThat(memory.heldBytes()).isZero();
     assertThat(memory.tryReserve(41 * MIB)).isTrue();
     assertThat(memory.isLow()).isTrue();
@@ -106,16 +106,16 @@ final class PipelineBufferTest {
   void repliesThatReplaceCommandsCountLikeThem() {
     Client importer = new Client();
     var unused = importer.channel.write(Unpooled.wrappedBuffer(new byte[50 * MIB]));
-    importer.context.trackPipelinedReplies(50 * MIB);
+    importer.context.memory().trackPipelinedReplies(50 * MIB);
 
     assertThat(memory.isLow()).isFalse();
     assertThat(importer.hasSent(9 * MIB)).isTrue();
-    assertThat(importer.context.isPipelineFull()).isFalse();
+    assertThat(importer.context.memory().isPipelineFull()).isFalse();
     assertThat(importer.hasSent(10 * MIB)).isFalse();
-    assertThat(importer.context.isPipelineFull()).isTrue();
-    assertThat(importer.context.describePipelineLimit()).contains(60 * MIB + " bytes");
+    assertThat(importer.context.memory().isPipelineFull()).isTrue();
+    assertThat(importer.context.memory().describePipelineLimit()).contains(60 * MIB + " bytes");
 
-    importer.context.release();
+    importer.context.memory().release();
     assertThat(memory.heldBytes()).isZero();
     assertThat(memory.pipelines().bytes()).isZero();
   }
@@ -124,7 +124,7 @@ final class PipelineBufferTest {
   void protocolWithoutReadAheadPausesAtOnce() {
     EmbeddedChannel channel = new EmbeddedChannel();
     channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
-    new ConnectionContext(channel, listener).updateReading();
+    new ConnectionContext(channel, listener).memory().updateReading();
     assertThat(channel.config().isAutoRead()).isFalse();
   }
 

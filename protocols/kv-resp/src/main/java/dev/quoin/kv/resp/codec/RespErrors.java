@@ -35,7 +35,7 @@ public final class RespErrors {
 
   /** Returns a step that rejects a command because the memory budget is exhausted. */
   public static Step.Reply overloaded(ConnectionContext connection) {
-    return reply(of(connection.overloaded()));
+    return reply(of(connection.memory().overloaded()));
   }
 
   /** Returns a step that rejects a command, named in lower case, for its number of arguments. */

@@ -178,7 +178,7 @@ final class ConnectionCommands {
     if (requiresAuth && user != 0) {
       return login(arguments.bytes(user), arguments.bytes(user + 1), session, success);
     }
-    return session.connection.needsAuthentication()
+    return session.connection.login().needsAuthentication()
         ? RespErrors.reply(
             "NOAUTH HELLO must be called with the client already authenticated, otherwise the"
                 + " HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client"

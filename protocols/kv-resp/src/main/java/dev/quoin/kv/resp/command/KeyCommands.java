@@ -148,7 +148,7 @@ final class KeyCommands {
 
   /** Returns {@code first} if the client may make all the requests, and otherwise an error. */
   private static Step ifAllowed(List<Request> requests, RespSession session, Step first) {
-    KvException why = session.connection.authorize(requests);
+    KvException why = session.connection.login().authorize(requests);
     return why == null ? first : RespErrors.reply(RespErrors.of(why));
   }
 

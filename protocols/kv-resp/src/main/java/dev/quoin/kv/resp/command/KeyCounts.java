@@ -77,8 +77,8 @@ public final class KeyCounts {
     Count(PagedCount begun, ConnectionContext connection, long previous) {
       this.progress = begun;
       this.node = connection.handler();
-      this.identity = connection.identity();
-      this.client = connection.client();
+      this.identity = connection.login().identity();
+      this.client = connection.login().client();
       this.keys = previous;
     }
 

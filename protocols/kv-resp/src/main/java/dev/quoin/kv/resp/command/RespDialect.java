@@ -30,7 +30,7 @@ public final class RespDialect implements Dialect {
     this.session = session;
     this.replies = session.replies();
     this.decoder = new RespDecoder(maxCommandBytes);
-    session.connection.closeWhenLoginEnds(() -> !session.transaction().isActive());
+    session.connection.login().closeWhenLoginEnds(() -> !session.transaction().isActive());
   }
 
   @Override
@@ -68,13 +68,13 @@ public final class RespDialect implements Dialect {
       session.transaction().refuse();
       return RespErrors.reply(unknown(arguments));
     }
-    boolean hasLoginEnded = session.connection.hasLoginEnded();
-    if ((hasLoginEnded || session.connection.needsAuthentication())
+    boolean hasLoginEnded = session.connection.login().hasLoginEnded();
+    if ((hasLoginEnded || session.connection.login().needsAuthentication())
         && !ConnectionCommands.isAllowedBeforeAuth(command)) {
       session
           .connection
           .handler()
-          .rejected(command.name(), session.keyspace(), session.connection.client());
+          .rejected(command.name(), session.keyspace(), session.connection.login().client());
       return hasLoginEnded ? afterLogin(command) : RespErrors.reply(RespErrors.NO_AUTH);
     }
     if (!command.takes(arguments.count())) {

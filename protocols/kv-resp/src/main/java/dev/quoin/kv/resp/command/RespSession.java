@@ -153,6 +153,6 @@ public final class RespSession implements Subscriber {
     name = Bytes.EMPTY;
     transaction.end();
     subscriptions.end();
-    connection.forgetIdentity();
+    connection.login().forgetIdentity();
   }
 }

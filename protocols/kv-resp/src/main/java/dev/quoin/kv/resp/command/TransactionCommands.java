@@ -141,7 +141,7 @@ final class TransactionCommands {
       if (hasRoom) {
         RespWriter.ok(out);
       } else {
-        fail(0, RespErrors.of(session.connection.overloaded()), out);
+        fail(0, RespErrors.of(session.connection.memory().overloaded()), out);
       }
     }
 

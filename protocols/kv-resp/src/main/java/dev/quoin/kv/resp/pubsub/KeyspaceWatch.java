@@ -146,7 +146,7 @@ final class KeyspaceWatch implements Responder {
 
   @Override
   public String client() {
-    return owner.connection().client();
+    return owner.connection().login().client();
   }
 
   @Override
@@ -156,6 +156,6 @@ final class KeyspaceWatch implements Responder {
 
   @Override
   public Identity identity() {
-    return owner.connection().identity();
+    return owner.connection().login().identity();
   }
 }

@@ -67,13 +67,13 @@ public final class Subscriptions {
 
   /** Reserves memory until {@link #updateReservation}; returns false if it is not available. */
   boolean tryReserve(List<Subscription> more) {
-    return connection.reserveSubscriptions(heldBytes + bytes(more));
+    return connection.memory().reserveSubscriptions(heldBytes + bytes(more));
   }
 
   /** Sets the memory reservation to the size of the current subscriptions. */
   void updateReservation() {
     heldBytes = bytes(channels.values()) + bytes(patterns.values());
-    connection.reserveSubscriptions(heldBytes);
+    connection.memory().reserveSubscriptions(heldBytes);
   }
 
   private static long bytes(Collection<Subscription> subscriptions) {

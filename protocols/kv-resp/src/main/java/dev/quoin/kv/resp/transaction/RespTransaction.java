@@ -92,7 +92,7 @@ public final class RespTransaction {
   private boolean hold(long more) {
     boolean hasRoom =
         heldBytes + more <= connection.options().maxFrameBytes()
-            && connection.reserveQueued(heldBytes + more);
+            && connection.memory().reserveQueued(heldBytes + more);
     heldBytes += hasRoom ? more : 0;
     return hasRoom;
   }
@@ -122,6 +122,6 @@ public final class RespTransaction {
     queued.clear();
     watched.clear();
     heldBytes = 0;
-    connection.reserveQueued(0);
+    connection.memory().reserveQueued(0);
   }
 }
