@@ -35,8 +35,14 @@ public interface Cluster extends ClusterData, ClusterAdministration, ClusterRepo
   default void whenClosed(Runnable task) {}
 
   /**
-   * Transfers leadership to other nodes where possible, then stops the replicas and syncs their
-   * data. Blocks. Idempotent.
+   * Transfers leadership to other nodes where possible, and accepts none afterwards. The node goes
+   * on serving. Blocks for at most a few seconds.
+   */
+  void handOver();
+
+  /**
+   * Transfers any remaining leadership, then stops the replicas and syncs their data. Blocks.
+   * Idempotent.
    */
   @Override
   void close();

@@ -212,4 +212,26 @@ class ClusterNodeTest {
       assertThat(cluster.getAll("n3")).containsOnly("after");
     }
   }
+
+  @Test
+  void nodeThatHasHandedOverStillServesAndReportsAFatalError() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
+      cluster.startAll();
+      cluster.awaitLeaders();
+      Cluster leaving = cluster.start("n4");
+      Awaits.until(
+          "n4 is known", () -> cluster.nodes.get("n1").catalog().nodes().containsKey("n4"));
+      cluster.change("n1", new AdmitNode("n4"));
+      Awaits.until("n4 has its share", () -> cluster.settled() && !leaving.replicas().isEmpty());
+
+      leaving.handOver();
+
+      cluster.putAll("n4", "draining");
+      assertThat(cluster.getAll("n4")).containsOnly("draining");
+      cluster.change("n2", new DrainNode("n4", false));
+      cluster.awaitReplicas("n1#1", "n2#1", "n3#1");
+      cluster.change("n1", new RemoveNode("n4"));
+      Awaits.until("n4 learns of its removal", () -> leaving.failure().isDone());
+    }
+  }
 }

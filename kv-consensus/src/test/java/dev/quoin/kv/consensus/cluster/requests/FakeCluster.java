@@ -167,6 +167,9 @@ final class FakeCluster implements Cluster {
   }
 
   @Override
+  public void handOver() {}
+
+  @Override
   public void close() {
     engines.forEach(StorageEngine::close);
   }
