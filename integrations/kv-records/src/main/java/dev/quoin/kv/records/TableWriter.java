@@ -7,7 +7,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.spi.internal.EscapedWrites;
-import dev.quoin.kv.spi.internal.ValidatedReads;
+import dev.quoin.kv.spi.internal.Prefetcher;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,7 @@ public class TableWriter<K, V> extends TableReader<K, V> {
   @Override
   void prepareGet(Bytes rowKey) {
     String keyspace = layout.context.keyspace().name();
-    if (tx instanceof ValidatedReads.Prefetcher prefetcher
+    if (tx instanceof Prefetcher prefetcher
         && !layout.context.isEmbedded()
         && layout.context.shared().lists.tryPrefetch(keyspace, layout.listKey)) {
       prefetcher.readWith(keyspace, rowKey, layout.listKey);

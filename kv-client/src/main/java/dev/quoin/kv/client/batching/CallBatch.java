@@ -51,6 +51,7 @@ final class CallBatch extends StagedCall implements Reply {
   private long earliestNanos;
   private long latestNanos;
   private long bytes;
+  private boolean areAllValidated = true;
   private @Nullable Request combined;
   private Scheduler.Cancellable halfTime = () -> {};
 
@@ -102,6 +103,7 @@ final class CallBatch extends StagedCall implements Reply {
       earliestNanos = earliest;
       latestNanos = latest;
       bytes = total;
+      areAllValidated &= call.context.isValidated();
     }
     return true;
   }
@@ -129,7 +131,9 @@ final class CallBatch extends StagedCall implements Reply {
       halfTime =
           platform.scheduler().schedule(this::cancel, Duration.ofNanos(Math.max(0, leftNanos / 2)));
     }
-    attach(nextStage(), chain.call(RequestContext.until(earliestNanos), request, this));
+    // The batch may skip its quorum round only if each of its gets may.
+    RequestContext context = RequestContext.until(earliestNanos).withValidated(areAllValidated);
+    attach(nextStage(), chain.call(context, request, this));
     calls.forEach(call -> call.sent.complete(true));
     return true;
   }

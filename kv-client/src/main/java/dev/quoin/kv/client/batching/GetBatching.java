@@ -6,7 +6,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.BatcherOptions;
 import dev.quoin.kv.client.call.Calls;
-import dev.quoin.kv.spi.internal.ValidatedReads;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.util.ArrayList;
@@ -42,13 +41,11 @@ final class GetBatching implements Batching {
   @Override
   public Request combine(List<Request> gets) {
     List<Bytes> keys = new ArrayList<>(gets.size());
-    Request.Get strictest = (Request.Get) gets.get(0);
     for (Request get : gets) {
       keys.add(((Request.Get) get).key());
-      // The batch may skip its quorum round only if each of its gets may.
-      strictest = ValidatedReads.isMarked(strictest) ? (Request.Get) get : strictest;
     }
-    return new Request.GetAll(strictest.keyspace(), keys, strictest.options());
+    Request.Get first = (Request.Get) gets.get(0);
+    return new Request.GetAll(first.keyspace(), keys, first.options());
   }
 
   @Override

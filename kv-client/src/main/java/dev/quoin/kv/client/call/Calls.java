@@ -77,6 +77,13 @@ public final class Calls {
     return new Calls(first, observed, clock, callTracer, accepted.callbacks(), accepted, listener);
   }
 
+  /** Returns a copy whose calls are {@linkplain RequestContext#isValidated validated} reads. */
+  public Calls validated() {
+    Interceptor flagging =
+        (context, request, reply) -> first.call(context.withValidated(true), request, reply);
+    return new Calls(flagging, observed, clock, callTracer, callbacks, accepted, listener);
+  }
+
   /** Returns a future for a call that has not started. */
   <T> CallFuture<T> future(Function<Response, T> decoder) {
     return new CallFuture<>(decoder, callbacks);

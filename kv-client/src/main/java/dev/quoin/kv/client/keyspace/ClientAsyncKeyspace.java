@@ -77,6 +77,10 @@ public final class ClientAsyncKeyspace implements Edits.Async {
     return new ClientAsyncKeyspace(calls, name, other);
   }
 
+  ClientAsyncKeyspace validatedReads() {
+    return new ClientAsyncKeyspace(calls.validated(), name, timeout);
+  }
+
   /** Asks a node for the id of its standalone store, or else of its cluster. */
   CallFuture<String> storeId() {
     return calls.call(

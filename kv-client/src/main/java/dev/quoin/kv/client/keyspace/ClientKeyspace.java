@@ -70,6 +70,11 @@ public final class ClientKeyspace extends BlockingKeyspace
   }
 
   @Override
+  public Keyspace validatedReads() {
+    return new ClientKeyspace(awaited.validatedReads(), async.validatedReads(), platform);
+  }
+
+  @Override
   public AsyncKeyspace async() {
     return async;
   }

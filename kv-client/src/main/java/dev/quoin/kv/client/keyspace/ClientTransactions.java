@@ -2,6 +2,7 @@ package dev.quoin.kv.client.keyspace;
 
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.client.call.Calls;
+import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -16,6 +17,11 @@ public record ClientTransactions(
   @Override
   public Keyspace keyspace(String name) {
     return keyspaces.apply(name);
+  }
+
+  @Override
+  public Keyspace validatedReads(String name) {
+    return ((RemoteKeyspace) keyspace(name)).validatedReads();
   }
 
   @Override

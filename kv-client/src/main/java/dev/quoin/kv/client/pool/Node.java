@@ -82,7 +82,8 @@ public final class Node implements Interceptor {
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
 
-    Reply unpacked = context.readToken() == null ? reply : tokens.unwrapping(request, reply);
+    Reply unpacked =
+        context.readToken() == null ? reply : tokens.unwrapping(context, request, reply);
     return callPlain(context, request, new AvoidingReply(unpacked));
   }
 

@@ -14,7 +14,6 @@ import dev.quoin.kv.client.pool.Node;
 import dev.quoin.kv.client.pool.Nodes;
 import dev.quoin.kv.client.session.ReadTokens;
 import dev.quoin.kv.spi.internal.SnapshotToken;
-import dev.quoin.kv.spi.internal.ValidatedReads;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -299,7 +298,7 @@ public final class Router implements Interceptor, FailFast.Targets {
 
     // Written before the call is sent and read after the node responds, so no lock is needed.
     private @Nullable Node target;
-    private Request sent;
+
     private int redirects;
     private boolean isForwarded;
     private long history;
@@ -314,7 +313,7 @@ public final class Router implements Interceptor, FailFast.Targets {
       this.group = group;
       this.context = context;
       this.request = request;
-      this.sent = request;
+
       this.reply = reply;
     }
 
@@ -340,19 +339,13 @@ public final class Router implements Interceptor, FailFast.Targets {
         // A forwarded call succeeds without naming the leader, so only a new map can.
         maps.refreshIfOld();
       }
-      // An eventual pool must still refuse the level that the transaction has asked for.
-      boolean skipsQuorum =
-          table != null
-              && !isForwarded
-              && ValidatedReads.isMarked(request)
-              && !table.isEventual(String.valueOf(request.keyspace()));
-      sent = skipsQuorum ? ValidatedReads.forLeader(request) : request;
       RequestContext routed =
           table == null || isForwarded
               ? forwarded(context, request, table)
               : context.withRoute(
-                  table.epoch(), tokens.of(sent, group.number, table.groups().keySet()));
-      attach(stage, node.call(routed, sent, this));
+                  table.epoch(),
+                  tokens.of(context, request, group.number, table.groups().keySet()));
+      attach(stage, node.call(routed, request, this));
     }
 
     /**
@@ -377,7 +370,9 @@ public final class Router implements Interceptor, FailFast.Targets {
         redirect(moved);
         return;
       }
-      if (request.isWrite() || (request.key() != null && !isForAnyReplica(sent))) {
+      // A leader that has been deposed still answers a validated read.
+      if (request.isWrite()
+          || (request.key() != null && !isForAnyReplica(request) && !context.isValidated())) {
         group.reportLeader(true);
       }
       if (!isForwarded && response instanceof Response.Written written) {

@@ -9,6 +9,7 @@ import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.spi.internal.ChangePositions;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
@@ -27,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * Tracks the highest log index that this client has seen in each group. This gives sequential reads
  * the read-your-writes and monotonic-reads guarantees on any replica. Thread-safe.
  *
- * <p>A node reports its log position only if the request carries a read token. A sequential read
- * sends the position that the replica must have reached. Other requests send an empty token, just
- * to learn the position. Plain puts and batches send no token, because the version that they return
- * contains the log index.
+ * <p>A node reports its log position only if the request carries a read token. A sequential or
+ * validated read sends the position that the replica must have reached. Other requests send an
+ * empty token, just to learn the position. Plain puts and batches send no token, because the
+ * version that they return contains the log index.
  *
  * <p>The positions belong to the history of the client's shard map. If another cluster takes the
  * place of that one, the client notices only after some calls, whose positions it could not record.
@@ -121,8 +122,8 @@ public final class ReadTokens {
    * @param mapped the groups in the client's shard map. A later group that it lacks may be a child
    *     of this one, and lets a node detect that it has missed a split
    */
-  public @Nullable Bytes of(Request request, long group, Set<Long> mapped) {
-    if (isSequential(request)) {
+  public @Nullable Bytes of(RequestContext context, Request request, long group, Set<Long> mapped) {
+    if (needsPosition(context, request)) {
       return positions()
           .token(
               List.of(group),
@@ -142,8 +143,12 @@ public final class ReadTokens {
     return request.consistency() == Consistency.SEQUENTIAL;
   }
 
+  private static boolean needsPosition(RequestContext context, Request request) {
+    return isSequential(request) || context.isValidated();
+  }
+
   /** Returns a reply that records a response's read token and forwards the inner response. */
-  public Reply unwrapping(Request request, Reply reply) {
+  public Reply unwrapping(RequestContext context, Request request, Reply reply) {
     Positions atStart = positions();
     return new ForwardingReply(reply) {
       @Override
@@ -168,7 +173,7 @@ public final class ReadTokens {
           // A node of an earlier release leaves the changes of a watch out of the token.
           token = token.merge(ChangePositions.shownBy(changes));
         }
-        if (accept(token) && atStart.complete() != null && isSequential(request)) {
+        if (accept(token) && atStart.complete() != null && needsPosition(context, request)) {
           atStart.complete().addAll(token.seen().keySet());
         }
         reply.answered(envelope.response());

@@ -18,6 +18,7 @@ import dev.quoin.kv.client.ClusterFixture;
 import dev.quoin.kv.client.ScriptedCall;
 import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
 import java.util.HashMap;
@@ -146,7 +147,8 @@ class ReadTokensTest {
     known.follow(5);
     List.of(1L, 2L, 3L, 7L).forEach(group -> known.advance(5, group, 10 * group));
     Request read = new Request.Get("k", Bytes.utf8("a"), ReadOptions.of(Consistency.SEQUENTIAL));
-    assertThat(ReadToken.decode(known.of(read, 2, Set.of(1L, 2L, 3L))).seen())
+    assertThat(
+            ReadToken.decode(known.of(RequestContext.until(0), read, 2, Set.of(1L, 2L, 3L))).seen())
         .isEqualTo(Map.of(ReadToken.HISTORY_GROUP, 5L, 2L, 20L, 7L, 70L));
   }
 
@@ -202,7 +204,9 @@ class ReadTokensTest {
     Request watch = new Request.Watch("users", KeyRange.all(), Bytes.EMPTY, false, 0);
     CallFuture<Response> result = new CallFuture<>(response -> response, Runnable::run);
 
-    tokens.unwrapping(watch, result).answered(new Response.Seen(changes, ReadTokens.NOTHING));
+    tokens
+        .unwrapping(RequestContext.until(0), watch, result)
+        .answered(new Response.Seen(changes, ReadTokens.NOTHING));
 
     assertThat(result).isCompletedWithValue(changes);
     Request get = new Request.Get("users", cluster.key(2), SEQUENTIAL);

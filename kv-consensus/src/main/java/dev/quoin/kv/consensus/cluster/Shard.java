@@ -35,8 +35,8 @@ public interface Shard {
 
   /**
    * Returns a view for callers that do their own routing. If this node is not the leader, commands
-   * and LINEARIZABLE reads fail with UNAVAILABLE instead of being forwarded. They still wait for
-   * locks and for the cutover of a split.
+   * and reads fail with UNAVAILABLE instead of being forwarded. They still wait for locks and for
+   * the cutover of a split.
    */
   Shard here();
 

@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  *     Response.ConditionFailed}. On {@link Request.GetShardMap}, any stamp asks for {@link
  *     dev.quoin.kv.spi.routing.ShardMap.Pool#time}. Clients stamp writes only after they have
  *     received that time, so a transport that drops stamps never gets a stamped write
+ * @param isValidated whether this is a linearizable get whose result a transaction's commit will
+ *     validate, so that a stale one costs only another attempt. If the request has a map epoch, the
+ *     shard's leader answers without a quorum round, at the position of the read token or later.
+ *     Any other node redirects it. A transport may drop the flag, which only costs that round
  */
 public record RequestContext(
     long deadlineNanos,
@@ -35,7 +39,8 @@ public record RequestContext(
     @Nullable Bytes readToken,
     long mapEpoch,
     int hops,
-    long stamp) {
+    long stamp,
+    boolean isValidated) {
   /** The stamp of a write whose timestamp the node assigns. */
   public static final long NO_STAMP = 0;
 
@@ -45,7 +50,7 @@ public record RequestContext(
   /** The maximum number of times that a request is forwarded. */
   public static final int MAX_HOPS = 1;
 
-  /** Creates a context without a stamp. */
+  /** Creates the context of a request that is neither stamped nor validated. */
   public RequestContext(
       long deadlineNanos,
       long session,
@@ -66,7 +71,8 @@ public record RequestContext(
         readToken,
         mapEpoch,
         hops,
-        NO_STAMP);
+        NO_STAMP,
+        false);
   }
 
   /** Returns a context that has only a deadline. */
@@ -77,7 +83,17 @@ public record RequestContext(
   /** Returns a copy with the given deadline. */
   public RequestContext withDeadline(long nanos) {
     return new RequestContext(
-        nanos, session, sequence, acknowledged, principal, trace, readToken, mapEpoch, hops, stamp);
+        nanos,
+        session,
+        sequence,
+        acknowledged,
+        principal,
+        trace,
+        readToken,
+        mapEpoch,
+        hops,
+        stamp,
+        isValidated);
   }
 
   /** Returns a copy with the given session, sequence number and acknowledged sequence number. */
@@ -92,7 +108,8 @@ public record RequestContext(
         readToken,
         mapEpoch,
         hops,
-        stamp);
+        stamp,
+        isValidated);
   }
 
   /**
@@ -112,7 +129,8 @@ public record RequestContext(
         token,
         epoch,
         hops,
-        stamp);
+        stamp,
+        isValidated);
   }
 
   /** Returns a copy with the given trace context, or without one if {@code parent} is null. */
@@ -127,7 +145,8 @@ public record RequestContext(
         readToken,
         mapEpoch,
         hops,
-        stamp);
+        stamp,
+        isValidated);
   }
 
   /** Returns a copy with the given stamp. */
@@ -142,7 +161,24 @@ public record RequestContext(
         readToken,
         mapEpoch,
         hops,
-        hybridTime);
+        hybridTime,
+        isValidated);
+  }
+
+  /** Returns a copy with the given {@link #isValidated} flag. */
+  public RequestContext withValidated(boolean flag) {
+    return new RequestContext(
+        deadlineNanos,
+        session,
+        sequence,
+        acknowledged,
+        principal,
+        trace,
+        readToken,
+        mapEpoch,
+        hops,
+        stamp,
+        flag);
   }
 
   /** Returns the nanoseconds from {@code nowNanos} to the deadline; 0 or less if it has passed. */

@@ -16,6 +16,14 @@ public interface TransactionalStore {
   Keyspace keyspace(String name);
 
   /**
+   * Returns the keyspace for gets whose results the commit will validate. They may be stale, if
+   * that saves time, but must include this store's own earlier writes.
+   */
+  default Keyspace validatedReads(String name) {
+    return keyspace(name);
+  }
+
+  /**
    * Executes a transaction request atomically, blocking until it completes. A failed check is
    * reported in the response, not as an exception. A store that does not know a kind of check must
    * reject the request with {@code UNSUPPORTED}.

@@ -379,7 +379,7 @@ public final class RoutedShard implements Shard {
 
   private CompletableFuture<ReadResult> readOnce(
       Query query, Consistency consistency, long seen, long waitedNanos, long deadlineNanos) {
-    if (localOnly && consistency == Consistency.LINEARIZABLE && !leadsHere()) {
+    if (localOnly && !leadsHere()) {
       return unavailable();
     }
     GroupReplica local = context.groups.get(group);

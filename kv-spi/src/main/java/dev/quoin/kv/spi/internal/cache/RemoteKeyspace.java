@@ -1,11 +1,13 @@
 package dev.quoin.kv.spi.internal.cache;
 
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** What a near cache needs of a client's keyspace. Its calls have the keyspace's timeout. */
+/** What Quoin's libraries need of a client's keyspace. Its calls have the keyspace's timeout. */
 public interface RemoteKeyspace extends PlatformKeyspace {
   /** Executes a request, and blocks until it has a response. */
   Response execute(Request request);
@@ -17,6 +19,9 @@ public interface RemoteKeyspace extends PlatformKeyspace {
   default CompletableFuture<Response> sendInBackground(Request request, Duration timeout) {
     return send(request, timeout);
   }
+
+  /** Returns a view whose gets are {@linkplain RequestContext#isValidated validated}. */
+  Keyspace validatedReads();
 
   /**
    * Passes every call of this client, in any keyspace, to an observer.

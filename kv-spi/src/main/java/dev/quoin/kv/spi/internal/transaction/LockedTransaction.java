@@ -8,7 +8,7 @@ import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.spi.internal.EscapedWrites;
-import dev.quoin.kv.spi.internal.ValidatedReads;
+import dev.quoin.kv.spi.internal.Prefetcher;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.util.Collection;
@@ -23,8 +23,7 @@ import java.util.function.Supplier;
  * with other threads, as a parallel stream does. A monitor would pin a virtual thread during a
  * read.
  */
-final class LockedTransaction
-    implements Transaction, EscapedWrites.Checker, ValidatedReads.Prefetcher {
+final class LockedTransaction implements Transaction, EscapedWrites.Checker, Prefetcher {
   private final RunningTransaction transaction;
   private final ReentrantLock lock = new ReentrantLock();
 

@@ -58,7 +58,8 @@ public final class Contexts {
             .setAcknowledged(context.acknowledged())
             .setMapEpoch(context.mapEpoch())
             .setHops(context.hops())
-            .setStamp(context.stamp());
+            .setStamp(context.stamp())
+            .setValidated(context.isValidated());
     if (context.readToken() != null) {
       sent.setReadToken(Values.bytes(context.readToken()));
     }
@@ -85,6 +86,7 @@ public final class Contexts {
         && context.mapEpoch() == 0
         && context.hops() == 0
         && context.stamp() == RequestContext.NO_STAMP
+        && !context.isValidated()
         && context.principal() == null;
   }
 
@@ -124,6 +126,7 @@ public final class Contexts {
         context.hasReadToken() ? Values.bytes(context.getReadToken()) : null,
         Values.saturated(context.getMapEpoch()),
         Values.saturated(context.getHops()),
-        context.getStamp());
+        context.getStamp(),
+        context.getValidated());
   }
 }

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *   - - - - - - - - - - - - - - - - - - - - - -+
  *     | flag 8     | 16     | 32     | 64
  * </pre>
+ *
+ * <p>Flag 128 marks a validated read, and has no field.
  */
 final class ContextCodec {
   private static final int SESSION = 1;
@@ -30,7 +32,8 @@ final class ContextCodec {
   private static final int MAP_EPOCH = 16;
   private static final int HOPS = 32;
   private static final int STAMP = 64;
-  private static final int KNOWN = 127;
+  private static final int VALIDATED = 128;
+  private static final int KNOWN = 255;
 
   private static final long NANOS_PER_MICRO = 1_000;
   private static final long MAX_MICROS = Long.MAX_VALUE / NANOS_PER_MICRO;
@@ -59,6 +62,9 @@ final class ContextCodec {
     }
     if (context.stamp() != RequestContext.NO_STAMP) {
       flags |= STAMP;
+    }
+    if (context.isValidated()) {
+      flags |= VALIDATED;
     }
     return flags;
   }
@@ -118,6 +124,16 @@ final class ContextCodec {
     int hops = (flags & HOPS) != 0 ? in.varInt() : 0;
     long stamp = (flags & STAMP) != 0 ? in.fixedLong() : RequestContext.NO_STAMP;
     return new RequestContext(
-        deadline, session, sequence, acknowledged, principal, trace, readToken, epoch, hops, stamp);
+        deadline,
+        session,
+        sequence,
+        acknowledged,
+        principal,
+        trace,
+        readToken,
+        epoch,
+        hops,
+        stamp,
+        (flags & VALIDATED) != 0);
   }
 }

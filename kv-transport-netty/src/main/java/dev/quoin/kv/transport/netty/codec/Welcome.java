@@ -66,7 +66,7 @@ public record Welcome(
   public boolean supports(Request request) {
     return features == ALL
         || Stream.of(Feature.values())
-            .filter(feature -> (features & feature.bit()) != feature.bit())
+            .filter(feature -> !has(feature))
             .noneMatch(feature -> feature.isNeededBy(request));
   }
 
@@ -108,8 +108,12 @@ public record Welcome(
 
   /** Returns a context without the fields that the node cannot read. */
   public RequestContext readable(RequestContext context) {
-    return (features & Feature.STAMPS.bit()) != 0
-        ? context
-        : context.withStamp(RequestContext.NO_STAMP);
+    RequestContext stamped =
+        has(Feature.STAMPS) ? context : context.withStamp(RequestContext.NO_STAMP);
+    return has(Feature.VALIDATED_READS) ? stamped : stamped.withValidated(false);
+  }
+
+  private boolean has(Feature feature) {
+    return (features & feature.bit()) == feature.bit();
   }
 }

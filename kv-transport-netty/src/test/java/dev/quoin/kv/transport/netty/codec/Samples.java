@@ -95,7 +95,11 @@ final class Samples {
         "welcome-write-all",
         new Welcome(
             0, Hello.VERSION, 2 * Feature.WRITE_ALL.bit() - 1, 20 << 20, "cluster-7", "", ""));
-    all.put("welcome-counter-checks", Welcome.of(20 << 20, "cluster-7"));
+    all.put(
+        "welcome-counter-checks",
+        new Welcome(
+            0, Hello.VERSION, 2 * Feature.COUNTER_CHECKS.bit() - 1, 20 << 20, "cluster-7", "", ""));
+    all.put("welcome-validated-reads", Welcome.of(20 << 20, "cluster-7"));
     all.put(
         "welcome-refusal",
         Welcome.refusal(KvException.notApplied(ErrorCode.OVERLOADED, "too many connections")));
@@ -138,6 +142,7 @@ final class Samples {
     all.put("read-token", new RequestContext(DEADLINE, 0, 0, 0, null, null, utf8("tok"), 0, 0));
     all.put("map-epoch", new RequestContext(DEADLINE, 0, 0, 0, null, null, null, 129, 0));
     all.put("hops", new RequestContext(DEADLINE, 0, 0, 0, null, null, null, 0, 1));
+    all.put("validated", bare.withValidated(true));
     all.put("all", new RequestContext(DEADLINE, 1, 2, 1, "", "t", Bytes.EMPTY, 3, 1));
     return all;
   }

@@ -151,6 +151,11 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
     return new Blocking(client.keyspace(name));
   }
 
+  @Override
+  public Keyspace validatedReads(String name) {
+    return ((RemoteKeyspace) keyspace(name)).validatedReads();
+  }
+
   /** Returns the keyspaces in the newest shard map of any running node. */
   @Override
   public Set<String> keyspaces() {
@@ -228,6 +233,11 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
     @Override
     public CompletableFuture<Response> send(Request request, Duration timeout) {
       return remote.send(request, timeout);
+    }
+
+    @Override
+    public Keyspace validatedReads() {
+      return new Blocking(remote.validatedReads());
     }
 
     @Override

@@ -128,6 +128,11 @@ final class StockClient extends ClientLoop implements TransactionalStore {
   }
 
   @Override
+  public Keyspace validatedReads(String name) {
+    return kv.validatedReads(name);
+  }
+
+  @Override
   public Response.Transacted commit(Request.Transact request, long nanos) {
     List<Request> steps =
         request.then().isEmpty()

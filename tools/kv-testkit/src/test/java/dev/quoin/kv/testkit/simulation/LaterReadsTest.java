@@ -3,10 +3,12 @@ package dev.quoin.kv.testkit.simulation;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -29,11 +31,19 @@ class LaterReadsTest {
   private static final List<Bytes> KEYS =
       IntStream.range(0, 12).mapToObj(i -> utf8("k" + i)).toList();
 
-  private final List<Consistency> levels = new ArrayList<>();
+  /** For each get or batch of gets that has reached a node, whether it was flagged as validated. */
+  private final List<Boolean> flags = new ArrayList<>();
+
+  private final List<Request> reads = new ArrayList<>();
   private VirtualCluster cluster;
   private Kv kv;
   private Kv rival;
   private int attempts;
+
+  /**
+   * Whether nodes answer later reads as a leader does that has not yet learned of its successor.
+   */
+  private boolean isUnaware;
 
   private void start(int shards) {
     SimulationOptions options =
@@ -42,10 +52,14 @@ class LaterReadsTest {
             .door(
                 node ->
                     (context, request, responder) -> {
-                      if (request instanceof Request.Get get) {
-                        levels.add(get.consistency());
+                      if (request instanceof Request.Get || request instanceof Request.GetAll) {
+                        flags.add(context.isValidated());
+                        reads.add(request);
                       }
-                      node.handle(context, request, responder);
+                      node.handle(
+                          context,
+                          isUnaware && context.isValidated() ? sequential(request) : request,
+                          responder);
                     });
     cluster = VirtualCluster.start(options, Seeds.next("a simulated cluster"));
     // The controller spreads the leaders within this time.
@@ -53,6 +67,11 @@ class LaterReadsTest {
     kv = cluster.client();
     rival = cluster.client();
     KEYS.forEach(key -> kv.keyspace(NAME).increment(key, 0));
+  }
+
+  private static Request sequential(Request read) {
+    Request.Get get = (Request.Get) read;
+    return new Request.Get(get.keyspace(), get.key(), ReadOptions.of(Consistency.SEQUENTIAL));
   }
 
   @AfterEach
@@ -67,7 +86,7 @@ class LaterReadsTest {
   @Test
   void onlyTheLaterReadsOfTheFirstAttemptSkipTheQuorumRound() {
     start(1);
-    levels.clear();
+    flags.clear();
 
     kv.inTransaction(
         tx -> {
@@ -77,12 +96,29 @@ class LaterReadsTest {
           }
         });
 
-    assertThat(levels)
-        .containsExactly(
-            Consistency.LINEARIZABLE,
-            Consistency.SEQUENTIAL,
-            Consistency.LINEARIZABLE,
-            Consistency.LINEARIZABLE);
+    assertThat(flags).containsExactly(false, true, false, false);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void batchSkipsTheQuorumRoundOnlyIfACommitValidatesEachGet(boolean hasPlainGet) {
+    start(1);
+    AsyncKeyspace validated = ((SimulatedKv) kv).validatedReads(NAME).async();
+    AsyncKeyspace other = hasPlainGet ? kv.keyspace(NAME).async() : validated;
+    List<Bytes> keys = IntStream.range(0, 200).mapToObj(i -> utf8("k" + i)).toList();
+    Bytes middle = keys.get(150);
+
+    keys.stream()
+        .map(key -> (key.equals(middle) ? other : validated).get(key))
+        .toList()
+        .forEach(cluster::await);
+
+    int batch =
+        IntStream.range(0, reads.size())
+            .filter(i -> reads.get(i) instanceof Request.GetAll all && all.keys().contains(middle))
+            .findFirst()
+            .orElseThrow();
+    assertThat(flags.get(batch)).isEqualTo(!hasPlainGet);
   }
 
   @ParameterizedTest
@@ -116,6 +152,18 @@ class LaterReadsTest {
   @ParameterizedTest
   @EnumSource
   void readFromADeposedLeaderCostsOneAttempt(Use use) {
+    isUnaware = true;
+    readAfterALeaderWasDeposed(use);
+    assertThat(attempts).isEqualTo(2);
+  }
+
+  @Test
+  void leaderThatHasSteppedDownRedirectsALaterRead() {
+    readAfterALeaderWasDeposed(Use.RETURNS);
+    assertThat(attempts).isEqualTo(1);
+  }
+
+  private void readAfterALeaderWasDeposed(Use use) {
     start(3);
     Bytes stale = KEYS.get(0);
     String deposed = leaderOf(stale);
@@ -142,7 +190,6 @@ class LaterReadsTest {
             });
 
     assertThat(isCurrent).isTrue();
-    assertThat(attempts).isEqualTo(2);
   }
 
   private String leaderOf(Bytes key) {
