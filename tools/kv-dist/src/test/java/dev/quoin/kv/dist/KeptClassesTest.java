@@ -94,18 +94,36 @@ class KeptClassesTest {
     assertThat(kv("scan")).contains("scan").doesNotContain(ARCHIVE_FLAG);
   }
 
+  /** In a container, nothing would reap such a process. */
+  @Test
+  void launcherStartsNoBackgroundProcessWithoutACache() throws Exception {
+    assertThat(trace("/dev/null")).doesNotContain("create_archive");
+    assertThat(trace(directory.resolve("cache").toString())).contains("create_archive");
+    awaitArchive();
+  }
+
+  /** Returns the shell's trace of a short command. */
+  private String trace(String cache) throws Exception {
+    return run(cache, "sh", "-x", directory.resolve("quoin/bin/kv").toString(), "version");
+  }
+
   /** Runs a short command, which triggers the creation of the class data archive. */
   private String kv() throws Exception {
     return kv("version");
   }
 
   private String kv(String command) throws Exception {
-    ProcessBuilder builder =
-        new ProcessBuilder(directory.resolve("quoin/bin/kv").toString(), command)
-            .redirectErrorStream(true);
+    return run(
+        directory.resolve("cache").toString(),
+        directory.resolve("quoin/bin/kv").toString(),
+        command);
+  }
+
+  private String run(String cache, String... command) throws Exception {
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().keySet().removeIf(name -> name.startsWith("KV_"));
     builder.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
-    builder.environment().put("KV_CACHE", directory.resolve("cache").toString());
+    builder.environment().put("KV_CACHE", cache);
     Process process = builder.start();
     String flags = Distribution.text(process);
     assertThat(process.waitFor()).as(flags).isZero();
