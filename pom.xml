@@ -1314,6 +1314,8 @@
             <configuration>
               <deploymentName>Quoin ${project.version}</deploymentName>
               <skipPublishing>${maven.deploy.skip}</skipPublishing>
+              <!-- Only MD5 and SHA-1, because Central limits the number of published files. -->
+              <checksums>required</checksums>
               <autoPublish>false</autoPublish>
               <waitUntil>validated</waitUntil>
             </configuration>

@@ -9,7 +9,7 @@ FROM scratch AS archives
 ARG ARCHIVES=target/quoin-[0-9]*.tar.gz
 COPY ${ARCHIVES} /
 
-FROM eclipse-temurin:25-jre
+FROM eclipse-temurin:25-jre-noble
 RUN --mount=type=bind,from=archives,target=/archives \
     mkdir /opt/quoin \
  && for archive in /archives/quoin-*.tar.gz; do tar -xzf "$archive" -C /opt/quoin --strip-components=1 || exit; done \

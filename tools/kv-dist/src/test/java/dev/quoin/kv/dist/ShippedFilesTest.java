@@ -71,6 +71,13 @@ class ShippedFilesTest {
         .anyMatch(jdk -> dockerfile.contains("FROM eclipse-temurin:" + jdk + "-jre"));
   }
 
+  /** A tag without the name of a release moves to each new Ubuntu. */
+  @Test
+  void imageNamesItsUbuntuRelease() throws Exception {
+    assertThat(Files.readString(Manifests.DEPLOY.resolve("Dockerfile")))
+        .containsPattern("(?m)^FROM eclipse-temurin:\\d+-jre-[a-z]+$");
+  }
+
   @Test
   void systemdUnitRestartsANodeWhoseCertificateIsStillMissing() throws Exception {
     Path config =

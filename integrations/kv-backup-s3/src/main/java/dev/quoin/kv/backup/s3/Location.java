@@ -60,7 +60,7 @@ record Location(String bucket, String prefix, String region, URI base) {
     String variable = environment.choose("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
     String endpoint = environment.get(variable);
     if (endpoint.isEmpty()) {
-      String host = "s3." + region + ".amazonaws.com" + (region.startsWith("cn-") ? ".cn" : "");
+      String host = "s3." + region + "." + domain(region);
       // Amazon's wildcard certificate does not cover bucket names with dots.
       return URI.create(
           "https://" + (bucket.matches("[a-z0-9-]+") ? bucket + "." + host : host + "/" + bucket));
@@ -81,6 +81,14 @@ record Location(String bucket, String prefix, String region, URI base) {
                 defaultPort ? "" : ":" + url.getPort(),
                 url.getRawPath().replaceFirst("/+$", ""),
                 bucket));
+  }
+
+  /** Returns the domain of the AWS partition that a region belongs to. */
+  private static String domain(String region) {
+    if (region.startsWith("eusc-")) {
+      return "amazonaws.eu";
+    }
+    return region.startsWith("cn-") ? "amazonaws.com.cn" : "amazonaws.com";
   }
 
   private static @Nullable URI url(String endpoint) {

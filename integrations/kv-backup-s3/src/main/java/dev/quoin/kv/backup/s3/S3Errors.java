@@ -130,7 +130,8 @@ record S3Errors(String action, Location location, boolean mutates) {
       case 401, 403 ->
           new Diagnosis(
               ErrorCode.FORBIDDEN,
-              "the access key needs s3:ListBucket, s3:GetObject, s3:PutObject and s3:DeleteObject");
+              "the access key needs s3:ListBucket, s3:GetObject, s3:PutObject and s3:DeleteObject,"
+                  + " and with SSE-KMS also kms:GenerateDataKey and kms:Decrypt");
       case 408, 504 -> new Diagnosis(ErrorCode.DEADLINE_EXCEEDED, CHECK_NETWORK);
       case 413 ->
           new Diagnosis(

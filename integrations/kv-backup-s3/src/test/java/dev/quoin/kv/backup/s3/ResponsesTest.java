@@ -82,6 +82,12 @@ class ResponsesTest {
   }
 
   @Test
+  void accessDeniedNamesTheRightsOfAnEncryptedBucketToo() {
+    respondWith(403, "<Error><Code>AccessDenied</Code></Error>");
+    assertFails(ErrorCode.FORBIDDEN, "kms:GenerateDataKey and kms:Decrypt", () -> target.list("f"));
+  }
+
+  @Test
   void wrongRegionErrorNamesTheCorrectRegion() {
     respondWith(
         400, "<Error><Code>AuthorizationHeaderMalformed</Code><Region>eu-west-1</Region></Error>");

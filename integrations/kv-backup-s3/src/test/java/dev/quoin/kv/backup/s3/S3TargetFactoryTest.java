@@ -30,6 +30,7 @@ class S3TargetFactoryTest {
     "s3://abc, AWS_REGION, '', https://abc.s3.us-east-1.amazonaws.com/f/n",
     "S3://abc/p/, AWS_REGION, eu-west-1, https://abc.s3.eu-west-1.amazonaws.com/p/f/n",
     "s3://a.c/, AWS_DEFAULT_REGION, cn-north-1, https://s3.cn-north-1.amazonaws.com.cn/a.c/f/n",
+    "s3://abc, AWS_REGION, eusc-de-east-1, https://abc.s3.eusc-de-east-1.amazonaws.eu/f/n",
     "s3://abc/a b, AWS_ENDPOINT_URL, https://localhost:443/, https://localhost/abc/a%20b/f/n",
     "s3://abc, AWS_ENDPOINT_URL_S3, http://[::1]:9000/s3, http://[::1]:9000/s3/abc/f/n"
   })
