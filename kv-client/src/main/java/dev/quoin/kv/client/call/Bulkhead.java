@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.BulkheadOptions;
+import dev.quoin.kv.spi.internal.InsertionOrderedSet;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -13,7 +14,6 @@ import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ public final class Bulkhead implements Interceptor {
   private final boolean queuesAll;
   private final Slots common;
   private final Slots leaderless;
-  private final Set<Admitted> calls = ConcurrentHashMap.newKeySet();
+  private final Set<Admitted> calls = new InsertionOrderedSet<>();
   private final AtomicBoolean checkScheduled = new AtomicBoolean();
   private volatile boolean closing;
 

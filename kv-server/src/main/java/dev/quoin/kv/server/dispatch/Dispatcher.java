@@ -3,6 +3,7 @@ package dev.quoin.kv.server.dispatch;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.RequestService;
+import dev.quoin.kv.spi.internal.InsertionOrderedSet;
 import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.internal.call.WriteWait;
@@ -22,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -68,10 +68,10 @@ public final class Dispatcher implements RequestHandler {
   private final ExecutionModel threads;
   private final LongRequests longThreads;
   private final ExecutionModel watchThreads;
-  private final Set<ScanStream> streams = ConcurrentHashMap.newKeySet();
+  private final Set<ScanStream> streams = new InsertionOrderedSet<>();
 
   /** The pending watches, which must be ended explicitly when the node stops. */
-  private final Set<Call> watches = ConcurrentHashMap.newKeySet();
+  private final Set<Call> watches = new InsertionOrderedSet<>();
 
   private final Deadlines deadlines;
   private volatile boolean watchesEnded;

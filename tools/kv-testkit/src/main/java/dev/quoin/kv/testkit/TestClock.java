@@ -1,12 +1,12 @@
 package dev.quoin.kv.testkit;
 
+import dev.quoin.kv.spi.internal.InsertionOrderedSet;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ public final class TestClock {
   private final long startNanos = system.clock().nanos();
   private final Instant start;
   private final AtomicLong advancedNanos = new AtomicLong();
-  private final Set<Timer> timers = ConcurrentHashMap.newKeySet();
+  private final Set<Timer> timers = new InsertionOrderedSet<>();
   private final Platform platform = system.withClock(new Time()).withScheduler(new Timers());
 
   /** Creates a clock that starts at the current time. */

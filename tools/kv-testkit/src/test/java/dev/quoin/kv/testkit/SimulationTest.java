@@ -8,6 +8,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Lease;
 import dev.quoin.kv.storage.lmdb.LmdbEngineFactory;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.testkit.simulation.Simulation;
@@ -57,6 +58,26 @@ class SimulationTest {
     assertThat(simulation.run(seed)).isEqualTo(first);
     // Flipping one bit turns the users on or off.
     assertThat(simulation.run(seed ^ 2).digest()).isNotEqualTo(first.digest());
+  }
+
+  @Test
+  void leaseWithSeveralLocksRepeatsItsSeed() {
+    long seed = Seeds.next("a lease with several locks");
+
+    assertThat(LongStream.range(0, 3).map(run -> digestOfLocking(seed)).distinct()).hasSize(1);
+  }
+
+  private static long digestOfLocking(long seed) {
+    Duration time = Duration.ofSeconds(2);
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), seed)) {
+      try (Lease lease = cluster.client().lease(time)) {
+        for (char name = 'a'; name <= 'l'; name++) {
+          var unused = lease.lock("account/" + name).lock(time);
+        }
+        cluster.run(time);
+      }
+      return cluster.digest();
+    }
   }
 
   private static Proxies.Interceptor noting(String part, Set<String> used) {

@@ -5,6 +5,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.InsertionOrderedSet;
 import dev.quoin.kv.spi.internal.call.BackgroundCalls;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
@@ -39,7 +40,7 @@ final class ShardLease extends Renewable {
   private final Bytes route;
 
   private final Set<Bytes> values = ConcurrentHashMap.newKeySet();
-  private final Set<OwnedTicket> tickets = ConcurrentHashMap.newKeySet();
+  private final Set<OwnedTicket> tickets = new InsertionOrderedSet<>();
   private final RemovalWatch removals;
   private volatile String lossReason;
 
