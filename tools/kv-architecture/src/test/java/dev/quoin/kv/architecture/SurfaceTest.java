@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the public API, commands and settings with {@code surface.txt}. Removing a line breaks
- * users. CONTRIBUTING.md has the commands that add new lines.
+ * Compares the public API, commands and settings with {@code surface.txt}. The listing must match,
+ * so that every addition and removal shows in a diff. CONTRIBUTING.md has the commands that rewrite
+ * it.
  */
 @Tag("compatibility")
 final class SurfaceTest {
@@ -35,21 +36,18 @@ final class SurfaceTest {
     actual.addAll(CommandSurface.lines());
     actual.addAll(OutputSurface.lines());
 
-    assertThat(without(promised, actual))
-        .as("listed in %s but removed; keep it, as a deprecated delegate if necessary", LISTING)
-        .isEmpty();
     Set<String> newAbstractMethods = without(types.obligations(), promised);
     newAbstractMethods.removeIf(line -> !promised.contains(typeOf(line) + " is an interface"));
     assertThat(newAbstractMethods)
         .as("new abstract methods break existing implementations; give them a default")
         .isEmpty();
-    assertThat(without(names, TypeSurface.namesIn(actual)))
+    assertThat(without(Set.copyOf(added), TypeSurface.namesIn(actual)))
         .as("quoin.surface.promise needs the canonical names of public types")
         .isEmpty();
     assertThat(types.undecided())
         .as(
             "new public types; make each package-private, or move it to an internal package, or"
-                + " mark it @Internal, or, if programs may depend on it in every later release, run with"
+                + " mark it @Internal, or, if programs may depend on it, run with"
                 + " -Dquoin.surface.promise=NAME,NAME")
         .isEmpty();
     assertThat(types.outsideOfTheApiPackages())
@@ -65,6 +63,12 @@ final class SurfaceTest {
     if (Boolean.getBoolean("quoin.surface.write") || !added.isEmpty()) {
       Files.write(LISTING, actual);
     } else {
+      assertThat(without(promised, actual))
+          .as(
+              "listed in %s but removed: run with -Dquoin.surface.write=true, and if the manual"
+                  + " showed it, add the upgrade step to CHANGELOG.md",
+              LISTING)
+          .isEmpty();
       assertThat(without(actual, promised))
           .as(
               "new, and not yet in %s: if programs may use it, run with -Dquoin.surface.write=true",

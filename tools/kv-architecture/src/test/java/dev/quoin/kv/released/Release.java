@@ -42,7 +42,8 @@ public enum Release {
   NINTH("9d5fe259", 19),
   TENTH("ed063c60", 20),
   ELEVENTH("03319ae3", 20),
-  TWELFTH("22d3d335", 21);
+  TWELFTH("22d3d335", 21),
+  THIRTEENTH("85f17b771", 21);
 
   static final Release LATEST = values()[values().length - 1];
 

@@ -48,7 +48,9 @@ class UpgradeIT {
     "03319ae3,format=java",
     "03319ae3,format=json",
     "22d3d335,format=java",
-    "22d3d335,format=json"
+    "22d3d335,format=json",
+    "85f17b771,format=java",
+    "85f17b771,format=json"
   })
   void upgradedInstanceSharesEntriesSessionsAndLocksWithAnOldOne(
       String release, String cacheSetting, @TempDir Path data) throws Exception {
