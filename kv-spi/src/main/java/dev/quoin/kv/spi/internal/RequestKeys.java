@@ -16,14 +16,19 @@ public final class RequestKeys {
   /** The number of keys at which a transport stops decoding. */
   public static final long MAX_DECODED = HeapShare.WHOLE.heapBytes() / HEAP_PER_KEY;
 
+  /** The approximate size of the objects that hold a decoded key. */
+  public static final int DECODED_KEY_BYTES = 64;
+
   private RequestKeys() {}
 
-  /** Returns the number of keys, checks and parts that a request lists. */
+  /** Returns the number of keys, ranges, checks and parts that a request lists. */
   public static int count(Request request) {
     return switch (RequestType.of(request)) {
       case GET_ALL -> ((Request.GetAll) request).keys().size();
       case BATCH -> ((Request.Batch) request).batch().writes().size();
       case MANY, WRITE_ALL -> RequestType.parts(request).size();
+      case OPEN_SNAPSHOT -> ((Request.OpenSnapshot) request).parts().size();
+      case REVALIDATE -> ((Request.Revalidate) request).ranges().size();
       case READ_SNAPSHOT -> count(((Request.ReadSnapshot) request).read());
       case TRANSACT -> {
         Request.Transact transact = (Request.Transact) request;

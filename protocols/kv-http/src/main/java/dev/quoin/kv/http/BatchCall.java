@@ -1,12 +1,13 @@
 package dev.quoin.kv.http;
 
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.netty.json.InvalidRequestException;
 import dev.quoin.kv.netty.json.JsonFields;
+import dev.quoin.kv.netty.json.JsonInput;
 import dev.quoin.kv.netty.json.JsonText;
+import dev.quoin.kv.spi.internal.DecodedKeys;
 import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -37,8 +38,9 @@ final class BatchCall {
       throw HttpException.badRequest(
           "invalid request body: not valid UTF-8; send binary data as {\"base64\":…}");
     }
-    try (JsonParser json = JsonText.parser(body)) {
-      return read(json);
+    try (JsonInput json = JsonText.parser(body);
+        DecodedKeys keys = new DecodedKeys(RequestKeys.MAX_DECODED)) {
+      return read(json, keys);
     } catch (JsonProcessingException e) {
       throw HttpException.badRequest(
           "invalid request body: invalid JSON: " + e.getOriginalMessage());
@@ -47,13 +49,14 @@ final class BatchCall {
     }
   }
 
-  private static Batch read(JsonParser json) throws IOException, InvalidRequestException {
+  private static Batch read(JsonInput json, DecodedKeys keys)
+      throws IOException, InvalidRequestException {
     expect(json.nextToken() == JsonToken.START_OBJECT);
     expect("writes".equals(json.nextFieldName()));
     expect(json.nextToken() == JsonToken.START_ARRAY);
     Batch.Builder batch = Batch.builder();
-    for (int keys = 1; json.nextToken() != JsonToken.END_ARRAY; keys++) {
-      RequestKeys.check(keys, RequestKeys.MAX_DECODED);
+    while (json.nextToken() != JsonToken.END_ARRAY) {
+      keys.add(1);
       expect(json.currentToken() == JsonToken.START_OBJECT);
       String operation = json.nextFieldName();
       json.nextToken();

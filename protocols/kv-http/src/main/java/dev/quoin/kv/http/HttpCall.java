@@ -5,6 +5,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.netty.json.JsonTtl;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.trace.TraceHeaders;
@@ -41,7 +42,8 @@ record HttpCall(HttpRequest head, RequestTarget target, Bytes body) {
 
   /**
    * Returns the body, which must have the JSON content type. Form content types are rejected
-   * because any web page can send them without a CORS preflight.
+   * because any web page can send them without a CORS preflight. The caller must not modify the
+   * array.
    */
   byte[] json() {
     CharSequence type = HttpUtil.getMimeType(head);
@@ -51,7 +53,8 @@ record HttpCall(HttpRequest head, RequestTarget target, Bytes body) {
           ErrorCode.INVALID_ARGUMENT,
           HttpHeaderNames.CONTENT_TYPE + ": " + type + " (expected: " + HttpReply.JSON + ")");
     }
-    return body.toByteArray();
+    byte[] array = UnsafeBytes.array(body);
+    return array.length == body.length() ? array : body.toByteArray();
   }
 
   String keyspace() {

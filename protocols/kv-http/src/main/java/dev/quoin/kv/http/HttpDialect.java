@@ -20,6 +20,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -118,7 +119,8 @@ final class HttpDialect implements Dialect {
       return new HttpException(
           HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
           ErrorCode.TOO_LARGE,
-          "the request headers exceed the limit of " + RequestParser.MAX_HEADER_BYTES + " bytes");
+          "the request headers exceed the limit of %s bytes or %s fields"
+              .formatted(RequestParser.MAX_HEADER_BYTES, RequestParser.MAX_HEADERS));
     }
     return HttpException.badRequest(
         "malformed HTTP request: " + RequestTarget.shown(String.valueOf(cause.getMessage())));
@@ -186,6 +188,11 @@ final class HttpDialect implements Dialect {
     static final int MAX_LINE_BYTES = 8 << 10;
     static final int MAX_HEADER_BYTES = 16 << 10;
 
+    /** A header can take three bytes of the input, and a hundred once it is decoded. */
+    static final int MAX_HEADERS = 256;
+
+    private int headers;
+
     RequestParser() {
       super(
           new HttpDecoderConfig()
@@ -197,6 +204,20 @@ final class HttpDialect implements Dialect {
     /** Runs one decoding step on {@code in} and adds the decoded objects to {@code parts}. */
     void parse(ByteBuf in, List<Object> parts) throws Exception {
       decode(null, in, parts);
+    }
+
+    @Override
+    protected HttpMessage createMessage(String[] initialLine) throws Exception {
+      headers = 0;
+      return super.createMessage(initialLine);
+    }
+
+    @Override
+    protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+      if (++headers > MAX_HEADERS) {
+        throw new TooLongHttpHeaderException();
+      }
+      return super.splitHeaderName(line, start, length);
     }
 
     /** Rejects Content-Length with Transfer-Encoding, which would allow request smuggling. */

@@ -5,6 +5,7 @@ import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.netty.json.InvalidRequestException;
 import dev.quoin.kv.netty.json.JsonTransaction;
+import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transaction.Transactions;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -27,7 +28,7 @@ final class TransactionCall {
 
   private static JsonTransaction read(byte[] body) {
     try {
-      return JsonTransaction.read(body, Kv.DEFAULT_KEYSPACE);
+      return JsonTransaction.read(body, Kv.DEFAULT_KEYSPACE, RequestKeys.MAX_DECODED);
     } catch (InvalidRequestException e) {
       throw HttpException.badRequest("invalid request body: " + e.getMessage());
     }

@@ -92,7 +92,8 @@ public record RpcMethod<R extends Request, Q extends Message, A extends Message>
     if (parsed == null) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "the message is not a valid " + type.getSimpleName() + " request (see kv.proto)");
+          "the message is not a valid %s request (see kv.proto), or has a string of more than %s bytes"
+              .formatted(type.getSimpleName(), RequestMarshaller.MAX_STRING_BYTES));
     }
     if (requests().hasTooManyKeys(parsed)) {
       throw RequestKeys.tooMany(MAX_KEYS);

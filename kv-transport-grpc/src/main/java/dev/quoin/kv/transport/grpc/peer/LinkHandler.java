@@ -44,7 +44,7 @@ public final class LinkHandler implements ServerCallHandler<PeerMessage, LinkRes
   public ServerCall.Listener<PeerMessage> startCall(
       ServerCall<PeerMessage, LinkResponse> call, Metadata headers) {
     // Peers are trusted not to send too much, so exceeding the memory budget is ignored.
-    CallMemory.current().onOverBudget(() -> {});
+    CallMemory.current().onRefusal(why -> {});
     call.request(1);
     return new IncomingLink(call);
   }

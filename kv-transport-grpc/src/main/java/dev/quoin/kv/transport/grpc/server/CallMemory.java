@@ -2,13 +2,18 @@ package dev.quoin.kv.transport.grpc.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.transport.grpc.mapping.Contexts;
 import dev.quoin.kv.transport.grpc.mapping.Multiplex;
+import dev.quoin.kv.transport.grpc.mapping.ParsingCall;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>As a stream tracer, this class sees each chunk of a request as it arrives, so incomplete
- * requests are counted too. A Multiplex stream holds only the message that is arriving, because its
- * calls have reservations of their own.
+ * requests are counted too. A compressed request is counted again as it is inflated. A Multiplex
+ * stream holds only the message that is arriving, because its calls have reservations of their own.
  */
-public final class CallMemory extends ServerStreamTracer {
+public final class CallMemory extends ServerStreamTracer implements ParsingCall {
   /**
    * How many messages to request from gRPC when exactly one is expected. Requesting two makes gRPC
    * fail the call if a second one arrives. Otherwise gRPC would buffer it, outside the budget, up
@@ -34,18 +39,28 @@ public final class CallMemory extends ServerStreamTracer {
   /** How much of a request may arrive between two checks of the buffers that are in use. */
   private static final long STEP_BYTES = 64 << 10;
 
+  /**
+   * The most memory that one byte of a request to gRPC's own services can take, because their
+   * parsers keep unknown fields.
+   */
+  private static final int FOREIGN_EXPANSION = 128;
+
   private static final Context.Key<CallMemory> KEY = Context.key("dev.quoin.memory");
 
   private final Reservation reservation = new Reservation();
   private final boolean withoutDeadline;
   private final boolean multiplexed;
+  private final int expansion;
   // Accessed only on the event loop.
-  private @Nullable Runnable onOverBudget;
+  private @Nullable Consumer<KvException> onRefusal;
   private long incomingBytes;
+  private long messageBytes;
+  private boolean inflating;
   private volatile @Nullable ConnectionGuard connection;
 
-  private CallMemory(boolean withoutDeadline, boolean multiplexed) {
-    this.multiplexed = multiplexed;
+  private CallMemory(boolean withoutDeadline, String method) {
+    this.multiplexed = method.equals(Multiplex.METHOD.getFullMethodName());
+    this.expansion = method.startsWith("grpc.") ? FOREIGN_EXPANSION : 1;
     this.withoutDeadline = withoutDeadline;
   }
 
@@ -64,7 +79,7 @@ public final class CallMemory extends ServerStreamTracer {
         if (untimed) {
           Contexts.putTimeout(headers, timeoutNanos);
         }
-        return new CallMemory(untimed, method.equals(Multiplex.METHOD.getFullMethodName()));
+        return new CallMemory(untimed, method);
       }
     };
   }
@@ -87,16 +102,32 @@ public final class CallMemory extends ServerStreamTracer {
   }
 
   /**
-   * Sets the task to run on the event loop whenever incoming data exceeds the budget. Without a
-   * task, the connection is closed instead.
+   * Sets the task to run on the event loop whenever incoming data exceeds a limit. Without a task,
+   * the connection is closed instead.
    */
-  public void onOverBudget(Runnable task) {
-    onOverBudget = task;
+  public void onRefusal(Consumer<KvException> task) {
+    onRefusal = task;
   }
 
   /** Grows the reservation to fit a message. Returns false if the budget is exhausted. */
-  boolean reserve(long messageBytes) {
-    return reservation.growTo(FIXED_BYTES + messageBytes, multiplexed && messageBytes > 0);
+  boolean reserve(long bytes) {
+    return reservation.growTo(FIXED_BYTES + bytes, multiplexed && bytes > 0);
+  }
+
+  /** Grows the reservation to fit the request that the last message was decoded to. */
+  boolean reserveDecoded(Request request) {
+    ConnectionGuard guard = connection;
+    return guard == null || reserve(guard.account().decodedBytes(messageBytes, request));
+  }
+
+  @Override
+  public boolean reserveKeys(long keys) {
+    ConnectionGuard guard = connection;
+    if (multiplexed || guard == null || reserve(guard.account().parsingBytes(keys))) {
+      return true;
+    }
+    refuse(overBudget());
+    return false;
   }
 
   Reservation reservation() {
@@ -105,12 +136,12 @@ public final class CallMemory extends ServerStreamTracer {
 
   /** Returns whether the arriving message is larger than a Multiplex stream allows. */
   boolean isMessageTooLarge() {
-    return multiplexed && incomingBytes > Multiplex.MAX_MESSAGE_BYTES;
+    return multiplexed && Math.max(incomingBytes, messageBytes) > Multiplex.MAX_MESSAGE_BYTES;
   }
 
   @Override
   public Context filterContext(Context context) {
-    return context.withValue(KEY, this);
+    return context.withValues(KEY, this, ParsingCall.CURRENT, this);
   }
 
   @Override
@@ -129,21 +160,22 @@ public final class CallMemory extends ServerStreamTracer {
     if (multiplexed
         ? isMessageTooLarge()
         : isNewStep && connection != null && !connection.hasBuffersFor(incomingBytes)) {
-      refuse();
+      refuse(overBudget());
     } else {
       reserveIncoming();
     }
   }
 
   private void reserveIncoming() {
-    if (!reserve(incomingBytes)) {
-      refuse();
+    if (!reserve(incomingBytes * expansion)) {
+      refuse(overBudget());
     }
   }
 
-  private void refuse() {
-    if (onOverBudget != null) {
-      onOverBudget.run();
+  @Override
+  public void refuse(KvException why) {
+    if (onRefusal != null) {
+      onRefusal.accept(why);
     } else if (connection != null) {
       connection.close();
     }
@@ -152,12 +184,27 @@ public final class CallMemory extends ServerStreamTracer {
   @Override
   public void inboundMessageRead(int number, long wireSize, long size) {
     incomingBytes = 0;
+    messageBytes = 0;
+    inflating = wireSize != size;
     if (multiplexed) {
       reservation.shrinkTo(FIXED_BYTES);
     }
     reserveIncoming();
     if (connection != null) {
       connection.requestArrived();
+    }
+  }
+
+  /**
+   * Called once for an uncompressed message, and for each piece that a parser reads from a
+   * compressed one. Only an exception stops that parser.
+   */
+  @Override
+  public void inboundUncompressedSize(long bytes) {
+    messageBytes += bytes;
+    if (inflating && (isMessageTooLarge() || !reserve(messageBytes * expansion))) {
+      refuse(overBudget());
+      throw new UncheckedIOException(new IOException("no memory for the inflated request"));
     }
   }
 

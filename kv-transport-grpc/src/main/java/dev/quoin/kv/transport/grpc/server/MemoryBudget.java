@@ -1,8 +1,10 @@
 package dev.quoin.kv.transport.grpc.server;
 
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.internal.call.PostponedReads;
+import dev.quoin.kv.spi.message.Request;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -56,6 +58,23 @@ public final class MemoryBudget {
     /** Returns how much the values that this connection's writes return may take. */
     long writeResultBytes() {
       return Share.CONNECTION_WRITE_RESULTS.of(limit);
+    }
+
+    /**
+     * Returns the charge for a decoded request. Its keys count only up to half of the limit, so
+     * that an idle listener has room for every request.
+     */
+    long decodedBytes(long messageBytes, Request request) {
+      long keyBytes = (long) RequestKeys.DECODED_KEY_BYTES * RequestKeys.count(request);
+      return Math.max(messageBytes, Math.min(messageBytes + keyBytes, limit / 2));
+    }
+
+    /**
+     * Returns the charge for parsing and executing a request with very many keys. The largest ones
+     * take most of the limit, so that they run one at a time.
+     */
+    long parsingBytes(long keys) {
+      return Math.min(keys * RequestKeys.HEAP_PER_KEY / 2, limit / 4 * 3);
     }
 
     /** Reserves more memory, or reserves nothing and returns false if over budget. */

@@ -90,8 +90,7 @@ final class MultiplexStream extends ServerCall.Listener<CallParts> {
   }
 
   void start(CallMemory memory) {
-    memory.onOverBudget(
-        () -> abort(memory.isMessageTooLarge() ? tooLarge() : CallMemory.overBudget()));
+    memory.onRefusal(why -> abort(memory.isMessageTooLarge() ? tooLarge() : why));
     // The stream is ready only when everything has been written to the socket.
     stream.setOnReadyThreshold(1);
     stream.sendHeaders(new Metadata());
@@ -185,8 +184,12 @@ final class MultiplexStream extends ServerCall.Listener<CallParts> {
   private <R extends Request, Q extends Message, A extends Message> MultiplexResponder<R, A> decode(
       RpcMethod<R, Q, A> rpc, CallPart part, MultiplexedCall call) {
     Q message = rpc.checked(rpc.parseRequest(part.getMessage()));
-    return new MultiplexResponder<>(
-        stream, call, rpc, rpc.decode(message, null, call.deadlineNanos()), handler);
+    RpcMethod.Decoded<R> decoded = rpc.decode(message, null, call.deadlineNanos());
+    if (!call.reserve(
+        connection.account().decodedBytes(part.getMessage().size(), decoded.request()))) {
+      throw CallMemory.overBudget();
+    }
+    return new MultiplexResponder<>(stream, call, rpc, decoded, handler);
   }
 
   /** Passes the calls of one message to the handler. May be called on any thread. */

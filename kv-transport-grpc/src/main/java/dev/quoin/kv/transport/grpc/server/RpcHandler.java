@@ -57,7 +57,7 @@ final class RpcHandler<R extends Request, Q extends Message, A extends Message>
             : deadline.timeRemaining(TimeUnit.NANOSECONDS);
     String trace = Contexts.trace(headers);
     CallListener listener = new CallListener(call, headers, memory, trace, clock.nanos() + timeout);
-    memory.onOverBudget(listener::refuseOverBudget);
+    memory.onRefusal(listener::refuseMessage);
     call.request(rpc.credit() == null ? CallMemory.ONE_MESSAGE : 1);
     return listener;
   }
@@ -69,7 +69,7 @@ final class RpcHandler<R extends Request, Q extends Message, A extends Message>
     private final CallMemory memory;
     private final @Nullable String trace;
     private final long deadlineNanos;
-    private @Nullable Q message;
+    private RpcMethod.@Nullable Decoded<R> request;
     private boolean closed;
     private @Nullable GrpcResponder<R, A> responder;
 
@@ -88,28 +88,37 @@ final class RpcHandler<R extends Request, Q extends Message, A extends Message>
 
     @Override
     public void onMessage(@Nullable Q parsed) {
-      Q received;
+      if (closed) {
+        return;
+      }
       try {
-        received = rpc.checked(parsed);
+        receive(rpc.checked(parsed));
       } catch (KvException e) {
         refuse(e);
-        return;
       }
+    }
+
+    private void receive(Q message) {
       RpcMethod.Credit<Q> credit = rpc.credit();
       if (credit == null) {
-        message = received;
-        return;
-      }
-      if (closed) {
+        request = decode(message);
         return;
       }
       // The client sends another message whenever it wants more pages.
       call.request(1);
       if (responder == null) {
-        begin(received, credit.responses(received));
+        begin(decode(message), credit.responses(message));
       } else {
-        responder.addCredit(credit.responses(received));
+        responder.addCredit(credit.responses(message));
       }
+    }
+
+    private RpcMethod.Decoded<R> decode(Q message) {
+      RpcMethod.Decoded<R> decoded = rpc.decode(message, trace, deadlineNanos);
+      if (!memory.reserveDecoded(decoded.request())) {
+        throw CallMemory.overBudget();
+      }
+      return decoded;
     }
 
     @Override
@@ -118,26 +127,16 @@ final class RpcHandler<R extends Request, Q extends Message, A extends Message>
         responder.endCredit();
         return;
       }
-      Q received = message;
-      message = null;
-      begin(received, rpc.method().getType().serverSendsOneMessage() ? 1 : Integer.MAX_VALUE);
+      RpcMethod.Decoded<R> decoded = request;
+      request = null;
+      if (decoded == null) {
+        refuse("the call has no request message");
+      } else if (!closed) {
+        begin(decoded, rpc.method().getType().serverSendsOneMessage() ? 1 : Integer.MAX_VALUE);
+      }
     }
 
-    private void begin(@Nullable Q received, int credit) {
-      if (closed) {
-        return;
-      }
-      if (received == null) {
-        refuse("the call has no request message");
-        return;
-      }
-      RpcMethod.Decoded<R> decoded;
-      try {
-        decoded = rpc.decode(received, trace, deadlineNanos);
-      } catch (KvException e) {
-        refuse(e);
-        return;
-      }
+    private void begin(RpcMethod.Decoded<R> decoded, int credit) {
       GrpcResponder<R, A> created =
           new GrpcResponder<>(call, memory, rpc, decoded, handler, credit);
       responder = created;
@@ -155,12 +154,12 @@ final class RpcHandler<R extends Request, Q extends Message, A extends Message>
       }
     }
 
-    /** Fails the call because an incoming message exceeds the memory budget. */
-    void refuseOverBudget() {
+    /** Fails the call because an incoming message exceeds a limit. */
+    void refuseMessage(KvException why) {
       if (responder == null) {
-        refuse(CallMemory.overBudget());
+        refuse(why);
       } else {
-        responder.abort(CallMemory.overBudget());
+        responder.abort(why);
       }
     }
 

@@ -30,7 +30,7 @@ final class WatchHandler implements ServerCallHandler<WatchRequest, WatchRespons
       ServerCall<WatchRequest, WatchResponse> call, Metadata headers) {
     CallMemory memory = CallMemory.current();
     WatchCall watchCall = new WatchCall(this, call, headers, memory);
-    memory.onOverBudget(() -> watchCall.fail(CallMemory.overBudget()));
+    memory.onRefusal(watchCall::fail);
     calls.add(watchCall);
     if (!memory.reserve(0)) {
       watchCall.fail(CallMemory.overBudget());

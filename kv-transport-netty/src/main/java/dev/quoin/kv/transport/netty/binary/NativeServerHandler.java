@@ -6,6 +6,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.netty.loop.Mailbox;
 import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.netty.server.ConnectionEvent;
+import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.internal.connect.UploadHeartbeat;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
@@ -191,9 +192,13 @@ final class NativeServerHandler extends FrameHandler {
     if (calls.containsKey(id)) {
       throw Frame.malformed("call ID " + id + " is already in use");
     }
+    // The keys count too, but only up to the size for which a listener always has room.
+    long keyBytes = (long) RequestKeys.DECODED_KEY_BYTES * RequestKeys.count(request);
+    int heldBytes =
+        (int) Math.min(bytes + keyBytes, Math.max(bytes, context.options().maxFrameBytes()));
     NativeResponder responder =
-        new NativeResponder(this, id, bytes, arrived, requestContext, request);
-    context.requestStarted(bytes);
+        new NativeResponder(this, id, heldBytes, arrived, requestContext, request);
+    context.requestStarted(heldBytes);
     calls.put(id, responder);
     if (context.isDraining()) {
       responder.fail(

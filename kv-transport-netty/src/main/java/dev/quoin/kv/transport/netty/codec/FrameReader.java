@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.spi.internal.DecodedKeys;
 import dev.quoin.kv.spi.internal.RequestKeys;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -21,12 +22,15 @@ public final class FrameReader {
   private static final ByteBuf NO_BUFFER = Unpooled.EMPTY_BUFFER;
   private static final int MAX_CACHED_NAME_BYTES = 64;
 
+  /** Far above any name or message. Decoding a string takes up to five times its size. */
+  private static final int MAX_STRING_BYTES = 1 << 20;
+
+  private final DecodedKeys keys = new DecodedKeys(RequestKeys.MAX_DECODED);
   private ByteBuf in = NO_BUFFER;
   private int end;
   private int kind;
   private int flags;
   private int id;
-  private long keys;
   private byte[] lastNameBytes = NOTHING;
   private String lastName = "";
 
@@ -42,7 +46,6 @@ public final class FrameReader {
     kind = buffer.readUnsignedByte();
     flags = buffer.readUnsignedByte();
     id = buffer.readInt();
-    keys = 0;
   }
 
   /** Starts reading fields that have no frame header, as in a handshake. */
@@ -153,9 +156,13 @@ public final class FrameReader {
   /** Like {@link #count}, for the keys or parts of a request. Throws TOO_LARGE at the limit. */
   int keyCount(int minBytes, String what) {
     int count = count(minBytes, what);
-    keys += count;
-    RequestKeys.check(keys, RequestKeys.MAX_DECODED);
+    keys.add(count);
     return count;
+  }
+
+  /** Ends the request whose keys {@link #keyCount} has counted, even if reading it failed. */
+  void endKeys() {
+    keys.close();
   }
 
   /** Like {@link #list}, with a {@link #keyCount}. */
@@ -210,6 +217,10 @@ public final class FrameReader {
 
   /** Decodes UTF-8 strictly. Replacing invalid bytes could make two different names equal. */
   private String decode(int at, int length) {
+    if (length > MAX_STRING_BYTES) {
+      throw Frame.malformed(
+          "string length: " + length + " (expected: <= " + MAX_STRING_BYTES + ")");
+    }
     if (!ByteBufUtil.isText(in, at, length, StandardCharsets.UTF_8)) {
       throw Frame.malformed("a string is not valid UTF-8");
     }

@@ -1,10 +1,8 @@
 package dev.quoin.kv.transport.netty.codec;
 
-import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.spi.internal.KindTable;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import java.util.List;
 
 /**
  * Encodes the messages for near caches, which require {@link Feature#NEAR_CACHES}.
@@ -35,7 +33,9 @@ final class NearCacheCodec {
             out.name(request.name())
                 .list(request.ranges(), ValueCodec::write)
                 .bytes(request.token()),
-        in -> new Request.Revalidate(in.name(), ranges(in), in.bytes()));
+        in ->
+            new Request.Revalidate(
+                in.name(), in.keyList(1, "number of ranges", ValueCodec::range), in.bytes()));
   }
 
   static void addResponses(KindTable<Response, FrameWriter, FrameReader> kinds) {
@@ -58,12 +58,8 @@ final class NearCacheCodec {
         in ->
             new Response.Invalidated(
                 in.bytes(),
-                ranges(in),
+                in.list(1, "number of ranges", ValueCodec::range),
                 in.list(1, "number of keys", FrameReader::bytes),
                 ValueCodec.flag(in, "all flag")));
-  }
-
-  private static List<KeyRange> ranges(FrameReader in) {
-    return in.list(1, "number of ranges", ValueCodec::range);
   }
 }

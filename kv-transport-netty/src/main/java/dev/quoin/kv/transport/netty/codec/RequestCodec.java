@@ -143,9 +143,13 @@ public final class RequestCodec {
 
   /** Reads the request that follows the context and fills the rest of the frame. */
   public static Request read(FrameReader in) {
-    Request request = read(in, in.unsignedByte());
-    in.expectEnd();
-    return request;
+    try {
+      Request request = read(in, in.unsignedByte());
+      in.expectEnd();
+      return request;
+    } finally {
+      in.endKeys();
+    }
   }
 
   /** Writes a request's type and fields. The two most frequent kinds skip the table. */

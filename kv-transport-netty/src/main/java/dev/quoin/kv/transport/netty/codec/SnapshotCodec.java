@@ -30,7 +30,7 @@ final class SnapshotCodec {
         (out, open) -> out.list(open.parts(), SnapshotCodec::write).varLong(open.lifetimeMillis()),
         in ->
             new Request.OpenSnapshot(
-                in.list(MIN_PART_BYTES, "number of ranges", SnapshotCodec::part), in.varLong()));
+                in.keyList(MIN_PART_BYTES, "number of ranges", SnapshotCodec::part), in.varLong()));
     kinds.add(
         31,
         Request.ReadSnapshot.class,

@@ -1,6 +1,5 @@
 package dev.quoin.kv.transport.netty.json;
 
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.quoin.kv.Acknowledgement;
 import dev.quoin.kv.Bytes;
@@ -11,6 +10,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.netty.json.InvalidRequestException;
 import dev.quoin.kv.netty.json.JsonFields;
+import dev.quoin.kv.netty.json.JsonInput;
 import dev.quoin.kv.netty.json.JsonText;
 import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.netty.text.Login;
@@ -39,6 +39,9 @@ final class JsonRequests {
   private static final String PASSWORD = "password";
   private static final String FORM = "{\"Get\":{\"key\":…}}";
 
+  /** Enough for the longest token. */
+  private static final int MAX_CREDENTIAL_BYTES = 16 << 10;
+
   private final ConnectionContext connection;
   private final String defaultKeyspace;
 
@@ -54,7 +57,7 @@ final class JsonRequests {
    * @throws InvalidRequestException if the line is valid JSON but not a valid request
    */
   Step read(byte[] line) throws IOException, InvalidRequestException {
-    try (JsonParser json = JsonText.parser(line)) {
+    try (JsonInput json = JsonText.parser(line)) {
       try {
         return read(json);
       } catch (InvalidRequestException e) {
@@ -66,7 +69,7 @@ final class JsonRequests {
     }
   }
 
-  private Step read(JsonParser json) throws IOException, InvalidRequestException {
+  private Step read(JsonInput json) throws IOException, InvalidRequestException {
     if (json.nextToken() != JsonToken.START_OBJECT) {
       throw new InvalidRequestException("a request must be a JSON object such as " + FORM);
     }
@@ -82,7 +85,7 @@ final class JsonRequests {
     return step;
   }
 
-  private Step read(JsonParser json, String operation) throws IOException, InvalidRequestException {
+  private Step read(JsonInput json, String operation) throws IOException, InvalidRequestException {
     return switch (operation) {
       case "Set" -> set(fields(json, operation, KEY, VALUE, JsonFields.TTL, JsonFields.ACK));
       case "Get" -> get(fields(json, operation, KEY));
@@ -110,7 +113,7 @@ final class JsonRequests {
   private Step login(JsonFields fields) throws InvalidRequestException {
     return new Login(
         connection,
-        new Credentials(fields.bytes(NAME).toUtf8(), fields.bytes(PASSWORD).toUtf8()),
+        new Credentials(credential(fields, NAME), credential(fields, PASSWORD)),
         (response, out) -> {
           if (response instanceof Response.Failed failed) {
             JsonReplies.error(out, failed);
@@ -120,7 +123,16 @@ final class JsonRequests {
         });
   }
 
-  private static JsonFields fields(JsonParser json, String operation, String... names)
+  private static String credential(JsonFields fields, String name) throws InvalidRequestException {
+    Bytes text = fields.bytes(name);
+    if (text.length() > MAX_CREDENTIAL_BYTES) {
+      throw new InvalidRequestException(
+          "field \"" + name + "\" exceeds the limit of " + MAX_CREDENTIAL_BYTES + " bytes");
+    }
+    return text.toUtf8();
+  }
+
+  private static JsonFields fields(JsonInput json, String operation, String... names)
       throws IOException, InvalidRequestException {
     List<String> allowed = new ArrayList<>(List.of(names));
     allowed.add(JsonFields.KEYSPACE);

@@ -46,7 +46,7 @@ public final class JsonFields {
    * @param allowed the permitted field names; fields without a constant in this class are read as
    *     bytes
    */
-  public static JsonFields read(JsonParser json, String operation, List<String> allowed)
+  public static JsonFields read(JsonInput json, String operation, List<String> allowed)
       throws IOException, InvalidRequestException {
     if (json.currentToken() != JsonToken.START_OBJECT) {
       throw new InvalidRequestException(
@@ -69,7 +69,7 @@ public final class JsonFields {
     return fields;
   }
 
-  private void read(JsonParser json, String name) throws IOException, InvalidRequestException {
+  private void read(JsonInput json, String name) throws IOException, InvalidRequestException {
     switch (name) {
       case KEYSPACE -> {
         expect(json.currentToken() == JsonToken.VALUE_STRING, name, "a string");
@@ -110,17 +110,17 @@ public final class JsonFields {
         && json.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
   }
 
-  private static Bytes bytes(JsonParser json, String name)
+  private static Bytes bytes(JsonInput json, String name)
       throws IOException, InvalidRequestException {
     if (json.currentToken() == JsonToken.VALUE_STRING) {
-      return JsonText.utf8(name, json.getText());
+      return json.utf8(name);
     }
     boolean isBase64 =
         json.currentToken() == JsonToken.START_OBJECT
             && JsonText.BASE64.equals(json.nextFieldName())
             && json.nextToken() == JsonToken.VALUE_STRING;
     expect(isBase64, name, "a string or {\"base64\":\"…\"}");
-    Bytes decoded = JsonText.base64(name, json.getText());
+    Bytes decoded = JsonText.base64(name, json.utf8(name));
     expect(json.nextToken() == JsonToken.END_OBJECT, name, "a string or {\"base64\":\"…\"}");
     return decoded;
   }

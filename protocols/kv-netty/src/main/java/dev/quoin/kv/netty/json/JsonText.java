@@ -3,7 +3,6 @@ package dev.quoin.kv.netty.json;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import dev.quoin.kv.Bytes;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -38,6 +36,12 @@ public final class JsonText {
   /** The maximum nesting depth, well above that of any valid request. */
   private static final int MAX_DEPTH = 16;
 
+  /** The limit for strings other than keys and values, which {@link JsonInput} reads itself. */
+  private static final int MAX_STRING_CHARS = 64 << 10;
+
+  /** The limit for a field's name. Jackson keeps thousands of names from one parser to the next. */
+  private static final int MAX_NAME_BYTES = 256;
+
   /** Callers limit the input size. Field names are not interned, as clients control them. */
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder()
@@ -47,7 +51,8 @@ public final class JsonText {
           .streamReadConstraints(
               StreamReadConstraints.builder()
                   .maxNestingDepth(MAX_DEPTH)
-                  .maxStringLength(Integer.MAX_VALUE)
+                  .maxStringLength(MAX_STRING_CHARS)
+                  .maxNameLength(MAX_NAME_BYTES)
                   .build())
           .build()
           .disable(JsonGenerator.Feature.FLUSH_PASSED_TO_STREAM)
@@ -71,8 +76,8 @@ public final class JsonText {
     return ByteBufUtil.isText(Unpooled.wrappedBuffer(input), StandardCharsets.UTF_8);
   }
 
-  public static JsonParser parser(byte[] line) throws IOException {
-    return FACTORY.createParser(line);
+  public static JsonInput parser(byte[] input) throws IOException {
+    return new JsonInput(FACTORY.createParser(input), input);
   }
 
   public static JsonGenerator generator(OutputStream out) throws IOException {
@@ -138,23 +143,14 @@ public final class JsonText {
     }
   }
 
-  /** Encodes a string as UTF-8, rejecting unpaired surrogates. */
-  static Bytes utf8(String field, String text) throws InvalidRequestException {
+  static Bytes base64(String field, Bytes text) throws InvalidRequestException {
     try {
-      ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
-      return UnsafeBytes.wrap(
-          encoded.array(), encoded.arrayOffset() + encoded.position(), encoded.remaining());
-    } catch (CharacterCodingException e) {
-      throw new InvalidRequestException(
-          "field \""
-              + field
-              + "\" contains an unpaired surrogate; send binary data as {\"base64\":\"…\"}");
-    }
-  }
-
-  static Bytes base64(String field, String text) throws InvalidRequestException {
-    try {
-      return UnsafeBytes.wrap(Base64.getDecoder().decode(text));
+      ByteBuffer decoded =
+          Base64.getDecoder()
+              .decode(
+                  ByteBuffer.wrap(
+                      UnsafeBytes.array(text), UnsafeBytes.offset(text), text.length()));
+      return UnsafeBytes.wrap(decoded.array(), 0, decoded.remaining());
     } catch (IllegalArgumentException e) {
       throw new InvalidRequestException(
           "field \"" + field + "\" is not valid base64: " + e.getMessage());

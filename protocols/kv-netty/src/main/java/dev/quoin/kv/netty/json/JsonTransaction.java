@@ -1,12 +1,12 @@
 package dev.quoin.kv.netty.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
 import dev.quoin.kv.TransactionResult;
+import dev.quoin.kv.spi.internal.DecodedKeys;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,15 +26,19 @@ public final class JsonTransaction {
    * Parses a transaction.
    *
    * @param keyspace the keyspace for comparisons and operations that do not specify one
+   * @param maxKeys the number of comparisons and operations above which parsing fails with {@code
+   *     TOO_LARGE}
    * @throws InvalidRequestException if the input is not a valid transaction
    */
-  public static JsonTransaction read(byte[] utf8, String keyspace) throws InvalidRequestException {
+  public static JsonTransaction read(byte[] utf8, String keyspace, long maxKeys)
+      throws InvalidRequestException {
     if (!JsonText.isUtf8(utf8)) {
       throw new InvalidRequestException(
           "the input is not valid UTF-8; send binary data as {\"base64\":…}");
     }
-    try (JsonParser json = JsonText.parser(utf8)) {
-      return new JsonTransaction(new JsonTransactionReader(json, keyspace).read());
+    try (JsonInput json = JsonText.parser(utf8);
+        DecodedKeys keys = new DecodedKeys(maxKeys)) {
+      return new JsonTransaction(new JsonTransactionReader(json, keyspace, keys).read());
     } catch (JsonProcessingException e) {
       throw new InvalidRequestException("invalid JSON: " + e.getOriginalMessage());
     } catch (IOException e) {

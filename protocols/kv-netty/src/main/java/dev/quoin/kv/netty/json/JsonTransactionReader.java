@@ -1,11 +1,11 @@
 package dev.quoin.kv.netty.json;
 
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.internal.DecodedKeys;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,8 +17,9 @@ import java.util.Set;
  *
  * @param json a parser positioned before the first token
  * @param keyspace the keyspace for comparisons and operations that do not specify one
+ * @param keys counts the comparisons and operations, of which an increment is two
  */
-record JsonTransactionReader(JsonParser json, String keyspace) {
+record JsonTransactionReader(JsonInput json, String keyspace, DecodedKeys keys) {
   private static final String FORM =
       "{\"if\":[{\"key\":…,\"version\":…}],\"then\":[{\"put\":{\"key\":…,\"value\":…}}],\"else\":[…]}";
 
@@ -35,10 +36,17 @@ record JsonTransactionReader(JsonParser json, String keyspace) {
       expect(seen.add(name), "duplicate field \"" + name + "\"");
       expect(json.nextToken() == JsonToken.START_ARRAY, "field \"" + name + "\" must be an array");
       while (json.nextToken() != JsonToken.END_ARRAY) {
-        switch (name) {
-          case "if" -> addComparison(request);
-          case "then" -> request.then(operation());
-          default -> request.otherwise(operation());
+        if (name.equals("if")) {
+          addComparison(request);
+          keys.add(1);
+        } else {
+          Operation[] operations = operation();
+          if (name.equals("then")) {
+            request.then(operations);
+          } else {
+            request.otherwise(operations);
+          }
+          keys.add(operations.length);
         }
       }
     }

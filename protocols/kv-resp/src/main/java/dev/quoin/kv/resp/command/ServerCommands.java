@@ -30,6 +30,9 @@ final class ServerCommands {
   private static final Map<String, String> SETTINGS =
       Map.of("save", "", "appendonly", "no", NOTIFICATIONS, "g$xKE");
 
+  /** How much of the name or pattern of a setting is read. */
+  private static final int MAX_SETTING_BYTES = 1 << 10;
+
   private ServerCommands() {}
 
   private static RespCommand of(String name, int arity, String summary, RespCommand.Body body) {
@@ -59,7 +62,7 @@ final class ServerCommands {
   private static Step config(RespArguments arguments, RespSession session) {
     if (arguments.is(1, "SET")
         && arguments.count() == 4
-        && arguments.text(2).equalsIgnoreCase(NOTIFICATIONS)) {
+        && arguments.text(2, MAX_SETTING_BYTES).equalsIgnoreCase(NOTIFICATIONS)) {
       // Clients send this to enable notifications, which are always enabled here.
       return (Step.Reply) RespWriter::ok;
     }
@@ -71,7 +74,8 @@ final class ServerCommands {
     }
     Map<String, String> matching = new TreeMap<>();
     for (int i = 2; i < arguments.count(); i++) {
-      Glob pattern = new Glob(Bytes.utf8(arguments.text(i).toLowerCase(Locale.ROOT)));
+      Glob pattern =
+          new Glob(Bytes.utf8(arguments.text(i, MAX_SETTING_BYTES).toLowerCase(Locale.ROOT)));
       SETTINGS.forEach(
           (name, value) -> {
             if (pattern.matches(Bytes.utf8(name))) {

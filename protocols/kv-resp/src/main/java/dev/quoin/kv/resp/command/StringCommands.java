@@ -16,6 +16,7 @@ import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
 import dev.quoin.kv.resp.rewrite.Rewrite;
 import dev.quoin.kv.resp.rewrite.Rewrite.Decision;
+import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import io.netty.buffer.ByteBuf;
@@ -197,6 +198,16 @@ final class StringCommands {
 
   private static Step mget(RespArguments arguments, RespSession session) {
     List<Bytes> keys = arguments.bytes(1, arguments.count());
+    if (keys.size() > ChunkedRead.CHUNK_KEYS) {
+      // A client that does not read its reply makes the node keep the keys of the later chunks.
+      long bytes = 0;
+      for (Bytes key : keys) {
+        bytes += key.length() + RequestKeys.DECODED_KEY_BYTES;
+      }
+      if (!session.transaction().holdRunning(bytes)) {
+        return RespErrors.overloaded(session.connection);
+      }
+    }
     return ChunkedRead.of(session, keys, new Values(keys.size(), session));
   }
 
@@ -226,11 +237,18 @@ final class StringCommands {
 
     @Override
     public void end(ByteBuf out) {
-      // A RESP array has no terminator.
+      releaseKeys();
+    }
+
+    private void releaseKeys() {
+      if (count > ChunkedRead.CHUNK_KEYS) {
+        session.transaction().holdRunning(0);
+      }
     }
 
     @Override
     public void fail(int from, String error, ByteBuf out) {
+      releaseKeys();
       for (int missing = begun ? count - from : 1; missing > 0; missing--) {
         RespWriter.error(out, error);
       }

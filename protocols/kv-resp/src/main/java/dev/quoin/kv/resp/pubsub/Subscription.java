@@ -35,6 +35,9 @@ record Subscription(
   /** The supported events: a key was written, deleted or expired. */
   private static final List<String> EVENTS = List.of("set", "del", "expired");
 
+  /** Far above the longest key. Parsing a name copies it several times. */
+  private static final int MAX_NAME_BYTES = 64 << 10;
+
   private static final String BY_KEY = "__keyspace@";
   private static final String BY_EVENT = "__keyevent@";
   private static final String END = "__:";
@@ -45,6 +48,10 @@ record Subscription(
    * @throws CommandException if no notification could ever match it
    */
   static Subscription of(Bytes name, boolean isPattern, Subscriber session) {
+    if (name.length() > MAX_NAME_BYTES) {
+      throw new CommandException(
+          "ERR the channel or pattern exceeds the limit of " + MAX_NAME_BYTES + " bytes");
+    }
     // ISO-8859-1 maps each byte to one char, so string indexes are byte indexes.
     String text = new String(name.toByteArray(), StandardCharsets.ISO_8859_1);
     Glob pattern = isPattern ? new Glob(name) : null;

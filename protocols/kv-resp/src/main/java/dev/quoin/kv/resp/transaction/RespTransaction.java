@@ -89,6 +89,17 @@ public final class RespTransaction {
     return hasRoom;
   }
 
+  /**
+   * Reserves memory for the keys of a running command, in addition to the transaction's, until the
+   * next call. Returns false if memory is exhausted.
+   */
+  public boolean holdRunning(long bytes) {
+    // A listener always has room for this much beside the input that the keys were copied from.
+    return connection
+        .memory()
+        .reserveQueued(Math.min(heldBytes + bytes, connection.options().maxFrameBytes()));
+  }
+
   private boolean hold(long more) {
     boolean hasRoom =
         heldBytes + more <= connection.options().maxFrameBytes()

@@ -64,7 +64,7 @@ public final class TxnCommand extends StoreCommand {
       throw new UsageException(file + " is a directory, not a file");
     }
     try (InputStream in = TextInput.utf8(isPiped ? terminal().in() : Files.newInputStream(file))) {
-      transaction = JsonTransaction.read(in.readAllBytes(), keyspace);
+      transaction = JsonTransaction.read(in.readAllBytes(), keyspace, Long.MAX_VALUE);
     } catch (InvalidRequestException e) {
       throw new UsageException((isPiped ? "standard input" : file) + ": " + e.getMessage());
     }
