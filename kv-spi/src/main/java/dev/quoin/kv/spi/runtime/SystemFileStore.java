@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
@@ -55,7 +56,11 @@ final class SystemFileStore implements FileStore {
 
   @Override
   public void createDirectories(Path directory) throws IOException {
-    Path absolute = directory.toAbsolutePath();
+    createDirectories(directory.toAbsolutePath(), /* isParent= */ false);
+  }
+
+  /** A parent gets the usual permissions, because it may hold the directories of other users. */
+  private void createDirectories(Path absolute, boolean isParent) throws IOException {
     if (Files.isDirectory(absolute)) {
       return;
     }
@@ -71,9 +76,10 @@ final class SystemFileStore implements FileStore {
     }
     Path parent = absolute.getParent();
     if (parent != null) {
-      createDirectories(parent);
+      createDirectories(parent, /* isParent= */ true);
     }
-    DiskSpace.runChecked(absolute, () -> Files.createDirectories(absolute));
+    FileAttribute<?>[] mode = isParent ? new FileAttribute<?>[0] : NewModes.ofDirectory(absolute);
+    DiskSpace.runChecked(absolute, () -> Files.createDirectories(absolute, mode));
     if (parent != null && !WindowsFileStore.IS_WINDOWS) {
       syncDirectory(parent);
     }

@@ -94,7 +94,8 @@ final class SystemLock implements AutoCloseable {
             path,
             shared
                 ? Set.of(StandardOpenOption.READ)
-                : Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE))
+                : Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+            NewModes.ofFile(path))
         .close();
     RandomAccessFile opened = new RandomAccessFile(path.toFile(), shared ? "r" : "rw");
     file = opened;

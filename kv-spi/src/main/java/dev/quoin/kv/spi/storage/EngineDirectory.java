@@ -54,8 +54,9 @@ public final class EngineDirectory implements AutoCloseable {
   }
 
   /**
-   * Locks a directory, creating it if necessary. If it is {@linkplain #isFresh new or empty}, the
-   * engine must create its initial files, without subdirectories, and then call {@link #mark}.
+   * Locks a directory, creating a private one if necessary. If it is {@linkplain #isFresh new or
+   * empty}, the engine must create its initial files, without subdirectories, and then call {@link
+   * #mark}.
    *
    * @param format the newest format version that the engine can read
    * @throws KvException {@code IN_USE}, {@code WRONG_ENGINE}, {@code FORMAT_TOO_NEW}, {@code
@@ -75,7 +76,7 @@ public final class EngineDirectory implements AutoCloseable {
       FileStore files, Path path, String engine, boolean readOnly, MarkCheck check) {
     try {
       if (!readOnly) {
-        files.createDirectories(path);
+        files.createPrivateDirectory(path);
       }
       AutoCloseable lock =
           readOnly ? files.lockShared(path.resolve(LOCK)) : files.lock(path.resolve(LOCK));

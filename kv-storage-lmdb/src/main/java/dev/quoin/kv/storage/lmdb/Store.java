@@ -93,8 +93,9 @@ final class Store {
         new DataFile(files, options.directory).check(options.readOnly);
         new OpenMarker(options.directory).check();
       }
-      if (directory.isFresh() && !files.canChangeMappedFiles()) {
-        // LMDB would create a file that is not sparse.
+      if (directory.isFresh()) {
+        // LMDB would create a file that other users can read, and on Windows one that is not
+        // sparse.
         files.open(options.directory.resolve(DataFile.NAME), FileStore.OpenMode.CREATE).close();
       }
       EngineDisk disk = new EngineDisk(files, options.directory, options.readOnly);
@@ -258,7 +259,7 @@ final class Store {
       checkTarget(target);
       PinnedCommit state = pinLatestCommit();
       try {
-        files.createDirectories(target);
+        files.createPrivateDirectory(target);
         dataFile.copy(state.meta, state.metaPages, state.view, target);
         files.syncDirectory(target);
         EngineDirectory.mark(files, target, LmdbEngine.NAME, FORMAT);

@@ -63,7 +63,7 @@ final class CheckpointWriter {
 
     parts.roller().sealAll();
     Manifest manifest = parts.manifest().current();
-    files.createDirectories(target);
+    files.createPrivateDirectory(target);
     List<Manifest.SegmentEntry> sealed = new ArrayList<>();
     for (Manifest.SegmentEntry entry : manifest.segments()) {
       if (entry.sealed()) {

@@ -3,9 +3,11 @@ package dev.quoin.kv.storage.rocks;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.OwnerOnly;
 import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
@@ -199,6 +201,7 @@ final class RocksMaintenance {
     try (Checkpoint checkpoint = Checkpoint.create(db)) {
       ResumeCheck.run(db);
       checkpoint.createCheckpoint(target.toString());
+      restrict(target);
       EngineDirectory.mark(files, target, name, format);
       Path parent = target.toAbsolutePath().getParent();
       if (parent != null) {
@@ -209,6 +212,15 @@ final class RocksMaintenance {
     } catch (IOException e) {
       throw KvException.notApplied(
           ErrorCode.IO_ERROR, "cannot finish checkpoint " + target + ": " + e, e);
+    }
+  }
+
+  /** RocksDB creates a checkpoint's directory itself, and has no option for its permissions. */
+  private static void restrict(Path checkpoint) throws IOException {
+    try {
+      OwnerOnly.restrict(checkpoint);
+    } catch (UnsupportedOperationException | FileSystemException e) {
+      // Some file systems have fixed permissions.
     }
   }
 

@@ -1,9 +1,11 @@
 package dev.quoin.kv.cli.records;
 
+import dev.quoin.kv.spi.runtime.Platform;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
@@ -13,7 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Creates a file that will be renamed over another, and that no further users can read. */
+/** Creates a file that will be renamed to its final name, and that no further users can read. */
 final class Replacement {
   private static final Set<PosixFilePermission> GROUP =
       PosixFilePermissions.fromString("---rwx---");
@@ -22,26 +24,20 @@ final class Replacement {
 
   /**
    * Opens a new, empty {@code file} for writing. If {@code replaced} exists, the file gets its
-   * POSIX permissions and, as far as this user may assign them, its owner and group.
+   * POSIX permissions and, as far as this user may assign them, its owner and group. Otherwise it
+   * is private.
    */
   static FileChannel create(Path file, Path replaced) throws IOException {
     // A leftover has permissions of its own, and may be open in another process.
     Files.deleteIfExists(file);
-    Set<StandardOpenOption> options =
-        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-    if (!Files.exists(replaced)
-        || Files.getFileAttributeView(replaced, PosixFileAttributeView.class) == null) {
-      return FileChannel.open(file, options);
-    }
-
-    PosixFileAttributes original = Files.readAttributes(replaced, PosixFileAttributes.class);
+    Platform.system().files().createPrivateFile(file);
     FileChannel channel =
-        FileChannel.open(
-            file,
-            options,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
     try {
-      copy(original, Files.getFileAttributeView(file, PosixFileAttributeView.class));
+      PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+      if (view != null && Files.exists(replaced)) {
+        copy(Files.readAttributes(replaced, PosixFileAttributes.class), view);
+      }
       return channel;
     } catch (IOException e) {
       channel.close();
