@@ -6,11 +6,14 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
+import dev.quoin.kv.Page;
 import dev.quoin.kv.ReadView;
+import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.OwnKeyspaces;
 import dev.quoin.kv.spi.internal.Redeployment;
 import dev.quoin.kv.spi.internal.SnapshotView;
 import dev.quoin.kv.spi.lease.Leases;
@@ -188,11 +191,21 @@ public final class EmbeddedKv implements Kv {
    * Durably drops a keyspace with all its entries, and reclaims their space. Concurrent writes to
    * it fail with NOT_FOUND. A later write creates a new keyspace of the same name.
    *
-   * @throws dev.quoin.kv.KvException NOT_FOUND if the keyspace does not exist. The outcome PARTIAL
-   *     means that it was dropped, but its space is reclaimed only when the store is reopened
+   * @throws dev.quoin.kv.KvException NOT_FOUND if the keyspace does not exist; INVALID_ARGUMENT for
+   *     {@code quoin.security} unless it is empty, and for {@code locks} while a lock is held. The
+   *     outcome PARTIAL means that it was dropped, but its space is reclaimed only when the store
+   *     is reopened
    */
   public void dropKeyspace(String name) {
     store.checkOpen();
+    if (OwnKeyspaces.contains(name)) {
+      Scan rest = Scan.all().keysOnly();
+      while (rest != null) {
+        Page page = keyspace(name).scan(rest);
+        page.entries().forEach(entry -> OwnKeyspaces.checkDroppable(name, entry));
+        rest = page.next();
+      }
+    }
     store.directory.drop(name);
   }
 

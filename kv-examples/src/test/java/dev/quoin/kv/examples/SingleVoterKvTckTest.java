@@ -1,8 +1,10 @@
 package dev.quoin.kv.examples;
 
 import dev.quoin.kv.Consistency;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.tck.api.KvTck;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -40,6 +42,8 @@ class SingleVoterKvTckTest extends KvTck {
   @Override
   protected Kv open() {
     KvClient client = node.client();
+    // A lock that the last test still holds would prevent the drop.
+    client.keyspace(Leases.KEYSPACE).deleteRange(KeyRange.all());
     client.keyspaces().stream()
         .filter(keyspace -> !keyspace.equals(Kv.DEFAULT_KEYSPACE))
         .forEach(client.admin()::dropKeyspace);

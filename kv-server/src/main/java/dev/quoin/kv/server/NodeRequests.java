@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.RemoteExport;
+import dev.quoin.kv.server.access.DropGuard;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -33,6 +34,7 @@ final class NodeRequests implements RequestService {
     this.compactions = compactions;
     handlers.put(RequestType.EXPORT, this::export);
     handlers.put(RequestType.ADMINISTER, this::administer);
+    handlers.put(RequestType.DROP_KEYSPACE, new DropGuard(this.backend)::drop);
   }
 
   /** Returns the backend, for requests that no handler should see. */
@@ -40,7 +42,7 @@ final class NodeRequests implements RequestService {
     return backend;
   }
 
-  /** Adds a handler. Must be called before the first request. */
+  /** Adds or replaces a handler. Must be called before the first request. */
   void add(RequestType type, Handler handler) {
     handlers.put(type, handler);
   }

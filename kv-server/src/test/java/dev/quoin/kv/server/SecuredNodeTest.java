@@ -1,10 +1,12 @@
 package dev.quoin.kv.server;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
@@ -87,6 +89,23 @@ final class SecuredNodeTest {
         .hasFieldOrPropertyWithValue("code", ErrorCode.FORBIDDEN);
     assertThat(nodes.all.get(1).facts()).containsKey("quota_shop");
     assertThat(nodes.asAdmin(drop)).isEqualTo(Response.Done.INSTANCE);
+  }
+
+  @Test
+  void keyspaceOfTheUsersIsDroppedOnlyOnceItIsEmpty() throws Exception {
+    nodes.startStandalone();
+    nodes.grant(Map.of("owner", "read,write,admin:" + Identity.ACCOUNTS));
+    Request drop = new Request.DropKeyspace(Identity.ACCOUNTS);
+    assertFails(ErrorCode.INVALID_ARGUMENT, () -> nodes.asAdmin(drop), "users and roles");
+    assertThat(nodes.call("owner", drop)).isInstanceOf(Response.Failed.class);
+    nodes.close();
+
+    try (Node open = nodes.probed.start("n0", directory, "quoin.security.enabled = false")) {
+      assertFails(ErrorCode.INVALID_ARGUMENT, () -> nodes.asAdmin(drop), "users and roles");
+      nodes.asAdmin(new Request.DeleteRange(Identity.ACCOUNTS, KeyRange.all()));
+      assertThat(nodes.asAdmin(drop)).isEqualTo(Response.Done.INSTANCE);
+      assertThat(open.facts()).doesNotContainKey("warning_security");
+    }
   }
 
   @Test

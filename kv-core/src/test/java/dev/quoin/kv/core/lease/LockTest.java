@@ -3,6 +3,7 @@ package dev.quoin.kv.core.lease;
 import static dev.quoin.kv.Bytes.utf8;
 import static dev.quoin.kv.core.lease.LeaseFixture.TIMEOUT;
 import static dev.quoin.kv.core.lease.LeaseFixture.TTL;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -317,10 +319,34 @@ class LockTest {
 
   @Test
   void fencingTokensIncreaseEvenAfterTheLockKeyspaceIsDropped() {
-    long before = fixture.lease().lock("billing").tryLock().orElseThrow().token();
+    long before;
+    try (Hold hold = fixture.lease().lock("billing").tryLock().orElseThrow()) {
+      before = hold.token();
+    }
     fixture.kv.dropKeyspace(Leases.KEYSPACE);
     fixture.time.advance(Duration.ofMillis(1));
     assertThat(fixture.lease().lock("billing").tryLock().orElseThrow().token())
         .isGreaterThan(before);
+  }
+
+  @Test
+  void lockKeyspaceIsDroppedOnlyWhenNothingIsHeld() {
+    Lease lease = fixture.lease();
+    List<Supplier<Hold>> kinds =
+        List.of(
+            () -> lease.lock("a/b").tryLock().orElseThrow(),
+            () -> lease.semaphore("pool", 2).tryAcquire().orElseThrow(),
+            () -> lease.election("chief").campaign("me", TIMEOUT));
+    for (Supplier<Hold> kind : kinds) {
+      try (Hold hold = kind.get()) {
+        assertFails(
+            ErrorCode.INVALID_ARGUMENT, () -> fixture.kv.dropKeyspace(Leases.KEYSPACE), "in use");
+        assertThat(hold.isValid()).isTrue();
+      }
+    }
+    // The election has left its counter.
+    assertThat(fixture.kv.keyspace(Leases.KEYSPACE).scan(Scan.all()).entries()).isNotEmpty();
+    fixture.kv.dropKeyspace(Leases.KEYSPACE);
+    assertThat(fixture.kv.keyspaces()).doesNotContain(Leases.KEYSPACE);
   }
 }

@@ -28,18 +28,20 @@ public final class CatalogGuard {
   private final AccessControl control;
   private final RequestService store;
   private final Keyspaces keyspaces;
+  private final DropGuard drops;
 
   public CatalogGuard(AccessControl control, RequestService store, Keyspaces keyspaces) {
     this.control = control;
     this.store = store;
     this.keyspaces = keyspaces;
+    this.drops = new DropGuard(store);
   }
 
   /** Drops a keyspace. Only a user who may lift its quota may drop one that has a quota. */
   public void drop(RequestContext context, Request request, RequestService.Caller caller) {
     String name = ((Request.DropKeyspace) request).name();
     if (rights(caller).isAdministrator()) {
-      store.execute(context, request, caller);
+      drops.drop(context, request, caller);
       return;
     }
     whenCurrent(
@@ -51,7 +53,7 @@ public final class CatalogGuard {
                 caller.identity().name(),
                 "admin:* to drop a keyspace that has a quota; delete its entries instead");
           }
-          store.execute(context, request, caller);
+          drops.drop(context, request, caller);
         });
   }
 

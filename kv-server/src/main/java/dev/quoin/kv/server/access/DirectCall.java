@@ -21,20 +21,31 @@ record DirectCall(CompletableFuture<Response> result) implements RequestService.
   /** Returns all entries of a keyspace, which need not exist. */
   static CompletableFuture<List<Entry>> scan(
       RequestService store, RequestContext context, String keyspace) {
-    return CompletableFuture.completedFuture(
-            new Request.Scan(keyspace, Scan.all(), Request.Scan.ALL_PAGES))
-        .thenCompose(scan -> collect(store.scan(context, scan), new ArrayList<>()));
+    List<Entry> entries = new ArrayList<>();
+    return forEach(store, context, keyspace, Scan.all(), entries::add).thenApply(done -> entries);
   }
 
-  private static CompletableFuture<List<Entry>> collect(
-      RequestService.Pages pages, List<Entry> entries) {
+  /** Passes the entries of a scan to an action. If that throws, the scan fails. */
+  static CompletableFuture<?> forEach(
+      RequestService store,
+      RequestContext context,
+      String keyspace,
+      Scan scan,
+      Consumer<Entry> action) {
+    return CompletableFuture.completedFuture(
+            new Request.Scan(keyspace, scan, Request.Scan.ALL_PAGES))
+        .thenCompose(request -> forEach(store.scan(context, request), action));
+  }
+
+  private static CompletableFuture<Response> forEach(
+      RequestService.Pages pages, Consumer<Entry> action) {
     return start(pages::next)
         .thenCompose(
             page -> {
-              entries.addAll(((Response.Page) page).entries());
+              ((Response.Page) page).entries().forEach(action);
               return pages.hasNext()
-                  ? collect(pages, entries)
-                  : CompletableFuture.completedFuture(entries);
+                  ? forEach(pages, action)
+                  : CompletableFuture.completedFuture(page);
             });
   }
 

@@ -1,8 +1,10 @@
 package dev.quoin.kv.testkit;
 
 import dev.quoin.kv.Consistency;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.api.KvTck;
 import java.util.EnumSet;
@@ -43,6 +45,10 @@ class ClusterKvTckTest extends KvTck {
     // Each test starts with only the default keyspace.
     KvClient client = cluster.client(cluster.nodes().get(0));
     for (String keyspace : client.keyspaces()) {
+      if (keyspace.equals(Leases.KEYSPACE)) {
+        // A lock that the last test still holds would prevent the drop.
+        client.keyspace(keyspace).deleteRange(KeyRange.all());
+      }
       if (!keyspace.equals(Kv.DEFAULT_KEYSPACE)) {
         client.admin().dropKeyspace(keyspace);
       }

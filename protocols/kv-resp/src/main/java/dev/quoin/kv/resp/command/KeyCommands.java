@@ -17,11 +17,11 @@ import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.internal.OwnKeyspaces;
 import dev.quoin.kv.spi.internal.range.PagedCount;
 import dev.quoin.kv.spi.internal.range.RangeDeletion;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.transport.Identity;
 import io.netty.buffer.ByteBuf;
 import java.util.Iterator;
 import java.util.List;
@@ -220,7 +220,7 @@ final class KeyCommands {
             Response.Names.class,
             (names, out) ->
                 flush(
-                    names.names().stream().filter(name -> !name.equals(Identity.ACCOUNTS)).toList(),
+                    names.names().stream().filter(name -> !OwnKeyspaces.contains(name)).toList(),
                     session))
         : RespErrors.reply(RespErrors.SYNTAX);
   }

@@ -226,10 +226,14 @@ class AccessTest {
   }
 
   @Test
-  void redisFlushAllKeepsUserAccounts() throws Exception {
-    assertThat(node.send("AUTH admin \"" + SecureNode.PASSWORD + "\"", "FLUSHALL"))
-        .containsExactly("+OK", "+OK");
-    try (KvClient admin = node.client(TransportKind.NETTY, user("admin"))) {
+  void redisFlushAllKeepsUserAccountsAndLocks() throws Exception {
+    try (KvClient admin = node.client(TransportKind.NETTY, user("admin"));
+        Lease first = admin.lease(Duration.ofMinutes(1));
+        Lease second = admin.lease(Duration.ofMinutes(1))) {
+      assertThat(first.lock("import").tryLock()).isPresent();
+      assertThat(node.send("AUTH admin \"" + SecureNode.PASSWORD + "\"", "FLUSHALL"))
+          .containsExactly("+OK", "+OK");
+      assertThat(second.lock("import").tryLock()).isEmpty();
       assertThat(new Accounts(admin).users()).containsKeys("admin", "chief");
     }
   }

@@ -1,13 +1,17 @@
 package dev.quoin.kv.testkit.simulation;
 
 import static dev.quoin.kv.Bytes.utf8;
+import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Hold;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.routing.RouteRule;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +55,20 @@ class DroppedLeaseTest {
   }
 
   @Test
+  void keyspaceOfTheLocksIsDroppedOnlyWhenNoneIsHeld() {
+    Request drop = new Request.DropKeyspace(Leases.KEYSPACE);
+    assertFails(ErrorCode.INVALID_ARGUMENT, () -> cluster.setUp(drop), "in use");
+    assertThat(cluster.client().lease(TIME).lock("import").tryLock()).isEmpty();
+
+    hold.close();
+    cluster.setUp(drop);
+    cluster.createKeyspace(Leases.KEYSPACE, "", RouteRule.tag());
+    assertThat(cluster.client().lease(TIME).lock("import").tryLock()).isPresent();
+  }
+
+  @Test
   void lockWhoseKeyspaceWasDroppedCanBeReleased() {
+    kv.keyspace(Leases.KEYSPACE).deleteRange(KeyRange.all());
     cluster.setUp(new Request.DropKeyspace(Leases.KEYSPACE));
 
     hold.close();
