@@ -1,6 +1,6 @@
 # Builds the image of a Quoin node from the distribution archive:
 #   mvn package -DskipTests && docker build -f deploy/Dockerfile -t quoin tools/kv-dist
-#   docker run -p 127.0.0.1:7400:7400 -v quoin:/data quoin
+# docs/guides/deploy.md says how to run it.
 
 # A separate stage keeps the packed archives out of the image's layers.
 FROM scratch AS archives
@@ -35,6 +35,7 @@ VOLUME /data
 ENV KV_CACHE=/dev/null
 
 # Any node setting can be given as an environment variable; see docs/reference/configuration.md.
+# The node listens on every interface, so it starts only once quoin.security.enabled is set.
 ENV QUOIN_STORE_DATA=/data/store \
     QUOIN_DEFAULT_ENDPOINT=0.0.0.0:7400
 EXPOSE 7400

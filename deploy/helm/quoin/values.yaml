@@ -43,10 +43,14 @@ javaOptions: -XX:MaxRAMPercentage=50 -XX:+UseG1GC
 tls:
   # A secret with tls.crt, tls.key and ca.crt. Turns on TLS for clients and between nodes.
   secret: ""
+  # Set to true to run without that secret, if only the nodes can reach their peer port, as in a
+  # service mesh. Any pod that reaches that port can read and change all data.
+  trustedNetwork: false
 
 security:
+  # Set to false to run without the secret below. Any pod can then read and change all data.
+  enabled: true
   # A secret with one key per user name, including "admin", whose value is the password.
-  # Turns on authentication.
   secret: ""
   # The grants of each role, for example: {clerk: ["read,write:carts"]}
   roles: {}

@@ -142,6 +142,16 @@ secret: {secretName: {{ quote .secret }}}
     {{- end }}
   {{- end }}
 {{- end }}
+{{- if dig "enabled" true .Values.security }}
+  {{- if not .Values.security.secret }}
+    {{- fail "security.secret is empty; set it to the name of a secret with the password of admin, or set security.enabled=false to let any pod read and change all data" }}
+  {{- end }}
+{{- else if .Values.security.secret }}
+  {{- fail "security.secret is set, but security.enabled is false; set it to true" }}
+{{- end }}
+{{- if not (or .Values.tls.secret .Values.tls.trustedNetwork) }}
+  {{- fail "tls.secret is empty; set it to the name of a secret with the nodes' certificate, or set tls.trustedNetwork=true if only the nodes can reach their peer port, as in a service mesh" }}
+{{- end }}
 {{- with .Values.backup }}
   {{- if and .s3.secret .s3.sdk }}
     {{- fail "backup.s3.secret and backup.s3.sdk are both set; set only one of them" }}

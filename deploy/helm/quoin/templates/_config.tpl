@@ -36,9 +36,7 @@ quoin {
   {{- end }}
   cluster.peer.tls.ca = "/secrets/tls/ca.crt"
   {{- end }}
-  {{- if .Values.security.secret }}
-  security.enabled = true
-  {{- end }}
+  security.enabled = {{ dig "enabled" true .Values.security }}
   {{- with .Values.security.tokens }}
   {{- if .issuer }}
   security.tokens {

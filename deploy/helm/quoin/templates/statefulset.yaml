@@ -106,6 +106,9 @@ spec:
               value: {{ print "-Dsun.net.inetaddr.ttl=5 " .Values.javaOptions | quote }}
             {{- if .Values.tls.secret }}
             - {name: KV_CA, value: /secrets/tls/ca.crt}
+            {{- else if .Values.tls.trustedNetwork }}
+            # Not in the config map, which the pods of an earlier release also read during an upgrade.
+            - {name: QUOIN_CLUSTER_PEER_TRUSTED_NETWORK, value: "true"}
             {{- end }}
             {{- if .Values.security.secret }}
             - {name: QUOIN_SECURITY_ADMINISTRATOR_PASSWORD_FILE, value: /secrets/users/admin}

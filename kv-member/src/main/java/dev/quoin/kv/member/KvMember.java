@@ -27,11 +27,16 @@ import org.jspecify.annotations.Nullable;
  *         .name("a")
  *         .directory(Path.of("data"))
  *         .members("a=app-1:7400", "b=app-2:7400", "c=app-3:7400")
+ *         .setting("security.enabled", "false") // on a private network, without logins
  *         .start()) {
  *   member.awaitCluster(Duration.ofMinutes(1));
  *   member.kv().keyspace("users").put(utf8("user:1"), utf8("Alice"));
  * }
  * }</pre>
+ *
+ * <p>A member that other machines can reach starts only if {@code security.enabled} is set. With
+ * {@code true}, it also needs {@link KvMemberBuilder#tls}, or the setting {@code
+ * cluster.peer.trusted-network}.
  *
  * <p>The cluster forms once all members have started. From then on it needs a majority of them. A
  * member restarts its node after an error that is not the disk's; see {@link MemberState}.

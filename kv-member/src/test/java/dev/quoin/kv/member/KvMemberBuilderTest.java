@@ -61,4 +61,14 @@ final class KvMemberBuilderTest {
     assertFails(INVALID_ARGUMENT, builder.setting("backup", "x")::start, "backup");
     assertThat(home).isEmptyDirectory();
   }
+
+  @Test
+  void memberRefusesOpenPortsUntilTheyAreDecided() {
+    KvMemberBuilder builder =
+        KvMember.builder().name("a").directory(home.resolve("data")).members("a=127.0.0.1:7400");
+    assertFails(INVALID_ARGUMENT, builder.bind("0.0.0.0")::start, "set quoin.security.enabled");
+    builder.bind("127.0.0.1").setting("security.enabled", "true");
+    assertFails(INVALID_ARGUMENT, builder::start, "quoin.cluster.peer.trusted-network");
+    assertThat(home).isEmptyDirectory();
+  }
 }

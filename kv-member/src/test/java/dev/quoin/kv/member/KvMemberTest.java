@@ -196,7 +196,11 @@ final class KvMemberTest {
   @Tag("campaign")
   void memberWhoseClientCannotLogInIsNotReadyUntilItHasTheRightPassword() throws Exception {
     Supplier<KvMemberBuilder> secure =
-        () -> members.builder(home, 0, 1).setting("security.enabled", "true");
+        () ->
+            members
+                .builder(home, 0, 1)
+                .setting("security.enabled", "true")
+                .setting("cluster.peer.trusted-network", "true");
     String setting = "security.administrator.password";
     try (KvMember first = members.start(secure.get().setting(setting, "first-password"))) {
       first.awaitCluster(Members.TIMEOUT);

@@ -218,13 +218,15 @@ public final class NodeBuilder {
    * Opens the store and starts the listeners. If a step fails, everything opened so far is closed.
    *
    * @throws KvException with outcome NOT_APPLIED: INVALID_ARGUMENT if a component is not available,
-   *     is contradicted or rejects its settings; IN_USE if the directory is locked or a port is
-   *     taken; WRONG_ENGINE, FORMAT_TOO_NEW, DAMAGED or IO_ERROR if the store cannot be opened
+   *     is contradicted or rejects its settings, or if a port would be open without a login and the
+   *     settings do not say so; IN_USE if the directory is locked or a port is taken; WRONG_ENGINE,
+   *     FORMAT_TOO_NEW, DAMAGED or IO_ERROR if the store cannot be opened
    */
   public Node start() {
     if (settings != null) {
       warn(settings.misplaced());
       warn(settings.unused());
+      OpenPorts.check(settings.config());
     }
     return NodeAssembly.start(this, NodeAssembly.Tuning.DEFAULTS);
   }

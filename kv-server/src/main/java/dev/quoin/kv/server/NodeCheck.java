@@ -84,6 +84,7 @@ public final class NodeCheck {
     } else if (problems.isEmpty()) {
       check(() -> AnonymousAccess.check(parts));
     }
+    check(() -> OpenPorts.check(config));
     BackupConfig backup = config.backup();
     if (backup != null) {
       check(() -> backup.target().apply(parts.platform()).close());

@@ -53,7 +53,7 @@ final class SecuredNodes implements AutoCloseable {
         """
         quoin.cluster {
           founders { n0 = "localhost:7500", n1 = "localhost:7501", n2 = "localhost:7502" }
-          peer.transport = loopback, shards = 2
+          peer { transport = loopback, trusted-network = true }, shards = 2
         }
         """);
     Awaits.until(() -> all.stream().allMatch(node -> node.cluster().catalog().isSettled()));

@@ -43,7 +43,7 @@ final class MemberFactory {
       case IN_USE ->
           "Give each instance its own quoin.member.name and quoin.member.data, and check that its two ports are free.";
       default ->
-          "Check quoin.member.name, quoin.member.data and the other quoin.member properties. An instance must keep its name and its directory, and all instances need the same quoin.member.members.";
+          "Check quoin.member.name, quoin.member.data and the other quoin.member properties. An instance must keep its name and its directory, and all instances need the same quoin.member.members. A node's setting quoin.NAME is the property quoin.member.settings.NAME.";
     };
   }
 

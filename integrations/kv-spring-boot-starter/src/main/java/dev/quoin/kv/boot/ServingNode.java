@@ -63,7 +63,7 @@ final class ServingNode {
           "Cannot serve the embedded store: " + e.getMessage(),
           e.code() == ErrorCode.IN_USE
               ? "Choose a free port with quoin.serve.settings.listeners.main.endpoint=localhost:PORT."
-              : "Check quoin.serve.settings.",
+              : "Check quoin.serve.settings. A node's setting quoin.NAME is the property quoin.serve.settings.NAME.",
           e);
     }
   }

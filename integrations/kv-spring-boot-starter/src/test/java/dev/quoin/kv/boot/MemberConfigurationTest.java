@@ -182,6 +182,7 @@ final class MemberConfigurationTest {
           quoin.member.tls.ca=ca.pem          | but quoin.member.tls.certificate is not
           quoin.member.settings.backup.too=x  | did you mean quoin.backup.to
           quoin.member.settings.node.name=b   | follows from the member's name
+          quoin.member.bind=0.0.0.0           | set quoin.security.enabled
           quoin.member.nmae=a                 | quoin.member.nmae
           quoin.username=ann                  | incomplete or ambiguous
           """)

@@ -71,6 +71,9 @@ final class ServeConfigurationTest {
     assertFails(
         served().withPropertyValues("quoin.serve.settings.securty.enabled=true"), "securty");
     assertFails(
+        served().withPropertyValues("quoin.serve.settings.listeners.main.endpoint=0.0.0.0:0"),
+        "set quoin.security.enabled");
+    assertFails(
         served()
             .withPropertyValues("quoin.serve.settings.security.administrator.password=${UNSET}"),
         "cannot be resolved");

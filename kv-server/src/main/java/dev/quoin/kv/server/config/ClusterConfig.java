@@ -139,6 +139,7 @@ public record ClusterConfig(
     if (tls != null && tls.authority() == null) {
       throw certificates.unexpected("ca", "the CA certificate file that all nodes trust");
     }
+    boolean isTrusted = peers.flag("trusted-network");
     peers.rejectUnknown();
     settings.name(NodeSettings.CONSENSUS);
     String host = settings.text("host");
@@ -168,7 +169,7 @@ public record ClusterConfig(
         founders,
         host,
         transport,
-        listen,
+        isTrusted ? TrustedNetwork.mark(listen) : listen,
         reached(peer, host),
         shards,
         heartbeat,

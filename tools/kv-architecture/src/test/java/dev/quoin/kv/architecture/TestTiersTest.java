@@ -54,6 +54,7 @@ final class TestTiersTest {
           // These are refused before anything starts.
           "AgingCommandTest.soakTestCommandRejectsInvalidOptions",
           "KvMemberBuilderTest.incompleteOrInvalidOptionsFailBeforeTheDirectoryIsCreated",
+          "KvMemberBuilderTest.memberRefusesOpenPortsUntilTheyAreDecided",
           "NodeModuleTest.standaloneNodeRejectsTheComponentsOfACluster",
           "NodeModuleTest.startFailsIfTheConfigurationNamesAnotherComponentEvenTheDefault");
 

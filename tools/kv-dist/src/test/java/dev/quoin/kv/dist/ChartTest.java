@@ -127,6 +127,20 @@ class ChartTest {
   }
 
   @Test
+  void authenticationAndPeerTlsAreOffOnlyIfDeclined() throws IOException {
+    String trusted = "QUOIN_CLUSTER_PEER_TRUSTED_NETWORK";
+    Manifests declined = render("{security: {enabled: false}, tls: {trustedNetwork: true}}");
+    assertThat(declined.config()).contains("security.enabled = false");
+    assertThat(variables(declined).get(trusted).getValue()).isEqualTo("true");
+
+    // An upgrade with --reuse-values from a chart that lacks the two values.
+    Manifests secured =
+        render("{security: {enabled: null, secret: s}, tls: {trustedNetwork: null, secret: t}}");
+    assertThat(secured.config()).contains("security.enabled = true");
+    assertThat(variables(secured)).doesNotContainKey(trusted);
+  }
+
+  @Test
   void firstThreePodsAreTheFoundingClusterMembers() throws IOException {
     String text = render("replicas: 5").get(ConfigMap.class, "db").getData().get("quoin.conf");
     var cluster = NodeConfig.parse(text, "quoin.conf", Map.of("POD_NAME", "db-4")).cluster();
@@ -154,7 +168,8 @@ class ChartTest {
     Manifests.copyChart(
         chart, "spec: {volumeClaimTemplates: [{spec: {resources: {requests: {storage: 10Gi}}}}]}");
 
-    assertThat(Manifests.render(chart, directory, larger)).isEqualTo(render(""));
+    assertThat(Manifests.render(chart, directory, Manifests.declining(larger)))
+        .isEqualTo(render(""));
   }
 
   @Test
@@ -194,7 +209,7 @@ class ChartTest {
         render(
             """
             {fullnameOverride: null, extraVolumes: null, extraVolumeMounts: null, podLabels: null,
-             serviceAccountName: null, networkPolicy: null, zones: null, security: {tokens: null},
+             serviceAccountName: null, networkPolicy: null, zones: null, security: {enabled: false, tokens: null},
              backup: {s3: {sdk: null, instanceRole: null}}}
             """);
     assertThat(chart).isEqualTo(render(""));
@@ -339,6 +354,11 @@ class ChartTest {
       delimiter = '|',
       value = {
         "replicas: 2 | at least the 3 founders",
+        "security: {secret: \"\"} | or set security.enabled=false",
+        "security: {enabled: null} | or set security.enabled=false",
+        "security: {enabled: false, secret: s} | security.enabled is false",
+        "tls: {secret: \"\"} | or set tls.trustedNetwork=true",
+        "tls: {trustedNetwork: null} | or set tls.trustedNetwork=true",
         "replicaCount: 5 | replicaCount",
         "security: {users: {ann: []}} | security.secret is empty",
         "security: {secret: s, users: {admin: []}} | always exist",

@@ -29,6 +29,7 @@ import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.type.LogicalType;
 
 /** Rendered manifests, read so that an unknown field, a repeated key or a wrong type fails. */
@@ -71,11 +72,26 @@ record Manifests(List<HasMetadata> objects) {
     }
   }
 
-  /** Renders the release {@code db} in the namespace {@code shop}. */
+  /**
+   * Renders the release {@code db} in the namespace {@code shop}, and declines the secrets that the
+   * values do not mention.
+   */
   static Manifests render(Path directory, String values) throws IOException {
     Path chart = directory.resolve("chart");
     copyChart(chart, "{}");
-    return render(chart, directory, values);
+    return render(chart, directory, declining(values));
+  }
+
+  static String declining(String values) {
+    ObjectNode all =
+        values.isEmpty() ? STRICT.createObjectNode() : (ObjectNode) yaml(values).get(0);
+    if (!all.has("tls")) {
+      all.putObject("tls").put("trustedNetwork", true);
+    }
+    if (!all.has("security")) {
+      all.putObject("security").put("enabled", false);
+    }
+    return all.toString();
   }
 
   /** Renders a chart that is, or contains, a copy of ours. */

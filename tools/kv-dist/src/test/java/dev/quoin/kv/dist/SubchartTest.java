@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("campaign")
 class SubchartTest {
   private static final String EVERY_OBJECT =
-      "{enabled: true, security: {secret: s, users: {ann: []}}, networkPolicy: {enabled: true}}";
+      "{enabled: true, tls: {secret: t}, security: {secret: s, users: {ann: []}}, networkPolicy: {enabled: true}}";
 
   @TempDir Path directory;
 
@@ -104,7 +104,8 @@ class SubchartTest {
         parent.resolve("charts/quoin"), "metadata: {labels: {app.kubernetes.io/name: quoin}}");
     assertThatThrownBy(() -> Manifests.render(parent, directory, ""))
         .hasMessageContaining("set quoin.fullnameOverride to db to keep the nodes");
-    assertThat(Manifests.render(parent, directory, "quoin: {fullnameOverride: db}"))
+    String values = "quoin: " + Manifests.declining("fullnameOverride: db");
+    assertThat(Manifests.render(parent, directory, values))
         .isEqualTo(Manifests.render(directory, ""));
   }
 }

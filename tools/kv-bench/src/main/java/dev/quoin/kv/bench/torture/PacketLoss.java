@@ -120,6 +120,7 @@ final class PacketLoss {
           node.name = n%s
           store { engine = %s, data = n%1$s }
           listeners.main.endpoint = "0.0.0.0:%s"
+          security.enabled = false
           cluster.founders { n1 = "%s:7402", n2 = "%s:7402", n3 = "%s:7402" }
         }
         """
