@@ -2,7 +2,7 @@ package dev.quoin.kv.spi.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -23,13 +23,10 @@ final class InsertionOrderedSetTest {
   @Test
   void traversalSkipsAnElementThatIsRemovedMeanwhile() {
     set.addAll(elements);
-    List<Object> seen = new ArrayList<>();
+    Iterator<Object> traversal = set.iterator();
 
-    for (Object element : set) {
-      seen.add(element);
-      set.remove(elements.get(99));
-    }
+    set.remove(elements.get(99));
 
-    assertThat(seen).isEqualTo(elements.subList(0, 99));
+    assertThat(traversal).toIterable().containsExactlyElementsOf(elements.subList(0, 99));
   }
 }

@@ -14,6 +14,7 @@ import dev.quoin.kv.tck.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -355,7 +356,7 @@ final class DecodedSizeTest {
   }
 
   private boolean isOpen(int listener) {
-    try (Socket socket = new Socket("127.0.0.1", listener)) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), listener)) {
       return socket.isConnected();
     } catch (IOException notYet) {
       return false;
@@ -363,7 +364,7 @@ final class DecodedSizeTest {
   }
 
   private Socket send(int listener, byte[] bytes) throws IOException {
-    Socket socket = new Socket("127.0.0.1", listener);
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), listener);
     opened.add(socket);
     socket.setSoTimeout(60_000);
     socket.getOutputStream().write(bytes);
