@@ -8,7 +8,7 @@ import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
@@ -41,7 +41,10 @@ public final class HistoryBudget {
   private final LongSupplier spareBytes;
   private final Clock clock;
   private final AtomicLong bytes = new AtomicLong();
-  private final Set<ChangeHistory> histories = ConcurrentHashMap.newKeySet();
+
+  /** In the order of their creation, so that a simulation breaks ties in the same way each time. */
+  private final Set<ChangeHistory> histories = new CopyOnWriteArraySet<>();
+
   private volatile long unreadFromNanos;
 
   public HistoryBudget(long limitBytes, Clock clock) {

@@ -14,6 +14,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +59,7 @@ class KeepAliveTest {
             "default",
             new MemoryBudget(1 << 20));
     try (Listener listener = new NettyServer(List.of(probe)).listen(loops, shared);
-        Socket client = new Socket("127.0.0.1", listener.endpoint().port())) {
+        Socket client = new Socket(InetAddress.getLoopbackAddress(), listener.endpoint().port())) {
       client.getOutputStream().write('!');
       ChannelConfig config = probe.config().get(2, TimeUnit.MINUTES);
 

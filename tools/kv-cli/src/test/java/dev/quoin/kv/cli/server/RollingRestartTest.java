@@ -24,6 +24,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,7 +121,7 @@ final class RollingRestartTest {
     ManagedChannel channel =
         Grpc.newChannelBuilderForAddress(HOST, port(node) + 1, InsecureChannelCredentials.create())
             .build();
-    try (Socket importer = new Socket(HOST, port(node))) {
+    try (Socket importer = new Socket(InetAddress.getLoopbackAddress(), port(node))) {
       CompletableFuture<?> importing = inThread(() -> importRows(importer));
       Iterator<ScanResponse> pages =
           ClientCalls.blockingServerStreamingCall(
