@@ -133,7 +133,7 @@ public final class Dispatcher implements RequestHandler {
       if (call == null) {
         continue;
       }
-      if (service.takesLong(call.kind().type()) || !threads.allowsBatches()) {
+      if (takesLong(call) || !threads.allowsBatches()) {
         submitAlone(call);
       } else if (!writesWait || !call.request().isWrite()) {
         run = add(run, call);
@@ -149,6 +149,14 @@ public final class Dispatcher implements RequestHandler {
     if (run != null) {
       submit(threads, run);
     }
+  }
+
+  /**
+   * Each write of a table is a transaction. On the few threads for long requests, those would wait
+   * behind counts, and could not share a sync.
+   */
+  private boolean takesLong(Call call) {
+    return service.takesLong(call.kind().type()) && !RequestType.isSmallTransaction(call.request());
   }
 
   /** Adds a call to a batch or starts one. Submits a full batch, and then returns null. */
@@ -167,7 +175,7 @@ public final class Dispatcher implements RequestHandler {
   private void submitAlone(Call call) {
     if (call.kind() == RequestKind.WATCH) {
       submit(watchThreads, new CallBatch(this, call));
-    } else if (service.takesLong(call.kind().type())) {
+    } else if (takesLong(call)) {
       longThreads.execute(call.tenant(), () -> run(call), call);
     } else {
       submit(threads, new CallBatch(this, call));

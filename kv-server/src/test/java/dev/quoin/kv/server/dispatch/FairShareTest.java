@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.internal.FakeClock;
@@ -98,5 +100,24 @@ final class FairShareTest {
     assertThat(queued.get(7).code()).isEqualTo(ErrorCode.OVERLOADED);
     service.resume();
     assertThat(other.answer()).isEqualTo(queued.get(6).answer());
+  }
+
+  @Test
+  void onlyALargeTransactionWaitsForTheThreadsOfLongRequests() throws Exception {
+    start(1, 100, 64);
+    service.defersResponses = true;
+
+    send("paul", scanning(20), 1);
+    assertThat(service.threads).containsExactly(Thread.currentThread());
+
+    send("paul", scanning(100_000), 1);
+    Awaits.until(() -> service.waiting.size() == 2);
+    assertThat(service.threads).hasSize(2);
+    service.waiting.forEach(caller -> caller.answer(Response.Done.INSTANCE));
+  }
+
+  private static Request scanning(long entries) {
+    Check range = new Check.RangeUnchanged("k", KeyRange.all(), entries, 0);
+    return new Request.Transact(List.of(range), List.of(), List.of());
   }
 }

@@ -106,6 +106,8 @@ public enum RequestType {
   /** The name of the keyspace that stores the locks of leases. */
   public static final String LEASE_KEYSPACE = "locks";
 
+  private static final int SMALL_TRANSACTION_ENTRIES = 256;
+
   private static final Map<Class<?>, RequestType> BY_CLASS =
       Stream.of(values()).collect(Collectors.toMap(type -> type.record, type -> type));
 
@@ -253,6 +255,22 @@ public enum RequestType {
       }
     }
     return true;
+  }
+
+  /** Returns whether a request is a transaction that takes no longer than an ordinary batch. */
+  public static boolean isSmallTransaction(Request request) {
+    if (!(request instanceof Request.Transact transact)) {
+      return false;
+    }
+    long entries = transact.then().size() + transact.otherwise().size();
+    for (Check check : transact.checks()) {
+      entries +=
+          1
+              + (check instanceof Check.RangeUnchanged range
+                  ? Math.min(range.count(), SMALL_TRANSACTION_ENTRIES)
+                  : 0);
+    }
+    return entries <= SMALL_TRANSACTION_ENTRIES;
   }
 
   /** Returns whether a request belongs to a lease or its locks, which a burst must not delay. */
