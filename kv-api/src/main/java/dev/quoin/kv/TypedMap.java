@@ -6,6 +6,7 @@ import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The map view returned by {@link TypedKeyspace#asMap}. */
 final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
+  private static final int BATCH_ENTRIES = 256;
+  private static final int BATCH_BYTES = 1 << 20;
+
   private final TypedKeyspace<K, V> keyspace;
   private final Expiry expiry;
 
@@ -103,20 +107,20 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
         found == null ? PutOptions.ifAbsent() : PutOptions.ifVersion(found.version());
     return tryConditionalWrite(
         () -> {
-          put(key, value, condition);
+          putEncoded(keyspace.codecs().key(key), keyspace.codecs().value(value), condition);
           return true;
         });
   }
 
-  private void put(K key, V value, PutOptions condition) {
+  private void putEncoded(Bytes key, Bytes value, PutOptions condition) {
     try {
-      keyspace.put(key, value, condition.expires(expiry));
+      keyspace.keyspace().put(key, value, condition.expires(expiry));
     } catch (KvException e) {
       if (!e.isUnsupportedOperation() || !expiry.equals(Expiry.KEPT)) {
         throw e;
       }
       // This store does not support Expiry.KEPT, but may after an upgrade, so try it every time.
-      keyspace.put(key, value, condition);
+      keyspace.keyspace().put(key, value, condition);
     }
   }
 
@@ -160,7 +164,39 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
   @Override
   public void putAll(Map<? extends K, ? extends V> entries) {
-    entries.forEach((key, value) -> put(key, value, PutOptions.ALWAYS));
+    Map<Bytes, Bytes> pending = new LinkedHashMap<>();
+    long bytes = 0;
+    for (Map.Entry<? extends K, ? extends V> entry : entries.entrySet()) {
+      Bytes value = keyspace.codecs().value(entry.getValue());
+      pending.put(keyspace.codecs().key(entry.getKey()), value);
+      bytes += value.length();
+      if (pending.size() == BATCH_ENTRIES || bytes >= BATCH_BYTES) {
+        putTogether(pending);
+        pending.clear();
+        bytes = 0;
+      }
+    }
+    if (!pending.isEmpty()) {
+      putTogether(pending);
+    }
+  }
+
+  /**
+   * A batch takes one request and one sync, but a store may refuse it and still take its entries.
+   */
+  private void putTogether(Map<Bytes, Bytes> entries) {
+    Batch.Builder batch = Batch.builder();
+    entries.forEach((key, value) -> batch.put(key, value, expiry));
+    try {
+      keyspace.keyspace().batch(batch.build());
+    } catch (KvException e) {
+      if (e.outcome() != Outcome.NOT_APPLIED
+          || e.code() == ErrorCode.DEADLINE_EXCEEDED
+          || e.code() == ErrorCode.UNAVAILABLE) {
+        throw e;
+      }
+      entries.forEach((key, value) -> putEncoded(key, value, PutOptions.ALWAYS));
+    }
   }
 
   @Override
