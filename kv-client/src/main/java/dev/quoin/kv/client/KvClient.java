@@ -42,6 +42,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -98,6 +99,7 @@ public final class KvClient implements Kv, BackupSource {
       Bulkhead bulkhead,
       Nodes nodes,
       Breakers breakers,
+      BooleanSupplier isCluster,
       ClientListener listener) {
     this.calls = calls;
     this.firstUse = firstUse;
@@ -113,7 +115,7 @@ public final class KvClient implements Kv, BackupSource {
     this.accepted = calls.accepted();
     this.listener = listener;
     this.ownsTransport = builder.ownsTransport;
-    this.blocking = new ClientTransactions(calls, this::keyspace, scheduler);
+    this.blocking = new ClientTransactions(calls, this::keyspace, scheduler, isCluster);
     this.transactions = new Transactions(blocking, platform, timeout);
   }
 

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One atomic write to an embedded store. Every change of an entry or of the expiry index goes
  * through this class, which locks the keys, stages the changes in a {@link LockedView}, writes them
- * with their session records, publishes them and unlocks the keys. Not thread-safe.
+ * with their session records, and unlocks the keys. It then waits until they are durable; see
+ * {@link PendingSyncs}. Not thread-safe.
  *
  * <p>A write obtains its revision under the locks, so the versions of a key become visible in
  * increasing order.
@@ -38,7 +39,24 @@ final class Commit {
   /** The session record of an operation that puts no entry. */
   private record Deferrable(Receipt receipt, Result result) {}
 
+  /** Who waits until a commit is as durable as the store's options demand. */
+  enum Wait {
+    /** The commit does, before it returns. */
+    HERE,
+    /** Its caller does, with {@link PendingSyncs#awaitAll}, once for several commits. */
+    IN_CALLER,
+    /** Nobody does, because this is upkeep, whose loss is harmless. */
+    NEVER;
+
+    /** No sync follows upkeep, so watches cannot wait for one. */
+    private long ticketForWatches(long ticket) {
+      return this == NEVER ? PendingSyncs.NONE : ticket;
+    }
+  }
+
   private final EmbeddedStore store;
+  private final BitSet stripes;
+  private final Wait wait;
   private final StagedChanges changes;
   private final LockedView view;
 
@@ -50,8 +68,16 @@ final class Commit {
 
   private boolean wroteAllButPuts;
 
-  private Commit(EmbeddedStore store, BitSet stripes, Deadline deadline) {
+  /** Whether the engine has synced this write, and with it all earlier ones. */
+  private boolean isDurable;
+
+  /** The last write on which the outcome depends: this one, or else an earlier one of its keys. */
+  private long ticket = PendingSyncs.NONE;
+
+  private Commit(EmbeddedStore store, BitSet stripes, Wait wait, Deadline deadline) {
     this.store = store;
+    this.stripes = stripes;
+    this.wait = wait;
     this.changes = new StagedChanges(store);
     this.view = new LockedView(store, changes, stripes, deadline);
   }
@@ -62,31 +88,50 @@ final class Commit {
    * @param work runs again, on a new commit, if it has read a lease whose stripe was not locked
    */
   static <T> T run(
-      EmbeddedStore store,
-      BitSet stripes,
-      Durability durability,
-      Deadline deadline,
-      Function<Commit, T> work) {
+      EmbeddedStore store, BitSet stripes, Wait wait, Deadline deadline, Function<Commit, T> work) {
     BitSet held = stripes;
     while (true) {
-      Commit commit = new Commit(store, held, deadline);
-      BitSet needed;
-      store.locks.lock(held, deadline);
+      Commit commit = new Commit(store, held, wait, deadline);
+      T result;
       try {
-        T result = work.apply(commit);
-        needed = commit.view.neededStripes();
-        if (needed == null) {
-          commit.write(durability);
-          return result;
-        }
-      } finally {
-        try {
-          commit.end();
-        } finally {
-          store.locks.unlock(held);
-        }
+        result = commit.runLocked(deadline, work);
+      } catch (RuntimeException | Error e) {
+        // A refusal, such as that of an increment, may also depend on what the commit has read.
+        store.syncs.awaitBefore(e, wait == Wait.HERE ? commit.ticket : PendingSyncs.NONE);
+        throw e;
       }
-      held = needed;
+      held = commit.view.neededStripes();
+      if (held == null) {
+        commit.awaitSync();
+        return result;
+      }
+    }
+  }
+
+  private <T> T runLocked(Deadline deadline, Function<Commit, T> work) {
+    store.locks.lock(stripes, deadline);
+    try {
+      T result = work.apply(this);
+      if (view.neededStripes() == null) {
+        Durability durability = store.syncs.engineDurability(wait);
+        write(durability);
+        isDurable = durability == Durability.SYNC && changes.mayBeInEngine();
+      }
+      return result;
+    } finally {
+      try {
+        end();
+      } finally {
+        store.locks.unlock(stripes);
+      }
+    }
+  }
+
+  private void awaitSync() {
+    if (wait == Wait.HERE && changes.mayBeInEngine()) {
+      store.syncs.await(ticket);
+    } else if (wait == Wait.HERE) {
+      store.syncs.awaitOthers(ticket);
     }
   }
 
@@ -97,7 +142,7 @@ final class Commit {
         run(
             store,
             stripes,
-            Durability.BUFFERED,
+            Wait.NEVER,
             deadline,
             commit -> {
               work.accept(commit.view);
@@ -110,15 +155,13 @@ final class Commit {
    * the key's lock. The most frequent write reads nothing, and so needs neither a view nor a batch.
    */
   static Version put(
-      EmbeddedStore store,
-      KeyspaceTable keyspace,
-      Bytes key,
-      Bytes value,
-      Durability durability,
-      long nanos) {
+      EmbeddedStore store, KeyspaceTable keyspace, Bytes key, Bytes value, Wait wait, long nanos) {
+    int stripe = StripedLocks.stripe(keyspace.route().number(), key);
+    Durability durability = store.syncs.engineDurability(wait);
     WriteFeed.Write feedWrite = null;
-    boolean written = false;
-    ReentrantLock lock = store.locks.lock(keyspace.route().number(), key, nanos);
+    Throwable failure = null;
+    long ticket = PendingSyncs.NONE;
+    ReentrantLock lock = store.locks.lock(stripe, nanos);
     try {
       feedWrite = store.feed.begin();
       long revision = store.revisions.next();
@@ -129,16 +172,32 @@ final class Commit {
       }
       Bytes head = ValueHeader.encode(revision, 0, timestamp, ValueHeader.NEVER, key, value);
       store.engine.put(keyspace.table(), key, head, value, durability);
-      written = true;
       return new Version(revision, 0);
+    } catch (RuntimeException | Error e) {
+      failure = e;
+      throw e;
     } finally {
       try {
+        boolean isSettled =
+            failure == null
+                ? durability == Durability.SYNC
+                : failure instanceof KvException known && known.outcome() == Outcome.NOT_APPLIED;
+        if (!isSettled) {
+          ticket = store.syncs.add(stripe);
+        }
         if (feedWrite != null) {
-          feedWrite.end(written);
+          feedWrite.end(failure == null, wait.ticketForWatches(ticket));
         }
         store.evictions.written(keyspace, 1, (long) key.length() + value.length());
       } finally {
         lock.unlock();
+      }
+      if (wait == Wait.HERE) {
+        if (failure == null) {
+          store.syncs.await(ticket);
+        } else {
+          store.syncs.awaitBefore(failure, ticket);
+        }
       }
     }
   }
@@ -256,7 +315,10 @@ final class Commit {
 
   private void end() {
     try {
-      changes.end();
+      if (!isDurable) {
+        ticket = changes.mayBeInEngine() ? store.syncs.add(stripes) : store.syncs.lastOf(stripes);
+      }
+      changes.end(wait.ticketForWatches(ticket));
     } finally {
       view.end();
     }

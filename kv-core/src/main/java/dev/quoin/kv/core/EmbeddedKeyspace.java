@@ -6,6 +6,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.PutOptions;
@@ -20,6 +21,7 @@ import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.internal.cache.PlatformKeyspace;
 import dev.quoin.kv.spi.internal.call.BackgroundCalls;
+import dev.quoin.kv.spi.internal.call.Upkeep;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -41,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * cannot be aborted, so they do not read the clock.
  */
 final class EmbeddedKeyspace
-    implements Edits.Blocking, StoreMember, PlatformKeyspace, BackgroundCalls {
+    implements Edits.Blocking, StoreMember, PlatformKeyspace, BackgroundCalls, Upkeep {
   private final EmbeddedStore store;
   private final String name;
   private final Duration timeout;
@@ -50,13 +52,17 @@ final class EmbeddedKeyspace
   private final KeyspaceWrites writes;
 
   EmbeddedKeyspace(EmbeddedStore store, String name, Duration timeout) {
+    this(store, name, timeout, Commit.Wait.HERE);
+  }
+
+  private EmbeddedKeyspace(EmbeddedStore store, String name, Duration timeout, Commit.Wait wait) {
     Arguments.checkTimeout(timeout);
     this.store = store;
     this.name = name;
     this.timeout = timeout;
     this.timeoutNanos = Arguments.nanos(timeout);
     this.reads = new KeyspaceReads(store, name);
-    this.writes = new KeyspaceWrites(store, name, store.durability);
+    this.writes = new KeyspaceWrites(store, name, wait);
   }
 
   @Override
@@ -93,6 +99,11 @@ final class EmbeddedKeyspace
   @Override
   public AsyncKeyspace async() {
     return new EmbeddedAsyncKeyspace(store, this, false);
+  }
+
+  @Override
+  public Keyspace unsynced() {
+    return new EmbeddedKeyspace(store, name, timeout, Commit.Wait.NEVER);
   }
 
   @Override

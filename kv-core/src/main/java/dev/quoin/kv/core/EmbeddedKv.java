@@ -40,7 +40,9 @@ import org.jspecify.annotations.Nullable;
  * EmbeddedOptions#route}). Reads satisfy every {@link dev.quoin.kv.Consistency}.
  *
  * <p><b>Durability.</b> {@link EmbeddedOptions#durability} determines how durable a write is when
- * it returns. A version is never reused, even after a crash.
+ * it returns, and by default it then survives a power loss. A read can see a write a moment
+ * earlier. A write, a transaction or a watch never reports anything that depends on such a write. A
+ * version is never reused, even after a crash.
  *
  * <p><b>Read-only.</b> On a {@linkplain StorageEngine#isReadOnly read-only engine}, writes and
  * {@link #lease} fail with UNSUPPORTED, and expired entries are hidden but not deleted.

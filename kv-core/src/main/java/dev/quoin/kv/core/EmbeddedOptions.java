@@ -7,9 +7,11 @@ import java.time.Duration;
 
 /**
  * The options of an {@link EmbeddedKv}. Immutable. For example: {@code
- * EmbeddedOptions.defaults().durability(Durability.SYNC)}.
+ * EmbeddedOptions.defaults().durability(Durability.BUFFERED)}.
  *
- * @param durability how durable a write is when it returns; {@link Durability#BUFFERED} by default
+ * @param durability how durable a write is when it returns; {@link Durability#SYNC} by default
+ * @param isDurabilityChosen whether {@link #durability(Durability)} has been called. If not, an
+ *     engine that is set never to sync lowers the durability to BUFFERED, instead of being refused
  * @param timeout the timeout of each call; 10 seconds by default
  * @param valueLimitBytes the maximum value size of new keyspaces; 1 MiB by default, at most 16 MiB
  * @param route the route rule of new keyspaces; by default all keys share one route. Set it to find
@@ -23,6 +25,7 @@ import java.time.Duration;
  */
 public record EmbeddedOptions(
     Durability durability,
+    boolean isDurabilityChosen,
     Duration timeout,
     int valueLimitBytes,
     RouteRule route,
@@ -35,7 +38,8 @@ public record EmbeddedOptions(
 
   private static final EmbeddedOptions DEFAULTS =
       new EmbeddedOptions(
-          Durability.BUFFERED,
+          Durability.SYNC,
+          false,
           Duration.ofSeconds(10),
           1 << 20,
           RouteRule.single(),
@@ -75,6 +79,7 @@ public record EmbeddedOptions(
   public EmbeddedOptions durability(Durability other) {
     return new EmbeddedOptions(
         other,
+        true,
         timeout,
         valueLimitBytes,
         route,
@@ -88,6 +93,7 @@ public record EmbeddedOptions(
   public EmbeddedOptions timeout(Duration other) {
     return new EmbeddedOptions(
         durability,
+        isDurabilityChosen,
         other,
         valueLimitBytes,
         route,
@@ -100,13 +106,22 @@ public record EmbeddedOptions(
   /** Returns a copy with the given maximum value size for new keyspaces. */
   public EmbeddedOptions valueLimitBytes(int other) {
     return new EmbeddedOptions(
-        durability, timeout, other, route, asyncParallelism, asyncQueue, closesEngine, platform);
+        durability,
+        isDurabilityChosen,
+        timeout,
+        other,
+        route,
+        asyncParallelism,
+        asyncQueue,
+        closesEngine,
+        platform);
   }
 
   /** Returns a copy with the given route rule for new keyspaces. */
   public EmbeddedOptions route(RouteRule other) {
     return new EmbeddedOptions(
         durability,
+        isDurabilityChosen,
         timeout,
         valueLimitBytes,
         other,
@@ -119,19 +134,36 @@ public record EmbeddedOptions(
   /** Returns a copy with the given limits on running and queued asynchronous calls. */
   public EmbeddedOptions async(int parallelism, int queue) {
     return new EmbeddedOptions(
-        durability, timeout, valueLimitBytes, route, parallelism, queue, closesEngine, platform);
+        durability,
+        isDurabilityChosen,
+        timeout,
+        valueLimitBytes,
+        route,
+        parallelism,
+        queue,
+        closesEngine,
+        platform);
   }
 
   /** Returns a copy that leaves the engine open when the store is closed. */
   public EmbeddedOptions keepEngineOpen() {
     return new EmbeddedOptions(
-        durability, timeout, valueLimitBytes, route, asyncParallelism, asyncQueue, false, platform);
+        durability,
+        isDurabilityChosen,
+        timeout,
+        valueLimitBytes,
+        route,
+        asyncParallelism,
+        asyncQueue,
+        false,
+        platform);
   }
 
   /** Returns a copy with the given platform. */
   public EmbeddedOptions platform(Platform other) {
     return new EmbeddedOptions(
         durability,
+        isDurabilityChosen,
         timeout,
         valueLimitBytes,
         route,

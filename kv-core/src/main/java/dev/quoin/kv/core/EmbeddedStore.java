@@ -12,6 +12,7 @@ import dev.quoin.kv.spi.internal.call.AcceptedCalls;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.runtime.Callbacks;
 import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
@@ -30,7 +31,8 @@ final class EmbeddedStore {
   final Clock clock;
   final KeyspaceDirectory directory;
   final RevisionSource revisions;
-  final StripedLocks locks = new StripedLocks();
+  final StripedLocks locks;
+  final PendingSyncs syncs;
   final ExpiryOrder expiryOrder;
   final Expiries expiries;
   final Evictions evictions;
@@ -48,7 +50,9 @@ final class EmbeddedStore {
 
   private volatile boolean closed;
 
-  EmbeddedStore(StorageEngine engine, EmbeddedOptions options) {
+  EmbeddedStore(StorageEngine engine, EmbeddedOptions given) {
+    EmbeddedOptions options =
+        given.isDurabilityChosen() ? given : given.durability(StoreLayout.strongest(engine));
     if (options.durability() == Durability.SYNC
         && StoreLayout.strongest(engine) != Durability.SYNC) {
       throw KvException.notApplied(
@@ -60,6 +64,8 @@ final class EmbeddedStore {
         new HeldSnapshots(options.platform(), HeldSnapshots.Budget.EMBEDDED, any -> false);
     this.engine = SnapshotsGiveWay.decorate(engine, snapshots);
     this.options = options;
+    this.locks =
+        new StripedLocks(engine.capabilities().contains(Capability.COSTLY_BUFFERED_WRITES));
     this.durability = options.durability();
     this.clock = options.platform().clock();
     Table meta = engine.table(MetaRecord.TABLE);
@@ -68,7 +74,8 @@ final class EmbeddedStore {
     this.directory =
         new KeyspaceDirectory(this.engine, meta, options.valueLimitBytes(), options.route(), clock);
     this.revisions = new RevisionSource(this.engine, meta, options.platform());
-    this.feed = new WriteFeed(options.platform(), locks, revisions);
+    this.syncs = new PendingSyncs(this);
+    this.feed = new WriteFeed(options.platform(), locks, revisions, syncs);
     this.expiryOrder = new ExpiryOrder(locks, revisions.time());
     this.expiries = new Expiries(this);
     this.evictions = new Evictions(this, meta);

@@ -99,18 +99,27 @@ final class EmbeddedTransactions implements TransactionalStore {
 
   /** Executes a transaction. A receipt, if any, stores the result in the batch of the effect. */
   Result execute(
-      Request.Transact request,
-      @Nullable Receipt receipt,
-      Durability durability,
-      Deadline deadline) {
+      Request.Transact request, @Nullable Receipt receipt, Commit.Wait wait, Deadline deadline) {
     store.checkOpen();
     deadline.check(Outcome.NOT_APPLIED);
+    if (request.parts().isEmpty()
+        && request.checks().stream().allMatch(this::holdsWithoutKeyspace)) {
+      return new Result.Transacted(Result.Transacted.ALL_HOLD, List.of());
+    }
     store.expiries.keepUp(deadline);
     Plan plan = new Plan(deadline);
     Operation command = plan.command(request);
     WriteLimits.PROCESS.check(command);
     return Commit.run(
-        store, plan.stripes, durability, deadline, commit -> commit.stageAlone(command, receipt));
+        store, plan.stripes, wait, deadline, commit -> commit.stageAlone(command, receipt));
+  }
+
+  /** A transaction that has only found keys absent must not create their keyspace. */
+  private boolean holdsWithoutKeyspace(Check check) {
+    Arguments.checkKeyspace(check.keyspace());
+    return check instanceof Check.Unchanged key
+        && key.version() == null
+        && store.directory.find(key.keyspace()) == null;
   }
 
   @Override
@@ -122,8 +131,23 @@ final class EmbeddedTransactions implements TransactionalStore {
   @Override
   public Response.Transacted commit(Request.Transact request, long nanos) {
     Deadline deadline = new Deadline(store.clock, store.clock.nanos() + Math.max(0, nanos));
-    Result result = execute(request, null, store.durability, deadline);
+    Result result = execute(request, null, Commit.Wait.HERE, deadline);
     return (Response.Transacted) result.toResponse(request);
+  }
+
+  @Override
+  public void awaitDurable(String keyspace, Bytes key, long nanos) {
+    KeyspaceTable table =
+        store.durability == Durability.SYNC ? store.directory.find(keyspace) : null;
+    if (table != null) {
+      var unused =
+          Commit.run(
+              store,
+              StripedLocks.stripes(table.route().number(), key),
+              Commit.Wait.HERE,
+              new Deadline(store.clock, store.clock.nanos() + nanos),
+              commit -> true);
+    }
   }
 
   @Override

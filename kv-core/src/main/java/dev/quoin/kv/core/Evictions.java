@@ -243,7 +243,7 @@ final class Evictions {
         Commit.run(
             store,
             stripes,
-            Durability.BUFFERED,
+            Commit.Wait.NEVER,
             deadline,
             commit -> {
               int removed = 0;

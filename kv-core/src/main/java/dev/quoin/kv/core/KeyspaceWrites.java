@@ -15,7 +15,6 @@ import dev.quoin.kv.core.session.Receipt;
 import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
-import dev.quoin.kv.spi.storage.Durability;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -29,21 +28,17 @@ final class KeyspaceWrites {
 
   private final EmbeddedStore store;
   private final String name;
-  private final Durability durability;
+  private final Commit.Wait wait;
   private volatile @Nullable KeyspaceTable table;
 
-  KeyspaceWrites(EmbeddedStore store, String name, Durability durability) {
+  KeyspaceWrites(EmbeddedStore store, String name, Commit.Wait wait) {
     this.store = store;
     this.name = name;
-    this.durability = durability;
+    this.wait = wait;
   }
 
   String name() {
     return name;
-  }
-
-  Durability durability() {
-    return durability;
   }
 
   private KeyspaceTable findOrCreate() {
@@ -69,7 +64,7 @@ final class KeyspaceWrites {
       store.evictions.keepUp(keyspace, new Deadline(store.clock, store.clock.nanos() + nanos));
       Evictions.checkEvictable(keyspace);
     }
-    return Commit.put(store, keyspace, key, value, durability, nanos);
+    return Commit.put(store, keyspace, key, value, wait, nanos);
   }
 
   /**
@@ -88,7 +83,7 @@ final class KeyspaceWrites {
       return Commit.run(
           store,
           StripedLocks.none(),
-          durability,
+          wait,
           deadline,
           commit -> commit.recordWithoutPut(result, receipt));
     }
@@ -103,11 +98,7 @@ final class KeyspaceWrites {
       store.expiries.keepUp(deadline);
     }
     return Commit.run(
-        store,
-        stripes(operation),
-        durability,
-        deadline,
-        commit -> commit.stageAlone(operation, receipt));
+        store, stripes(operation), wait, deadline, commit -> commit.stageAlone(operation, receipt));
   }
 
   private BitSet stripes(Operation operation) {
@@ -160,7 +151,7 @@ final class KeyspaceWrites {
     return Commit.run(
         store,
         stripes(operation),
-        durability,
+        wait,
         deadline,
         commit -> {
           Result.Deleted deleted = (Result.Deleted) commit.stageAlone(operation, null);

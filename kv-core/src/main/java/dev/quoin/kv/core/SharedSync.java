@@ -1,10 +1,8 @@
 package dev.quoin.kv.core;
 
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.session.Attempt;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.storage.StorageEngine;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,16 +12,19 @@ import java.util.List;
  * thread-safe.
  */
 final class SharedSync {
-  private final StorageEngine engine;
+  private final PendingSyncs syncs;
   private final List<Response> responses;
   private final List<Member> members = new ArrayList<>();
 
   /** A write that awaits the sync, and its index in the request. */
   private record Member(int part, Attempt attempt) {}
 
-  SharedSync(StorageEngine engine, List<Response> responses) {
+  /** Whether a write was refused, for a reason that may depend on an unsynced write. */
+  private boolean hasRefusal;
+
+  SharedSync(PendingSyncs syncs, List<Response> responses) {
     this.responses = responses;
-    this.engine = engine;
+    this.syncs = syncs;
   }
 
   void add(int part, Attempt attempt) {
@@ -35,12 +36,16 @@ final class SharedSync {
     }
   }
 
+  void addRefusal() {
+    hasRefusal = true;
+  }
+
   /**
    * Syncs the writes added since the last call. If that fails, replaces the response of each write
    * with the failure.
    */
   void end() {
-    if (members.isEmpty()) {
+    if (members.isEmpty() && !hasRefusal) {
       return;
     }
     try {
@@ -59,7 +64,7 @@ final class SharedSync {
   private void syncMembers() {
     KvException failure = null;
     try {
-      sync(engine);
+      syncs.awaitAll();
     } catch (KvException e) {
       failure = e;
     }
@@ -70,18 +75,6 @@ final class SharedSync {
         member.attempt().fail(failure);
         responses.set(member.part(), Response.Failed.of(failure));
       }
-    }
-  }
-
-  /** Syncs an engine. Any failure is IN_DOUBT, because the writes are already applied. */
-  static void sync(StorageEngine engine) {
-    try {
-      engine.sync();
-    } catch (KvException e) {
-      throw KvException.inDoubt(
-          e.code(), "the write was applied, but may not be durable: " + e.getMessage(), e);
-    } catch (RuntimeException e) {
-      throw KvException.inDoubt(ErrorCode.INTERNAL, "the sync failed with " + e, e);
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.quoin.kv.core;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.spi.storage.Durability;
@@ -66,6 +67,7 @@ final class StagedChanges {
   private int indexPuts;
   private long earliestDueMillis = Long.MAX_VALUE;
   private boolean hasReachedEngine;
+  private boolean mayBeInEngine;
   private boolean isWritten;
 
   StagedChanges(EmbeddedStore store) {
@@ -94,6 +96,11 @@ final class StagedChanges {
   /** Returns whether the engine was asked to write, so that a failure may have had an effect. */
   boolean hasReachedEngine() {
     return hasReachedEngine;
+  }
+
+  /** Returns false if nothing was staged, or if the engine has certainly rejected it. */
+  boolean mayBeInEngine() {
+    return mayBeInEngine;
   }
 
   /** Returns the key that was deleted last in a keyspace, or null if none was. */
@@ -231,17 +238,29 @@ final class StagedChanges {
 
   private void writeToEngine(Durability durability) {
     hasReachedEngine = true;
-    if (only != null) {
-      only.writeTo(store.engine, durability);
-    } else if (batch != null && batch.count() > 0) {
-      store.engine.write(batch, durability);
+    boolean hadEffect = mayBeInEngine;
+    try {
+      if (only != null) {
+        mayBeInEngine = true;
+        only.writeTo(store.engine, durability);
+      } else if (batch != null && batch.count() > 0) {
+        mayBeInEngine = true;
+        store.engine.write(batch, durability);
+      }
+    } catch (KvException e) {
+      mayBeInEngine = hadEffect || e.outcome() != Outcome.NOT_APPLIED;
+      throw e;
     }
   }
 
-  /** Reports what may have been written, and releases the batch. Call before unlocking the keys. */
-  void end() {
+  /**
+   * Reports what may have been written, and releases the batch. Call before unlocking the keys.
+   *
+   * @param ticket watches get the changes once this is synced
+   */
+  void end(long ticket) {
     if (hasReachedEngine) {
-      report();
+      report(ticket);
     } else if (feedWrite != null) {
       feedWrite.cancel();
     }
@@ -250,7 +269,7 @@ final class StagedChanges {
     }
   }
 
-  private void report() {
+  private void report(long ticket) {
     for (Part part = parts; part != null; part = part.next) {
       if (part.puts > 0) {
         store.evictions.written(part.keyspace, part.puts, part.putBytes);
@@ -260,7 +279,7 @@ final class StagedChanges {
       store.expiries.added(indexPuts, earliestDueMillis);
     }
     if (feedWrite != null) {
-      feedWrite.end(isWritten);
+      feedWrite.end(isWritten, ticket);
     }
   }
 }

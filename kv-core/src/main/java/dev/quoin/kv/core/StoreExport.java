@@ -139,6 +139,8 @@ public final class StoreExport implements Export, AutoCloseable {
     store.checkOpen();
     store.locks.lock(store.locks.all(), new Deadline(store.clock, store.options.timeout()));
     try {
+      // A backup must hold nothing that a power loss can take, and the history must be complete.
+      store.syncs.awaitAll();
       return work.get();
     } finally {
       store.locks.unlock(store.locks.all());

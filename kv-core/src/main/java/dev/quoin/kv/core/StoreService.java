@@ -24,7 +24,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -43,16 +42,13 @@ public final class StoreService implements AutoCloseable {
   private final SessionTable sessions;
   private final EmbeddedTransactions transactions;
 
-  /** The number of calls whose writes may be visible but not synced yet. */
-  private final AtomicInteger sharedSyncs = new AtomicInteger();
-
   private final ConcurrentHashMap<String, KeyspaceAccess> accessByName = new ConcurrentHashMap<>();
 
   /** The operations on one keyspace. The caller must sync the writes of {@code unsynced}. */
   private record KeyspaceAccess(
       KeyspaceReads reads, KeyspaceWrites writes, KeyspaceWrites unsynced) {
-    KeyspaceWrites writes(Durability durability) {
-      return durability == writes.durability() ? writes : unsynced;
+    KeyspaceWrites writes(Commit.Wait wait) {
+      return wait == Commit.Wait.HERE ? writes : unsynced;
     }
   }
 
@@ -215,13 +211,10 @@ public final class StoreService implements AutoCloseable {
   private Response write(RequestContext context, Request request) {
     Result result =
         context.session() == RequestContext.NO_SESSION || RequestType.isReadOnlyTransaction(request)
-            ? applyWrite(context, request, null, store.durability)
+            ? applyWrite(context, request, null, Commit.Wait.HERE)
             : sessions.once(
-                context, receipt -> applyWrite(context, request, receipt, store.durability));
-    // A write that changed nothing, such as a repeated delete, may rely on an unsynced write.
-    if (sharedSyncs.get() > 0 && !(result instanceof Result.Written)) {
-      SharedSync.sync(store.engine);
-    }
+                context, receipt -> applyWrite(context, request, receipt, Commit.Wait.HERE));
+
     return result.toResponse(request);
   }
 
@@ -229,10 +222,10 @@ public final class StoreService implements AutoCloseable {
   private Response write(RequestContext context, Request request, int part, SharedSync sync) {
     Attempt attempt =
         context.session() == RequestContext.NO_SESSION
-            ? Attempt.of(applyWrite(context, request, null, Durability.BUFFERED))
+            ? Attempt.of(applyWrite(context, request, null, Commit.Wait.IN_CALLER))
             : attempt(
                 context,
-                receipt -> applyWrite(context, request, receipt, Durability.BUFFERED),
+                receipt -> applyWrite(context, request, receipt, Commit.Wait.IN_CALLER),
                 sync);
     sync.add(part, attempt);
     return attempt.result().toResponse(request);
@@ -250,13 +243,12 @@ public final class StoreService implements AutoCloseable {
   }
 
   private Result applyWrite(
-      RequestContext context, Request request, @Nullable Receipt receipt, Durability durability) {
+      RequestContext context, Request request, @Nullable Receipt receipt, Commit.Wait wait) {
     if (RequestType.of(request) == RequestType.TRANSACT) {
-      return transactions.execute(
-          (Request.Transact) request, receipt, durability, deadline(context));
+      return transactions.execute((Request.Transact) request, receipt, wait, deadline(context));
     }
     return access(String.valueOf(request.keyspace()))
-        .writes(durability)
+        .writes(wait)
         .execute(request, receipt, deadline(context));
   }
 
@@ -283,10 +275,7 @@ public final class StoreService implements AutoCloseable {
     store.checkOpen();
     List<Response> responses = new ArrayList<>(requests.size());
     SharedSync sync =
-        store.durability == Durability.SYNC ? new SharedSync(store.engine, responses) : null;
-    if (sync != null) {
-      sharedSyncs.incrementAndGet();
-    }
+        store.durability == Durability.SYNC ? new SharedSync(store.syncs, responses) : null;
     try (ResponseBudget budget = new ResponseBudget(EmbeddedStore.WORKING_MEMORY)) {
       while (responses.size() < requests.size()) {
         int next = responses.size();
@@ -300,11 +289,7 @@ public final class StoreService implements AutoCloseable {
       }
     } finally {
       if (sync != null) {
-        try {
-          sync.end();
-        } finally {
-          sharedSyncs.decrementAndGet();
-        }
+        sync.end();
       }
     }
     return responses;
@@ -322,10 +307,8 @@ public final class StoreService implements AutoCloseable {
     if (keyspace == null) {
       return null;
     }
-    Durability unsynced =
-        store.durability == Durability.SYNC ? Durability.BUFFERED : store.durability;
-    return new WriteGroup(
-        store, sessions, keyspace, access(keyspace.route().name()).writes(unsynced));
+
+    return new WriteGroup(store, sessions, keyspace, access(keyspace.route().name()).unsynced());
   }
 
   /** Executes as many of the unanswered requests as the group accepts, which may be none. */
@@ -365,7 +348,7 @@ public final class StoreService implements AutoCloseable {
       }
       return attempt.result().toResponse(request);
     } catch (KvException e) {
-      return Response.Failed.of(e);
+      return refusal(request, e, sync);
     }
   }
 
@@ -377,8 +360,15 @@ public final class StoreService implements AutoCloseable {
           ? write(context, part, index, sync)
           : execute(context, part);
     } catch (KvException e) {
-      return Response.Failed.of(e);
+      return refusal(part, e, sync);
     }
+  }
+
+  private static Response refusal(Request request, KvException why, @Nullable SharedSync sync) {
+    if (sync != null && request.isWrite()) {
+      sync.addRefusal();
+    }
+    return Response.Failed.of(why);
   }
 
   /** Returns a keyspace's operations. Caches only existing keyspaces, to bound memory use. */
@@ -389,8 +379,8 @@ public final class StoreService implements AutoCloseable {
       found =
           new KeyspaceAccess(
               new KeyspaceReads(store, keyspace),
-              new KeyspaceWrites(store, keyspace, store.durability),
-              new KeyspaceWrites(store, keyspace, Durability.BUFFERED));
+              new KeyspaceWrites(store, keyspace, Commit.Wait.HERE),
+              new KeyspaceWrites(store, keyspace, Commit.Wait.IN_CALLER));
       if (store.directory.find(keyspace) != null) {
         accessByName.put(keyspace, found);
       }

@@ -4,18 +4,25 @@ import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The locks that serialize the writes of each key. A key's hash selects its stripe, and there are
- * enough stripes that writers waiting for the same sync seldom share one. Stripes are locked in
- * ascending order to prevent deadlock. Waiting does not pin a virtual thread.
+ * The locks that serialize the writes of each key. A key's hash selects its stripe. Stripes are
+ * locked in ascending order to prevent deadlock. Waiting does not pin a virtual thread.
+ *
+ * <p>There are many stripes, so that a commit seldom finds another key's write {@linkplain
+ * PendingSyncs pending} in its own. Adjacent ones share a lock, because a snapshot must take all
+ * locks, and a writer holds one only briefly.
  */
 final class StripedLocks {
   static final int STRIPES = 1024;
+
+  /** The binary logarithm of the number of stripes that share a lock. */
+  private static final int SHARING_SHIFT = 4;
 
   /** The set of each single stripe, so that a write of one key allocates none. */
   private static final BitSet[] SINGLE = new BitSet[STRIPES];
@@ -27,24 +34,28 @@ final class StripedLocks {
     }
   }
 
-  private final ReentrantLock[] locks = new ReentrantLock[STRIPES];
+  private final int shift;
+  private final ReentrantLock[] locks;
   private final BitSet all = new BitSet(STRIPES);
 
-  StripedLocks() {
-    for (int stripe = 0; stripe < STRIPES; stripe++) {
-      locks[stripe] = new ReentrantLock();
-    }
+  /**
+   * Creates the locks. If writers hold them while they wait for the disk, each stripe has its own.
+   */
+  StripedLocks(boolean areHeldForLong) {
+    shift = areHeldForLong ? 0 : SHARING_SHIFT;
+    locks = new ReentrantLock[STRIPES >> shift];
+    Arrays.setAll(locks, i -> new ReentrantLock());
     all.set(0, STRIPES);
   }
 
   /**
-   * Acquires the lock of one key.
+   * Acquires the lock of one stripe.
    *
    * @throws KvException DEADLINE_EXCEEDED after {@code nanos}; CANCELLED if the thread is
    *     interrupted, whose interrupt status is kept
    */
-  ReentrantLock lock(int keyspace, Bytes key, long nanos) {
-    ReentrantLock lock = locks[stripe(keyspace, key)];
+  ReentrantLock lock(int stripe, long nanos) {
+    ReentrantLock lock = locks[stripe >> shift];
     acquire(lock, nanos);
     return lock;
   }
@@ -80,19 +91,15 @@ final class StripedLocks {
 
   /** Acquires several stripes. If this throws, none of them is held. */
   void lock(BitSet stripes, Deadline deadline) {
-    int stripe = stripes.nextSetBit(0);
+    int next = nextLock(stripes, 0);
     try {
-      while (stripe >= 0) {
-        ReentrantLock lock = locks[stripe];
-        if (!lock.tryLock()) {
-          acquire(lock, deadline.remainingNanos());
+      for (; next >= 0; next = nextLock(stripes, next + 1)) {
+        if (!locks[next].tryLock()) {
+          acquire(locks[next], deadline.remainingNanos());
         }
-        stripe = stripes.nextSetBit(stripe + 1);
       }
     } catch (RuntimeException | Error e) {
-      for (int taken = stripes.nextSetBit(0);
-          taken < stripe;
-          taken = stripes.nextSetBit(taken + 1)) {
+      for (int taken = nextLock(stripes, 0); taken < next; taken = nextLock(stripes, taken + 1)) {
         locks[taken].unlock();
       }
       throw e;
@@ -100,9 +107,14 @@ final class StripedLocks {
   }
 
   void unlock(BitSet stripes) {
-    for (int stripe = stripes.nextSetBit(0); stripe >= 0; stripe = stripes.nextSetBit(stripe + 1)) {
-      locks[stripe].unlock();
+    for (int held = nextLock(stripes, 0); held >= 0; held = nextLock(stripes, held + 1)) {
+      locks[held].unlock();
     }
+  }
+
+  /** Returns the first lock from {@code from} on that guards one of the stripes, or -1. */
+  private int nextLock(BitSet stripes, int from) {
+    return stripes.nextSetBit(from << shift) >> shift;
   }
 
   private static void acquire(ReentrantLock lock, long nanos) {

@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Publishes the writes of an embedded store to its change history, for watches. Concurrent writes
  * get their position before their changes become readable, and are published in that order, so a
- * write that depends on a read follows the write that it read. Until the first watch, the only cost
- * to writers is a volatile read. Thread-safe.
+ * write that depends on a read follows the write that it read. A write that awaits a sync is
+ * published after it. Until the first watch, the only cost to writers is a volatile read.
+ * Thread-safe.
  *
  * <p>If a change cannot be published, for example for lack of memory, the history restarts after
  * it. Watches then fail with HISTORY_GONE instead of missing the change.
@@ -45,6 +46,7 @@ final class WriteFeed {
   private final ChangeHistory history;
   private final StripedLocks locks;
   private final RevisionSource revisions;
+  private final PendingSyncs syncs;
   private final Scheduler scheduler;
   private final ReentrantLock enableLock = new ReentrantLock();
   private volatile boolean isEnabled;
@@ -67,7 +69,8 @@ final class WriteFeed {
   /** Why a change is missing from the history, until it has restarted. Written under this lock. */
   private volatile @Nullable Throwable gap;
 
-  WriteFeed(Platform platform, StripedLocks locks, RevisionSource revisions) {
+  WriteFeed(Platform platform, StripedLocks locks, RevisionSource revisions, PendingSyncs syncs) {
+    this.syncs = syncs;
     this.group = platform.random().nextLong() >>> 2;
     this.history = new ChangeHistory(HistoryBudget.embedded(), platform, StoredChange.endOf(0));
     this.locks = locks;
@@ -126,11 +129,13 @@ final class WriteFeed {
         : history.read(query);
   }
 
-  /** Returns the number of the last write that has ended but waits for an earlier one, or 0. */
+  /**
+   * Returns the number of the last write that may have returned but waits for an earlier one, or 0.
+   */
   private synchronized long lastEnded() {
     long number = 0;
     for (Write write = oldest; write != null; write = write.next) {
-      number = write.hasEnded ? write.number : number;
+      number = write.isReady() ? write.number : number;
     }
     return number;
   }
@@ -167,10 +172,22 @@ final class WriteFeed {
     return history;
   }
 
-  /** Publishes the ended writes that no write in flight precedes. */
-  private synchronized void publish(Write ended) {
-    ended.hasEnded = true;
-    for (Write first = oldest; first != null && first.hasEnded; first = oldest) {
+  private synchronized void end(Write write, long ticket) {
+    write.ticket = ticket;
+    write.hasEnded = true;
+    publish();
+  }
+
+  /** Publishes the writes that have waited for a sync. */
+  void publishSynced() {
+    if (isEnabled) {
+      publish();
+    }
+  }
+
+  /** Publishes the writes that are ready, and that no other write precedes. */
+  private synchronized void publish() {
+    for (Write first = oldest; first != null && first.isReady(); first = oldest) {
       oldest = first.next;
       newest = oldest == null ? null : newest;
       // A write with more changes than positions takes further numbers, and later writes move up.
@@ -232,6 +249,7 @@ final class WriteFeed {
     private @Nullable Throwable failure;
     private @Nullable Write next;
     private boolean hasEnded;
+    private long ticket;
 
     /** How many numbers earlier writes have taken since this one began. Guarded by the feed. */
     private long moved;
@@ -244,6 +262,10 @@ final class WriteFeed {
     Write(long number, long timestamp) {
       this.number = number;
       this.timestamp = timestamp;
+    }
+
+    private boolean isReady() {
+      return hasEnded && syncs.isSynced(ticket);
     }
 
     /** Records a put. Must be called before the engine write. */
@@ -329,16 +351,16 @@ final class WriteFeed {
     /** Like {@link #end}, for a write that has not reached the engine. */
     void cancel() {
       changes.clear();
-      publish(this);
+      WriteFeed.this.end(this, PendingSyncs.NONE);
     }
 
     /**
-     * Publishes the changes once all earlier writes have ended. Call before unlocking the keys.
-     * Never throws.
+     * Publishes the changes once the ticket is synced, and all earlier writes are published. Call
+     * before unlocking the keys. Never throws.
      *
      * @param hasSucceeded if false, only the changes that are found in the engine are published
      */
-    void end(boolean hasSucceeded) {
+    void end(boolean hasSucceeded, long ticket) {
       if (!hasSucceeded) {
         try {
           toPublish =
@@ -350,7 +372,7 @@ final class WriteFeed {
           failure = e;
         }
       }
-      publish(this);
+      WriteFeed.this.end(this, toPublish.isEmpty() || failure != null ? PendingSyncs.NONE : ticket);
     }
   }
 }

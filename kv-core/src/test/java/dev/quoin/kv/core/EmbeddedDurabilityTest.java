@@ -65,8 +65,8 @@ class EmbeddedDurabilityTest {
 
   @ParameterizedTest
   @EnumSource
-  void writeWithSyncDurabilitySurvivesAPowerLoss(Write write) {
-    State acknowledged = write(write, Durability.SYNC);
+  void writeWithTheDefaultDurabilitySurvivesAPowerLoss(Write write) {
+    State acknowledged = write(write, EmbeddedOptions.defaults().durability());
     assertThat(statesAfterPowerLosses()).containsOnly(acknowledged);
   }
 

@@ -185,7 +185,7 @@ class EmbeddedKvTest {
         .hasMessageContaining("expected: 1 to 16777216");
     assertThatThrownBy(() -> options.async(0, 1)).hasMessageContaining("asyncParallelism: 0");
     assertThatThrownBy(() -> options.async(1, 0)).hasMessageContaining("asyncQueue: 0");
-    assertThat(options.durability()).isEqualTo(Durability.BUFFERED);
+    assertThat(options.durability()).isEqualTo(Durability.SYNC);
     assertThat(options.closesEngine()).isTrue();
   }
 }

@@ -295,6 +295,7 @@ class ExpiryOrderTest {
     clock.advance(LIFETIME);
     AtomicInteger writes = new AtomicInteger();
     beforeWrite.set(writes::incrementAndGet);
+    syncs.set(0);
 
     assertThat(exists(observer)).isFalse();
     assertThat(writes).hasValue(0);

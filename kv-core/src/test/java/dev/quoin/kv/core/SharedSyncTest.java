@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** The writes of a {@link Request.Many} share one sync, and each has its own response. */
@@ -148,16 +149,20 @@ class SharedSyncTest {
   void retryIsNotAnsweredUntilTheOriginalWriteIsSynced() throws Exception {
     CountDownLatch syncing = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
+    AtomicBoolean isSlow = new AtomicBoolean();
     StorageEngine slow =
         new EngineDecorator(engine()) {
           @Override
           public void sync() {
-            syncing.countDown();
-            await(released);
+            if (isSlow.get()) {
+              syncing.countDown();
+              await(released);
+            }
             super.sync();
           }
         };
     try (ServedStore store = open(slow, Durability.SYNC)) {
+      isSlow.set(true);
       CompletableFuture<Response> first =
           CompletableFuture.supplyAsync(() -> store.executeInSession(1, 0, puts(3)));
       syncing.await();

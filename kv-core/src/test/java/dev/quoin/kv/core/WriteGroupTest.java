@@ -66,6 +66,7 @@ class WriteGroupTest {
     store.openSession();
     store.execute(put("old", "0"));
     engineWrites = 0;
+    syncs = 0;
     return store;
   }
 
@@ -99,6 +100,7 @@ class WriteGroupTest {
               PutOptions.ALWAYS.expires(Expiry.after(Duration.ofHours(1))));
       store.execute(expiring);
       engineWrites = 0;
+      syncs = 0;
       List<Request> writes =
           List.of(put("a", "1"), putIfAbsent("b", "2"), increment("n"), delete("old"), expiring);
       List<Response> responses = pipeline(store, 1, writes);

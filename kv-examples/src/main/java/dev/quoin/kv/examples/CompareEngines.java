@@ -4,8 +4,10 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.io.IOException;
@@ -51,7 +53,9 @@ public final class CompareEngines {
               Platform.system(),
               StorageListener.logging(),
               Map.of());
-      try (Kv kv = EmbeddedKv.open(engine)) {
+      // With a sync for each put, the disk would be measured instead of the engine.
+      try (Kv kv =
+          EmbeddedKv.open(engine, EmbeddedOptions.defaults().durability(Durability.BUFFERED))) {
         Keyspace keyspace = kv.keyspace("compared");
         Collections.shuffle(records, new Random(1));
         double puts = perSecond(records, record -> keyspace.put(record[0], record[1]));

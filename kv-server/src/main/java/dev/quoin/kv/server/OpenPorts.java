@@ -6,7 +6,6 @@ import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.NodeSettings;
-import dev.quoin.kv.server.config.TrustedNetwork;
 import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.net.InetAddress;
@@ -60,7 +59,7 @@ final class OpenPorts {
   }
 
   private static boolean acceptsAnyPeer(ClusterConfig cluster) {
-    return cluster.tls() == null && !TrustedNetwork.isDeclared(cluster);
+    return cluster.tls() == null && !cluster.isNetworkTrusted();
   }
 
   /** Returns false for a host name that does not resolve. */

@@ -82,10 +82,10 @@ final class StandaloneBackend implements NodeBackend {
         parts.engine().get().open(config.data(), parts.platform(), listener, config.settings());
     EmbeddedOptions options =
         EmbeddedOptions.defaults()
-            .durability(config.durability())
             .valueLimitBytes(config.valueLimitBytes())
             .platform(parts.platform());
-    return EmbeddedKv.open(engine, options);
+    return EmbeddedKv.open(
+        engine, config.isDurabilityChosen() ? options.durability(config.durability()) : options);
   }
 
   @Override

@@ -133,7 +133,7 @@ class NodeTest {
           .containsEntry("node", "test")
           .containsEntry("cluster", "c1")
           .containsEntry("engine", "reference")
-          .containsEntry("durability", "buffered")
+          .containsEntry("durability", "sync")
           .containsEntry("execution", "adaptive")
           .containsEntry("keyspaces", "1")
           .containsEntry("sessions", "0")

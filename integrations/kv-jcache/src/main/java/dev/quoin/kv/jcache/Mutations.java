@@ -2,21 +2,10 @@ package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
-import dev.quoin.kv.spi.lease.SharedLease;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.cache.CacheException;
-import javax.cache.integration.CacheWriter;
-import javax.cache.integration.CacheWriterException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * the key is unchanged, and waits for the synchronous listeners. Thread-safe.
  */
 final class Mutations<K, V> {
+
   private final StoredEntries<K, V> entries;
   private final Expiries expiries;
   private final Integration<K, V> integration;
@@ -47,13 +37,13 @@ final class Mutations<K, V> {
       Integration<K, V> integration,
       Listeners<K, V> listeners,
       Statistics statistics,
-      SharedLease lease) {
+      KeyLocks locks) {
     this.entries = entries;
     this.expiries = expiries;
     this.integration = integration;
     this.listeners = listeners;
     this.statistics = statistics;
-    this.locks = new KeyLocks(integration.writesThrough() ? lease : null);
+    this.locks = locks;
   }
 
   /** Runs an operation. It runs again after a conflict, unless the writer has been called. */
@@ -120,13 +110,17 @@ final class Mutations<K, V> {
     }
     count(mutation, mode, start);
     if (changes(before, value, expiry)) {
-      if (action == Mutation.Action.SET) {
-        statistics.put(start);
-      } else if (action == Mutation.Action.REMOVE) {
-        statistics.removal(start);
-      }
+      countChange(action, start);
     }
     return true;
+  }
+
+  void countChange(Mutation.Action action, long start) {
+    if (action == Mutation.Action.SET) {
+      statistics.put(start);
+    } else if (action == Mutation.Action.REMOVE) {
+      statistics.removal(start);
+    }
   }
 
   /** Makes a conditional write. Its synchronous listeners run once the key is unlocked. */
@@ -175,14 +169,14 @@ final class Mutations<K, V> {
         });
   }
 
-  private Expiry expiry(StoredEntries.Found<V> before, @Nullable Bytes value) {
+  Expiry expiry(StoredEntries.Found<V> before, @Nullable Bytes value) {
     return value == null
         ? Expiry.NEVER
         : before.value() == null ? expiries.forCreation() : expiries.forUpdate();
   }
 
   /** An entry that would expire as it is created is not stored. */
-  private boolean changes(StoredEntries.Found<V> before, @Nullable Bytes value, Expiry expiry) {
+  boolean changes(StoredEntries.Found<V> before, @Nullable Bytes value, Expiry expiry) {
     return before.value() != null || (value != null && !expiry.equals(Expiries.IMMEDIATE));
   }
 
@@ -223,74 +217,5 @@ final class Mutations<K, V> {
           mutation.remove();
           return mutation.existed();
         });
-  }
-
-  /**
-   * Runs a bulk operation. The writer removes the items that it has written from the collection,
-   * and if it fails, the cache still changes for those. No failure keeps a written item from being
-   * applied.
-   *
-   * @param write calls the writer
-   * @param apply changes the cache for one item
-   */
-  <T> void bulk(
-      List<T> items,
-      Function<T, K> keyOf,
-      BiConsumer<CacheWriter<K, V>, Collection<T>> write,
-      Consumer<T> apply) {
-    if (!integration.writesThrough() || items.isEmpty()) {
-      items.forEach(apply);
-      return;
-    }
-    locks.withAll(
-        items.stream().map(keyOf).map(entries::ids).toList(),
-        () -> {
-          Set<T> unwritten = new LinkedHashSet<>(items);
-          List<RuntimeException> failures = new ArrayList<>();
-          try {
-            integration.write(writer -> write.accept(writer, unwritten));
-            unwritten.clear();
-          } catch (CacheWriterException e) {
-            failures.add(e);
-          }
-          for (T item : items) {
-            try {
-              if (!unwritten.contains(item)) {
-                apply.accept(item);
-              }
-            } catch (RuntimeException e) {
-              failures.add(e);
-            }
-          }
-          if (!failures.isEmpty()) {
-            throw failures.get(0);
-          }
-        });
-  }
-
-  /** Loads keys with one call of the loader, and returns the values that it found. */
-  Map<K, V> load(List<K> keys, boolean replaces) {
-    Map<K, V> loaded = new HashMap<>();
-    locks.withAll(
-        keys.stream().map(entries::ids).toList(),
-        () -> {
-          Map<K, V> found = integration.loadAll(keys);
-          for (K key : keys) {
-            V value = found.get(key);
-            if (value != null) {
-              loaded.put(key, value);
-              run(
-                  key,
-                  Mode.WRITING,
-                  mutation -> {
-                    if (replaces || !mutation.exists()) {
-                      mutation.load(value);
-                    }
-                    return true;
-                  });
-            }
-          }
-        });
-    return loaded;
   }
 }

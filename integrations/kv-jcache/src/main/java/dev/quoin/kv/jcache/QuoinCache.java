@@ -23,7 +23,6 @@ import javax.cache.CacheManager;
 import javax.cache.configuration.CacheEntryListenerConfiguration;
 import javax.cache.configuration.Configuration;
 import javax.cache.configuration.MutableConfiguration;
-import javax.cache.integration.CacheWriter;
 import javax.cache.integration.CompletionListener;
 import javax.cache.processor.EntryProcessor;
 import javax.cache.processor.EntryProcessorException;
@@ -67,6 +66,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   private final Listeners<K, V> listeners;
   private final Statistics statistics = new Statistics();
   private final Mutations<K, V> mutations;
+  private final BulkMutations<K, V> bulk;
   private final ManagementBeans beans = new ManagementBeans(this);
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -84,7 +84,11 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
     this.expiries = new Expiries(configuration.getExpiryPolicyFactory().create(), defaultExpiry);
     this.integration = new Integration<>(configuration);
     this.listeners = new Listeners<>(this, entries);
-    this.mutations = new Mutations<>(entries, expiries, integration, listeners, statistics, lease);
+    KeyLocks locks = new KeyLocks(integration.writesThrough() ? lease : null);
+    this.mutations = new Mutations<>(entries, expiries, integration, listeners, statistics, locks);
+    this.bulk =
+        new BulkMutations<>(
+            mutations, entries, expiries, integration, listeners, statistics, locks);
   }
 
   void open() {
@@ -169,7 +173,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
     }
     if (integration.readsThrough() && values.size() < all.size()) {
       values.putAll(
-          mutations.load(all.stream().filter(key -> !values.containsKey(key)).toList(), false));
+          bulk.load(all.stream().filter(key -> !values.containsKey(key)).toList(), false));
     }
     return values;
   }
@@ -207,7 +211,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   private void load(List<K> keys, boolean replaces, @Nullable CompletionListener listener) {
     try {
       if (integration.hasLoader()) {
-        mutations.load(
+        bulk.load(
             keys.stream()
                 .filter(key -> replaces || entries.read(entries.ids(key)).value() == null)
                 .toList(),
@@ -261,11 +265,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
               new QuoinCacheEntry<>(
                   configuration.getKeyType().cast(key), configuration.getValueType().cast(value)));
         });
-    mutations.bulk(
-        all,
-        Entry::getKey,
-        CacheWriter::writeAll,
-        entry -> mutations.put(entry.getKey(), entry.getValue(), Mode.WRITTEN));
+    bulk.putAll(all);
   }
 
   @Override
@@ -350,11 +350,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
 
   @Override
   public void removeAll(Set<? extends K> keys) {
-    mutations.bulk(
-        checkKeys(keys),
-        key -> key,
-        CacheWriter::deleteAll,
-        key -> mutations.remove(key, Mode.WRITTEN));
+    bulk.removeAll(checkKeys(keys));
   }
 
   @Override

@@ -2,10 +2,12 @@ package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
@@ -17,13 +19,19 @@ import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.codec.ObjectKeys;
 import dev.quoin.kv.spi.codec.SerializationCodec;
+import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.internal.cache.PlatformKeyspace;
+import dev.quoin.kv.spi.internal.call.Upkeep;
 import dev.quoin.kv.spi.internal.retry.ConflictWarning;
+import dev.quoin.kv.spi.message.Check;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.io.InvalidClassException;
 import java.io.InvalidObjectException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -119,6 +127,7 @@ final class StoredEntries<K, V> {
       "org.hibernate.cache.spi.support.AbstractReadWriteAccess$";
 
   private final Keyspace keyspace;
+  private final Keyspace unsynced;
   private final @Nullable Function<Bytes, Optional<Entry>> near;
   private final String name;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -140,6 +149,7 @@ final class StoredEntries<K, V> {
       Class<K> keyType,
       Class<V> valueType) {
     this.keyspace = keyspace;
+    this.unsynced = Upkeep.of(keyspace);
     this.near = near;
     this.clock =
         (keyspace instanceof PlatformKeyspace own ? own.platform() : Platform.system()).clock();
@@ -229,6 +239,10 @@ final class StoredEntries<K, V> {
     return found(id, used.stream().skip(1).toList(), entries.get(id));
   }
 
+  Found<V> absent(Bytes id) {
+    return found(id, List.of(), null);
+  }
+
   private static boolean hasValue(@Nullable Entry entry) {
     return entry != null && Stored.decode(entry.value()).value() != null;
   }
@@ -302,11 +316,61 @@ final class StoredEntries<K, V> {
         .isPresent();
   }
 
+  /**
+   * A write among several.
+   *
+   * @param expected the state that the key must still have, or null to write in any case
+   */
+  record Write(Bytes id, @Nullable Found<?> expected, Stored next, Expiry expiry) {}
+
+  /**
+   * Makes writes in one transaction, which takes one request and one sync. Returns false if it has
+   * made none, because a key has changed or the store does not take them together.
+   */
+  boolean tryWriteAll(List<Write> writes) {
+    if (!(keyspace instanceof Edits.Blocking store)) {
+      return false;
+    }
+    List<Check> checks = new ArrayList<>();
+    List<Request> puts = new ArrayList<>();
+    for (Write write : writes) {
+      if (write.expected() != null) {
+        checks.add(new Check.Unchanged(keyspace.name(), write.id(), write.expected().version()));
+      }
+      Expiry expiry = write.next().value() == null ? TOMBSTONE_EXPIRY : write.expiry();
+      puts.add(
+          new Request.Put(
+              keyspace.name(),
+              write.id(),
+              write.next().encode(),
+              PutOptions.ALWAYS.expires(expiry)));
+    }
+    try {
+      return store.transact(new Request.Transact(checks, puts, List.of())).failedCheck()
+          == Response.Transacted.SUCCEEDED;
+    } catch (KvException e) {
+      if (isRefusal(e)) {
+        return false;
+      }
+      throw new CacheException(e.getMessage(), e);
+    }
+  }
+
+  /** Returns whether a request for several keys has failed where one for each may succeed. */
+  static boolean isRefusal(@Nullable Throwable failure) {
+    return failure instanceof KvException known
+        && known.outcome() == Outcome.NOT_APPLIED
+        && known.code() != ErrorCode.DEADLINE_EXCEEDED
+        && known.code() != ErrorCode.UNAVAILABLE;
+  }
+
   /** Changes the expiry of an entry that has just been read. */
   void expire(Found<V> found, Expiry expiry) {
     if (!expiry.equals(Expiry.KEPT)) {
+      // A read should not wait for the disk. If a renewal is lost, the entry only expires sooner.
+      Keyspace target = expiry.equals(Expiries.IMMEDIATE) ? keyspace : unsynced;
       refreshes.runUnlessRecent(
-          found.write(), expiry, () -> call(() -> keyspace.expire(found.id(), expiry)));
+          found.write(), expiry, () -> call(() -> target.expire(found.id(), expiry)));
     }
   }
 

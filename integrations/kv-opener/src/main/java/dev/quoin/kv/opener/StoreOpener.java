@@ -86,8 +86,8 @@ public final class StoreOpener {
       StorageEngineFactory factory,
       Map<String, String> tuning,
       StorageListener listener) {
-    EmbeddedOptions options =
-        EmbeddedOptions.defaults().durability(durability()).timeout(timeout());
+    EmbeddedOptions timed = EmbeddedOptions.defaults().timeout(timeout());
+    EmbeddedOptions options = isSet("quoin.durability") ? timed.durability(durability()) : timed;
     StorageEngine engine = factory.open(directory, Platform.system(), listener, tuning);
     return new Embedded(EmbeddedKv.open(engine, options), engine);
   }
@@ -95,7 +95,7 @@ public final class StoreOpener {
   /** Configures a client. The transport is created last, so that a bad setting cannot leak it. */
   public KvClientBuilder client(
       String endpoints, Function<@Nullable Tls, ClientTransport> transport) {
-    warnIfChanged("quoin.durability", Durability.BUFFERED.name());
+    warnIfChanged("quoin.durability", Durability.SYNC.name());
     warnIfChanged("quoin.engine", DEFAULT_ENGINE);
     return KvClient.builder()
         .endpoints(endpoints)
@@ -183,7 +183,7 @@ public final class StoreOpener {
   Durability durability() {
     String value = text("quoin.durability");
     return value.isEmpty()
-        ? Durability.BUFFERED
+        ? Durability.SYNC
         : Arrays.stream(Durability.values())
             .filter(each -> each.name().equalsIgnoreCase(value))
             .findFirst()

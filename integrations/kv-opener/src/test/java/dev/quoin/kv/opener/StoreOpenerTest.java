@@ -69,7 +69,7 @@ class StoreOpenerTest {
 
   @Test
   void clientWarnsAboutSettingsThatOnlyApplyToAnEmbeddedStore() {
-    StoreOpener opener = of(Map.of("durability", "sync", "engine", "mmap"));
+    StoreOpener opener = of(Map.of("durability", "buffered", "engine", "mmap"));
     assertThat(
             warnings(
                 StoreOpener.class,
@@ -84,10 +84,10 @@ class StoreOpenerTest {
     assertThat(none.credentials().get()).isEqualTo(Credentials.NONE);
     assertThat(none.tls()).isNull();
     assertThat(none.timeout()).hasSeconds(10);
-    assertThat(none.durability()).isEqualTo(Durability.BUFFERED);
+    assertThat(none.durability()).isEqualTo(Durability.SYNC);
     assertThat(of(Map.of("timeout", "250ms")).timeout()).hasMillis(250);
     assertThat(of(Map.of("timeout", "3")).timeout()).hasSeconds(3);
-    assertThat(of(Map.of("durability", "sync")).durability()).isEqualTo(Durability.SYNC);
+    assertThat(of(Map.of("durability", "none")).durability()).isEqualTo(Durability.NONE);
   }
 
   @Test

@@ -61,7 +61,7 @@ final class ExtraProperties extends AbstractBindHandler {
               case "quoin.password" -> Objects.requireNonNullElse(properties.password(), "");
               case "quoin.token" -> Objects.requireNonNullElse(properties.token(), "");
               case "quoin.timeout" -> properties.timeout();
-              case "quoin.durability" -> properties.durability();
+
               case "quoin.engine" -> properties.engine();
               default -> binder.bind(name, String.class).orElse("");
             });

@@ -38,7 +38,7 @@ public record QuoinProperties(
     @DefaultValue("10s") @DurationUnit(ChronoUnit.SECONDS) Duration timeout,
     @DefaultValue("mmap") String engine,
     @DefaultValue Map<String, String> engineSettings,
-    @DefaultValue("buffered") Durability durability,
+    @DefaultValue("sync") Durability durability,
     @Nullable String username,
     @Nullable String password,
     @Nullable String token,

@@ -362,7 +362,7 @@ final class AutoConfigurationTest {
         .run(
             context -> {
               QuoinProperties properties = context.getBean(QuoinProperties.class);
-              assertThat(properties.durability()).hasToString("BUFFERED");
+              assertThat(properties.durability()).hasToString("SYNC");
               assertThat(properties.timeout()).hasSeconds(10);
             });
   }

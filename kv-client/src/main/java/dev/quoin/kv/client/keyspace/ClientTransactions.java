@@ -1,18 +1,25 @@
 package dev.quoin.kv.client.keyspace;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
+import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transaction.TransactionalStore;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Implements the operations that transactions need with blocking calls to the nodes. */
 public record ClientTransactions(
-    Calls calls, Function<String, Keyspace> keyspaces, Scheduler scheduler)
+    Calls calls,
+    Function<String, Keyspace> keyspaces,
+    Scheduler scheduler,
+    BooleanSupplier isCluster)
     implements TransactionalStore {
   @Override
   public Keyspace keyspace(String name) {
@@ -28,6 +35,18 @@ public record ClientTransactions(
   public Response.Transacted commit(Request.Transact request, long nanos) {
     return Calls.await(
         calls.call(Math.max(0, nanos), request, Response.Transacted.class, done -> done));
+  }
+
+  /**
+   * A cluster applies only what is durable. A standalone node answers a check once the key's last
+   * write is, and the result of the check does not matter.
+   */
+  @Override
+  public void awaitDurable(String keyspace, Bytes key, long nanos) {
+    if (!isCluster.getAsBoolean()) {
+      Check any = new Check.Unchanged(keyspace, key, null);
+      var unused = commit(new Request.Transact(List.of(any), List.of(), List.of()), nanos);
+    }
   }
 
   @Override

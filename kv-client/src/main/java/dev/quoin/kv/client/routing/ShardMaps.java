@@ -102,6 +102,11 @@ public final class ShardMaps {
     return standalone;
   }
 
+  /** Returns whether the nodes are known to be a cluster. */
+  public boolean isCluster() {
+    return table != null;
+  }
+
   private void recheckLater() {
     recheckNanos = platform.clock().nanos() + RECHECK.toNanos();
   }

@@ -234,7 +234,7 @@ public final class SessionTable implements AutoCloseable {
             ended++;
           }
         }
-        engine.write(batch, durability);
+        engine.write(batch, removalDurability());
       }
       return ended > 0;
     } finally {
@@ -376,8 +376,13 @@ public final class SessionTable implements AutoCloseable {
   private void remove(long number) {
     try (WriteBatch batch = engine.newBatch()) {
       remove(number, batch);
-      engine.write(batch, durability);
+      engine.write(batch, removalDurability());
     }
+  }
+
+  /** A session that a power loss brings back only ends again. */
+  private Durability removalDurability() {
+    return durability == Durability.SYNC ? Durability.BUFFERED : durability;
   }
 
   private void remove(long number, WriteBatch batch) {

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param zone the node's failure domain, or empty
  * @param repairDelay how long a node must be down before its replicas are rebuilt on other nodes;
  *     zero disables that
+ * @param isNetworkTrusted whether only the nodes can reach the peer port, so that it needs no TLS
  */
 public record ClusterConfig(
     Map<String, Endpoint> founders,
@@ -41,7 +42,8 @@ public record ClusterConfig(
     @Nullable TlsFiles tls,
     Duration maxClockSkew,
     String zone,
-    Duration repairDelay) {
+    Duration repairDelay,
+    boolean isNetworkTrusted) {
   /** The cluster ID if none is configured. */
   static final String DEFAULT_ID = "quoin";
 
@@ -77,7 +79,8 @@ public record ClusterConfig(
         tls,
         maxClockSkew,
         "",
-        LayoutOptions.DEFAULTS.repairDelay());
+        LayoutOptions.DEFAULTS.repairDelay(),
+        false);
   }
 
   /** Creates a configuration with the default bound on clock skew. */
@@ -169,7 +172,7 @@ public record ClusterConfig(
         founders,
         host,
         transport,
-        isTrusted ? TrustedNetwork.mark(listen) : listen,
+        listen,
         reached(peer, host),
         shards,
         heartbeat,
@@ -177,7 +180,8 @@ public record ClusterConfig(
         tls,
         maxClockSkew,
         zone,
-        repairDelay);
+        repairDelay,
+        isTrusted);
   }
 
   static Map<String, Endpoint> founders(Settings settings) {

@@ -12,6 +12,7 @@ import java.util.Map;
  * @param engine the name of the storage engine
  * @param data the data directory
  * @param durability the durability of a write when it is acknowledged
+ * @param isDurabilityChosen false for {@code auto}; see {@link EmbeddedOptions#isDurabilityChosen}
  * @param valueLimitBytes the maximum value size of new keyspaces
  * @param keyspaceLimit the number of keyspaces at which writes stop creating new ones
  * @param settings engine-specific settings, by name
@@ -20,6 +21,7 @@ public record StoreConfig(
     String engine,
     Path data,
     Durability durability,
+    boolean isDurabilityChosen,
     int valueLimitBytes,
     int keyspaceLimit,
     Map<String, String> settings) {
@@ -38,7 +40,7 @@ public record StoreConfig(
       Durability durability,
       int valueLimitBytes,
       Map<String, String> settings) {
-    this(engine, data, durability, valueLimitBytes, DEFAULT_KEYSPACE_LIMIT, settings);
+    this(engine, data, durability, true, valueLimitBytes, DEFAULT_KEYSPACE_LIMIT, settings);
   }
 
   /** Reads the {@code store} block. In a cluster, the durability must be sync. */
@@ -48,6 +50,7 @@ public record StoreConfig(
             settings.name("engine"),
             settings.path("data"),
             durability(settings, inCluster),
+            !settings.text("durability").equals(AUTO),
             (int) settings.size("value-limit", 1, EmbeddedOptions.MAX_VALUE_LIMIT_BYTES),
             settings.number("keyspaces", 1, 1_000_000),
             settings.freeForm("settings"));
@@ -57,7 +60,7 @@ public record StoreConfig(
 
   private static Durability durability(Settings settings, boolean inCluster) {
     if (settings.text("durability").equals(AUTO)) {
-      return inCluster ? Durability.SYNC : Durability.BUFFERED;
+      return Durability.SYNC;
     }
     Durability durability = settings.oneOf("durability", Durability.values(), AUTO);
     if (inCluster && durability != Durability.SYNC) {

@@ -45,7 +45,8 @@ class NodeConfigTest {
     assertThat(config.cluster()).isNull();
     assertThat(config.store())
         .isEqualTo(
-            new StoreConfig("mmap", Path.of("data"), Durability.BUFFERED, 1 << 20, 1000, Map.of()));
+            new StoreConfig(
+                "mmap", Path.of("data"), Durability.SYNC, false, 1 << 20, 1000, Map.of()));
     assertThat(config.sessions()).isEqualTo(SessionOptions.defaults());
     assertThat(config.listeners())
         .containsExactly(

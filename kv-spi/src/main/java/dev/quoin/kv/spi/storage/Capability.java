@@ -31,5 +31,10 @@ public enum Capability {
    * While a snapshot is open, the engine reuses no space at all, so every write grows its files.
    * Long readers, such as backups, then read the live data instead.
    */
-  COSTLY_SNAPSHOTS
+  COSTLY_SNAPSHOTS,
+  /**
+   * Even a {@code BUFFERED} write waits for the device. A store with {@code SYNC} then gains
+   * nothing from syncing later, and passes that durability with each write.
+   */
+  COSTLY_BUFFERED_WRITES
 }

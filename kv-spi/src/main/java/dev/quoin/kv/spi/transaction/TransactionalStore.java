@@ -1,5 +1,6 @@
 package dev.quoin.kv.spi.transaction;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -31,6 +32,15 @@ public interface TransactionalStore {
    * @param nanos the time limit in nanoseconds
    */
   Response.Transacted commit(Request.Transact request, long nanos);
+
+  /**
+   * Blocks until the writes to a key that a read may have seen are durable. A transaction calls
+   * this instead of committing if that read is all it has done. By default, reads see only durable
+   * writes.
+   *
+   * @param nanos the time limit in nanoseconds
+   */
+  default void awaitDurable(String keyspace, Bytes key, long nanos) {}
 
   /** Runs {@link #commit} asynchronously, by default on a thread of {@code scheduler}. */
   default CompletableFuture<Response.Transacted> commitAsync(

@@ -41,7 +41,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LmdbEngine implements StorageEngine, NeighbourReader {
   private static final Set<Capability> CAPABILITIES =
-      Set.of(Capability.EXTERNAL_LOG, Capability.MAPPED_READS, Capability.COSTLY_SNAPSHOTS);
+      Set.of(
+          Capability.EXTERNAL_LOG,
+          Capability.MAPPED_READS,
+          Capability.COSTLY_SNAPSHOTS,
+          Capability.COSTLY_BUFFERED_WRITES);
   private static final Set<Capability> UNSYNCED_CAPABILITIES =
       Set.of(
           Capability.EXTERNAL_LOG,

@@ -2,7 +2,9 @@ package dev.quoin.kv.testkit;
 
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.spi.internal.TemporaryDirectory;
+import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.storage.mmap.MmapOptions;
@@ -92,7 +94,11 @@ final class TestKvExtension implements ParameterResolver, BeforeAllCallback, Bef
     Kv embedded() {
       if (embedded == null) {
         directory = TemporaryDirectory.create("quoin-test");
-        embedded = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory.path())));
+        // The directory does not outlast the test, so syncs would only slow it down.
+        embedded =
+            EmbeddedKv.open(
+                MmapEngine.open(MmapOptions.at(directory.path())),
+                EmbeddedOptions.defaults().durability(Durability.BUFFERED));
       }
       return embedded;
     }

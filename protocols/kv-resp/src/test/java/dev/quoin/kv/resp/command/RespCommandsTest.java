@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks command replies byte for byte. */
 final class RespCommandsTest {
   private static final String INFO_QUOIN =
-      "# Quoin|engine:reference|durability:buffered|keyspaces:0|sessions:0||";
+      "# Quoin|engine:reference|durability:sync|keyspaces:0|sessions:0||";
 
   private final StoreHandler node = new StoreHandler();
   private final RespProtocol protocol =
@@ -197,7 +197,7 @@ final class RespCommandsTest {
     assertThat(ask("HELLO")).isEqualTo("*14|" + facts.formatted(2));
     assertThat(ask("HELLO 3 SETNAME me", "GET x", "CLIENT GETNAME", "CONFIG GET save"))
         .isEqualTo("%7|" + facts.formatted(3) + "_|$2|me|%1|$4|save|$0||");
-    assertThat(ask("INFO quoin")).isEqualTo("=77|txt:" + INFO_QUOIN);
+    assertThat(ask("INFO quoin")).isEqualTo("=73|txt:" + INFO_QUOIN);
     assertThat(ask("HELLO 2", "GET x")).isEqualTo("*14|" + facts.formatted(2) + "$-1|");
     assertThat(ask("HELLO 4", "HELLO x", "HELLO 3 AUTH a b", "HELLO 3 FOO", "HELLO 3 SETNAME"))
         .isEqualTo(
@@ -253,7 +253,7 @@ final class RespCommandsTest {
 
   @Test
   void redisIntrospectionCommandsReturnServerSettingsAndCommandMetadata() {
-    assertThat(ask("INFO quoin")).isEqualTo("$73|" + INFO_QUOIN);
+    assertThat(ask("INFO quoin")).isEqualTo("$69|" + INFO_QUOIN);
     assertThat(ask("CONFIG GET save appendonly", "CONFIG GET a*", "CONFIG GET x", "CONFIG SET a b"))
         .isEqualTo(
             "*4|$10|appendonly|$2|no|$4|save|$0||*2|$10|appendonly|$2|no|*0|"

@@ -72,6 +72,8 @@ final class Deployment implements AutoCloseable {
         lines.add(
             "quoin.cluster.founders.n%s = \"127.0.0.1:%s\"".formatted(i, port + kind.nodes + i));
       }
+    } else {
+      lines.add("quoin.store.durability = buffered");
     }
     return Files.write(directory.resolve("n" + node + ".conf"), lines);
   }

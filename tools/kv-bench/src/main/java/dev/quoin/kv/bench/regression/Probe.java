@@ -9,8 +9,10 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.transport.netty.NettyTransport;
@@ -77,7 +79,9 @@ final class Probe {
       boolean embedded = arguments[0].equals("embedded");
       try (Kv kv =
           embedded
-              ? EmbeddedKv.open(MmapEngine.open(MmapOptions.at(Path.of(arguments[1]))))
+              ? EmbeddedKv.open(
+                  MmapEngine.open(MmapOptions.at(Path.of(arguments[1]))),
+                  EmbeddedOptions.defaults().durability(Durability.BUFFERED))
               : KvClient.builder()
                   .transport(NettyTransport.client())
                   .endpoints(arguments[1].split(","))

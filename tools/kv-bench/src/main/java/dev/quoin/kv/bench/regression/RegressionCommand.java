@@ -178,7 +178,7 @@ public final class RegressionCommand extends BenchCommand {
         "calls",
         "one thread if embedded, otherwise "
             + Probe.CLIENTS
-            + " concurrent calls; each build's default durability");
+            + " concurrent calls; only a cluster syncs its writes");
     header.put(
         "runs",
         "%s fork(s) with %s runs of %s s per load; from and to bound the 95 %% confidence interval of the ratio across %s; tolerance %s %%"

@@ -2,8 +2,10 @@ package dev.quoin.kv.bench.torture;
 
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.tck.aging.Steps;
 import dev.quoin.kv.tck.aging.StoreHost;
@@ -43,7 +45,8 @@ final class AgingMain extends StoreHost {
   @Override
   protected Kv open(Path directory, int crashes, long steps) {
     return EmbeddedKv.open(
-        engine.open(directory, Platform.system(), StorageListener.logging(), Map.of()));
+        engine.open(directory, Platform.system(), StorageListener.logging(), Map.of()),
+        EmbeddedOptions.defaults().durability(Durability.BUFFERED));
   }
 
   @Override

@@ -14,10 +14,12 @@ import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Path;
@@ -130,7 +132,8 @@ public final class QuoinBinding extends DB {
     for (StorageEngineFactory factory : ServiceLoader.load(StorageEngineFactory.class)) {
       if (factory.name().equals(engine)) {
         return EmbeddedKv.open(
-            factory.open(Path.of(data), Platform.system(), StorageListener.NONE, Map.of()));
+            factory.open(Path.of(data), Platform.system(), StorageListener.NONE, Map.of()),
+            EmbeddedOptions.defaults().durability(Durability.BUFFERED));
       }
     }
     throw new DBException(ENGINE + ": " + engine + " (expected: mmap, rocks or lmdb)");

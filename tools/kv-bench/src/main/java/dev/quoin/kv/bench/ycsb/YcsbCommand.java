@@ -252,7 +252,7 @@ public final class YcsbCommand extends BenchCommand {
                 properties.isEmpty() ? "YCSB's defaults" : properties));
     header.put(
         "durability",
-        "each store's default; the cluster syncs each write on a majority of the nodes");
+        "BUFFERED for an embedded engine, and the default of any other store; the cluster syncs each write on a majority of the nodes");
     header.put(
         "runs",
         "medians of %s round(s) of %s s, each in a new JVM; YCSB's timings include warm-up and opening and closing the store"

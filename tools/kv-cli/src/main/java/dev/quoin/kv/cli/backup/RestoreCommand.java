@@ -245,6 +245,7 @@ public final class RestoreCommand extends AdminCommand {
             .flatMap(key -> Stream.ofNullable(routes.rules().get(key)))
             .findFirst()
             .orElse(null);
+    store.deferSyncs();
     try (OpenStore opened = store.open(terminal(), false, timeout)) {
       Predicate<Bytes> keys = key -> true;
       if (shard != null && opened.kv() instanceof KvClient client) {

@@ -13,6 +13,7 @@ public final class Progress {
   private final Terminal terminal;
   private final String label;
   private final long total;
+  private final Runnable beforeReport;
   private final long start = System.nanoTime();
   private long shown = start;
 
@@ -23,6 +24,12 @@ public final class Progress {
    * @param total the total amount of work in any unit, or 0 if unknown
    */
   public Progress(Terminal terminal, String label, long total) {
+    this(terminal, label, total, () -> {});
+  }
+
+  /** Creates a progress report that runs a task before it prints a count. */
+  public Progress(Terminal terminal, String label, long total, Runnable beforeReport) {
+    this.beforeReport = beforeReport;
     this.terminal = terminal;
     this.label = label;
     this.total = total;
@@ -32,13 +39,15 @@ public final class Progress {
   public void at(long records, long done) {
     long now = System.nanoTime();
     if (now - shown >= INTERVAL_NANOS) {
-      shown = now;
+      beforeReport.run();
+      shown = System.nanoTime();
       show(records, done, now);
     }
   }
 
   /** Prints the final record count. */
   public void end(long records) {
+    beforeReport.run();
     if (terminal.errIsTerminal()) {
       show(records, total, System.nanoTime());
       terminal.err().println();

@@ -8,8 +8,10 @@ import dev.quoin.kv.core.Salvage;
 import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.EngineDirectory;
+import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -54,7 +56,7 @@ public final class StoreOptions {
       paramLabel = "LEVEL",
       description =
           "Durability of acknowledged writes: none, buffered (survives a process crash) or sync"
-              + " (survives power loss) (default: buffered).")
+              + " (survives power loss) (default: sync).")
   @Nullable Durability durability;
 
   @Option(
@@ -65,6 +67,7 @@ public final class StoreOptions {
 
   private boolean mayBeReadOnly;
   private boolean onlyReads;
+  private boolean defersSyncs;
 
   /** Opens a local store read-only, so that none of its files changes. */
   public void useReadOnly() {
@@ -76,6 +79,25 @@ public final class StoreOptions {
   public void allowReadOnly() {
     mayBeReadOnly = true;
     onlyReads = false;
+  }
+
+  /**
+   * Unless {@code --durability} is given, lets a local store sync only in the background and when
+   * it closes. For a command that writes many entries, and reports success only afterwards.
+   */
+  public void deferSyncs() {
+    defersSyncs = durability == null;
+  }
+
+  /** Makes the writes to a store that this object has opened durable, if it has deferred that. */
+  public void syncIfDeferred(OpenStore opened) {
+    StorageEngine local = opened.engine();
+    if (defersSyncs
+        && local != null
+        && !opened.isShared()
+        && !local.capabilities().contains(Capability.NO_SYNC)) {
+      local.sync();
+    }
   }
 
   /** Rejects conflicting options. */
@@ -214,8 +236,8 @@ public final class StoreOptions {
       effective.putIfAbsent("read-only", "true");
     }
     StorageEngineFactory factory = select(directory, found, mustExist);
-    StoreOpener opener =
-        new StoreOpener(name -> name.equals("quoin.durability") ? durability : null);
+    Durability level = defersSyncs ? Durability.BUFFERED : durability;
+    StoreOpener opener = new StoreOpener(name -> name.equals("quoin.durability") ? level : null);
     try {
       return OpenStore.of(opener.embed(directory, factory, effective, new HintPrinter(terminal)));
     } catch (KvException e) {

@@ -56,6 +56,7 @@ public final class LoadCommand extends StoreCommand {
 
   @Override
   protected OpenStore open() {
+    store.deferSyncs();
     return store.openForLoad(terminal());
   }
 
@@ -87,13 +88,13 @@ public final class LoadCommand extends StoreCommand {
   private void load(OpenStore opened, Keyspace keyspace, LoadTarget target) throws IOException {
     RecordFormat chosen = recordFormat != null ? recordFormat : RecordFormat.ofExisting(file);
     if (file.equals(STANDARD_INPUT)) {
-      copy(new RecordReader(terminal().in(), chosen), target, null, 0);
+      copy(opened, new RecordReader(terminal().in(), chosen), target, null, 0);
       return;
     }
     if (!Files.isRegularFile(file)) {
       // A pipe cannot be read twice, so the load cannot be resumed.
       try (InputStream in = Files.newInputStream(file)) {
-        copy(new RecordReader(in, chosen), target, null, 0);
+        copy(opened, new RecordReader(in, chosen), target, null, 0);
       }
       return;
     }
@@ -121,7 +122,7 @@ public final class LoadCommand extends StoreCommand {
                     "cannot check that the earlier records are still stored; if the keyspace has"
                         + " been dropped since, load the file again with --restart");
           }
-          copy(reader, target, checkpoint, position.records());
+          copy(opened, reader, target, checkpoint, position.records());
           return;
         }
       }
@@ -132,15 +133,20 @@ public final class LoadCommand extends StoreCommand {
       terminal().err().println(why + "; loading from the start");
     }
     try (InputStream in = Files.newInputStream(file)) {
-      copy(new RecordReader(in, chosen), target, checkpoint, 0);
+      copy(opened, new RecordReader(in, chosen), target, checkpoint, 0);
     }
   }
 
   private void copy(
-      RecordReader reader, LoadTarget target, @Nullable LoadCheckpoint checkpoint, long before)
+      OpenStore opened,
+      RecordReader reader,
+      LoadTarget target,
+      @Nullable LoadCheckpoint checkpoint,
+      long before)
       throws IOException {
     long bytes = checkpoint == null ? 0 : Files.size(file);
-    Progress progress = new Progress(terminal(), "acknowledged", bytes);
+    Progress progress =
+        new Progress(terminal(), "acknowledged", bytes, () -> store.syncIfDeferred(opened));
     HintPrinter printer = new HintPrinter(terminal());
     try {
       new RecordLoader(reader, target, checkpoint, progress, before).run();

@@ -355,7 +355,9 @@ class SalvageCommandTest {
             MmapOptions.builder(path)
                 .segmentBytes(4096)
                 .platform(new VirtualTime(1).platform().withFiles(files))
-                .build()));
+                .build()),
+        // The watermarks of syncs would move the keys to other segments.
+        EmbeddedOptions.defaults().durability(Durability.BUFFERED));
   }
 
   private static void assertFails(Answer answer, int code, String message) {

@@ -258,12 +258,14 @@ final class SimulatedNode {
             null,
             maxClockSkew(),
             layout.zone(),
-            layout.repairDelay());
+            layout.repairDelay(),
+            true);
     StoreConfig store =
         new StoreConfig(
             options.engine().name(),
             Path.of("/" + name),
             Durability.SYNC,
+            true,
             VALUE_LIMIT_BYTES,
             KEYSPACE_LIMIT,
             options.settings());

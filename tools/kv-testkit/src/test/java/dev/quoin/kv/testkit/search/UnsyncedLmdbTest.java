@@ -49,4 +49,17 @@ final class UnsyncedLmdbTest {
         .isEqualTo(ErrorCode.UNSUPPORTED);
     assertThat(write()).isGreaterThan(first);
   }
+
+  @Test
+  void opensWithTheDefaultOptions() {
+    Version first = write();
+    LmdbOptions options =
+        LmdbOptions.builder(directory).crashSafety(CrashSafety.PROCESS_END).build();
+
+    try (Kv kv =
+        EmbeddedKv.open(
+            LmdbEngine.open(options), EmbeddedOptions.defaults().timeout(Duration.ofMinutes(1)))) {
+      assertThat(kv.keyspace("pages").put(utf8("a"), utf8("2"))).isGreaterThan(first);
+    }
+  }
 }

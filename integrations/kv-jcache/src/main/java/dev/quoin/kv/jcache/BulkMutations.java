@@ -1,0 +1,223 @@
+package dev.quoin.kv.jcache;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Expiry;
+import dev.quoin.kv.jcache.Mutations.Mode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import javax.cache.Cache;
+import javax.cache.CacheException;
+import javax.cache.integration.CacheWriter;
+import javax.cache.integration.CacheWriterException;
+
+/** Runs the operations of a cache on several keys, which are atomic for each key. Thread-safe. */
+final class BulkMutations<K, V> {
+  /** Few, because the values of one transaction are in memory at once. */
+  private static final int KEYS_PER_TRANSACTION = 32;
+
+  private final Mutations<K, V> mutations;
+  private final StoredEntries<K, V> entries;
+  private final Expiries expiries;
+  private final Integration<K, V> integration;
+  private final Listeners<K, V> listeners;
+  private final Statistics statistics;
+  private final KeyLocks locks;
+
+  BulkMutations(
+      Mutations<K, V> mutations,
+      StoredEntries<K, V> entries,
+      Expiries expiries,
+      Integration<K, V> integration,
+      Listeners<K, V> listeners,
+      Statistics statistics,
+      KeyLocks locks) {
+    this.mutations = mutations;
+    this.entries = entries;
+    this.expiries = expiries;
+    this.integration = integration;
+    this.listeners = listeners;
+    this.statistics = statistics;
+    this.locks = locks;
+  }
+
+  /** Stores several values, and calls the writer once. */
+  void putAll(List<Cache.Entry<? extends K, ? extends V>> all) {
+    if (integration.writesThrough()) {
+      writeThroughAll(
+          all,
+          Cache.Entry::getKey,
+          CacheWriter::writeAll,
+          entry -> mutations.put(entry.getKey(), entry.getValue(), Mode.WRITTEN));
+    } else {
+      runAll(
+          all,
+          Cache.Entry::getKey,
+          expiries.isUniform(),
+          (entry, mutation) -> mutation.setValue(entry.getValue()));
+    }
+  }
+
+  /** Removes several keys, and calls the writer once. */
+  void removeAll(List<K> keys) {
+    if (integration.writesThrough()) {
+      writeThroughAll(
+          keys, key -> key, CacheWriter::deleteAll, key -> mutations.remove(key, Mode.WRITTEN));
+    } else {
+      runAll(keys, key -> key, false, (key, mutation) -> mutation.remove());
+    }
+  }
+
+  /**
+   * Runs an operation that calls no writer for each item. One write at a time would wait for a
+   * request and a sync each, so several share a transaction, unless listeners must be told of each.
+   *
+   * @param isBlind whether nothing depends on the state of the keys, so that they need not be read
+   */
+  private <T> void runAll(
+      List<T> items,
+      Function<T, K> keyOf,
+      boolean isBlind,
+      BiConsumer<T, Mutation<K, V>> operation) {
+    for (int from = 0; from < items.size(); from += KEYS_PER_TRANSACTION) {
+      List<T> some = items.subList(from, Math.min(items.size(), from + KEYS_PER_TRANSACTION));
+      if (integration.writesThrough()
+          || !listeners.isEmpty()
+          || !tryTogether(some, keyOf, isBlind, operation)) {
+        for (T item : some) {
+          mutations.run(
+              keyOf.apply(item),
+              Mode.WRITTEN,
+              mutation -> {
+                operation.accept(item, mutation);
+                return true;
+              });
+        }
+      }
+    }
+  }
+
+  /** Returns false if it has changed nothing, and each item must run alone. */
+  private <T> boolean tryTogether(
+      List<T> items,
+      Function<T, K> keyOf,
+      boolean isBlind,
+      BiConsumer<T, Mutation<K, V>> operation) {
+    long start = statistics.start();
+    List<List<Bytes>> ids = items.stream().map(keyOf).map(entries::ids).toList();
+    boolean skipsRead = isBlind && ids.stream().allMatch(each -> each.size() == 1);
+    List<StoredEntries.Found<V>> found;
+    try {
+      found =
+          skipsRead
+              ? ids.stream().map(each -> entries.absent(each.get(0))).toList()
+              : entries.readAll(ids);
+    } catch (CacheException e) {
+      if (StoredEntries.isRefusal(e.getCause())) {
+        return false;
+      }
+      throw e;
+    }
+    List<StoredEntries.Write> writes = new ArrayList<>();
+    List<Mutation.Action> changed = new ArrayList<>();
+    for (int i = 0; i < items.size(); i++) {
+      StoredEntries.Found<V> before = found.get(i);
+      if (before.isOutdated() || !before.hidden().isEmpty()) {
+        return false;
+      }
+      K key = keyOf.apply(items.get(i));
+      Mutation<K, V> mutation = new Mutation<>(key, before, entries, integration::readThrough);
+      operation.accept(items.get(i), mutation);
+      if (mutation.action() == Mutation.Action.NONE) {
+        continue;
+      }
+      Expiry expiry = mutations.expiry(before, mutation.encoded());
+      if (skipsRead || mutations.changes(before, mutation.encoded(), expiry)) {
+        StoredEntries.Stored next = entries.next(entries.encodeKey(key), mutation.encoded());
+        writes.add(new StoredEntries.Write(before.id(), skipsRead ? null : before, next, expiry));
+        changed.add(mutation.action());
+      }
+    }
+    if (!writes.isEmpty() && !entries.tryWriteAll(writes)) {
+      return false;
+    }
+    // The first change carries the time of all, so that the averages stay right.
+    for (Mutation.Action action : changed) {
+      mutations.countChange(action, start);
+      start = statistics.start();
+    }
+    return true;
+  }
+
+  /**
+   * Runs a bulk operation with the writer. The writer removes the items that it has written from
+   * the collection, and if it fails, the cache still changes for those. No failure keeps a written
+   * item from being applied.
+   *
+   * @param write calls the writer
+   * @param apply changes the cache for one item
+   */
+  private <T> void writeThroughAll(
+      List<T> items,
+      Function<T, K> keyOf,
+      BiConsumer<CacheWriter<K, V>, Collection<T>> write,
+      Consumer<T> apply) {
+    if (items.isEmpty()) {
+      return;
+    }
+    locks.withAll(
+        items.stream().map(keyOf).map(entries::ids).toList(),
+        () -> {
+          Set<T> unwritten = new LinkedHashSet<>(items);
+          List<RuntimeException> failures = new ArrayList<>();
+          try {
+            integration.write(writer -> write.accept(writer, unwritten));
+            unwritten.clear();
+          } catch (CacheWriterException e) {
+            failures.add(e);
+          }
+          for (T item : items) {
+            try {
+              if (!unwritten.contains(item)) {
+                apply.accept(item);
+              }
+            } catch (RuntimeException e) {
+              failures.add(e);
+            }
+          }
+          if (!failures.isEmpty()) {
+            throw failures.get(0);
+          }
+        });
+  }
+
+  /** Loads keys with one call of the loader, and returns the values that it found. */
+  Map<K, V> load(List<K> keys, boolean replaces) {
+    Map<K, V> loaded = new HashMap<>();
+    locks.withAll(
+        keys.stream().map(entries::ids).toList(),
+        () -> {
+          Map<K, V> found = integration.loadAll(keys);
+          List<K> present = keys.stream().filter(key -> found.get(key) != null).toList();
+          present.forEach(key -> loaded.put(key, found.get(key)));
+          runAll(
+              present,
+              key -> key,
+              false,
+              (key, mutation) -> {
+                if (replaces || !mutation.exists()) {
+                  mutation.load(Objects.requireNonNull(loaded.get(key)));
+                }
+              });
+        });
+    return loaded;
+  }
+}

@@ -1,0 +1,241 @@
+package dev.quoin.kv.core;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Change;
+import dev.quoin.kv.Codec;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.Watch;
+import dev.quoin.kv.spi.internal.call.Upkeep;
+import dev.quoin.kv.spi.message.Check;
+import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.tck.Awaits;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** While a write waits for the disk, its keys are free, but no answer may depend on it. */
+class PendingSyncsTest {
+  private static final String NAME = "k";
+  private static final Bytes KEY = utf8("order");
+  private static final Bytes OTHER = utf8("other");
+  private static final Bytes VALUE = utf8("paid");
+
+  private final AtomicInteger syncs = new AtomicInteger();
+  private final List<CompletableFuture<?>> calls = new ArrayList<>();
+  private volatile CountDownLatch disk = new CountDownLatch(0);
+  private volatile boolean syncFails;
+  private ServedStore store;
+  private Kv kv;
+  private Keyspace keyspace;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    store =
+        new ServedStore(
+            new EngineDecorator(Stores.engine(directory)) {
+              @Override
+              public void sync() {
+                syncs.incrementAndGet();
+                await(disk);
+                if (syncFails) {
+                  throw new KvException(
+                      ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "the disk has failed");
+                }
+                super.sync();
+              }
+            });
+    kv = store.kv;
+    keyspace = kv.keyspace(NAME);
+    keyspace.put(OTHER, utf8("1"));
+    syncs.set(0);
+  }
+
+  @AfterEach
+  void close() {
+    finishSyncs();
+    store.close();
+  }
+
+  private void finishSyncs() {
+    disk.countDown();
+    calls.forEach(CompletableFuture::join);
+  }
+
+  /** Starts a call, and returns once it waits for a disk that does not respond. */
+  private void startUntilSync(Runnable call) throws Exception {
+    if (disk.getCount() == 0) {
+      disk = new CountDownLatch(1);
+    }
+    int before = syncs.get();
+    CompletableFuture<?> started =
+        CompletableFuture.runAsync(call, task -> new Thread(task).start());
+    calls.add(started);
+    Awaits.until("the call syncs or ends", () -> syncs.get() > before || started.isDone());
+    assertThat(started).isNotDone();
+  }
+
+  @Test
+  void writersOfOneKeyWaitForTheDiskTogether() throws Exception {
+    for (int i = 0; i < 8; i++) {
+      startUntilSync(
+          () ->
+              kv.inTransaction(
+                  tx -> {
+                    tx.scan(NAME, Scan.all());
+                    tx.increment(NAME, KEY, 1);
+                  }));
+    }
+
+    assertThat(keyspace.get(KEY).orElseThrow().value()).isEqualTo(utf8("8"));
+  }
+
+  /** Calls that change nothing, and whose answer reveals the write of {@link #KEY}. */
+  enum Answer {
+    FAILED_CONDITION(store -> store.kv.keyspace(NAME).putIfAbsent(KEY, VALUE)),
+    REFUSED_INCREMENT(
+        store ->
+            assertThatThrownBy(() -> store.kv.keyspace(NAME).increment(KEY, 1))
+                .isInstanceOf(KvException.class)),
+    TRANSACTION_WITH_ONE_READ(store -> store.kv.transact(tx -> tx.get(NAME, KEY))),
+    TRANSACTION_WITH_TWO_READS(
+        store -> store.kv.transact(tx -> tx.getAll(NAME, List.of(KEY, OTHER)))),
+    TRANSACTION_WITH_A_SCAN(store -> store.kv.transact(tx -> tx.scan(NAME, Scan.all()))),
+    CHECK_OF_A_CLIENT(
+        store ->
+            store.execute(
+                new Request.Transact(
+                    List.of(new Check.Unchanged(NAME, KEY, null)), List.of(), List.of()))),
+    CONDITION_IN_A_PIPELINE(
+        store -> store.execute(new Request.Many(List.of(ServedStore.putIfAbsent("order", "1"))))),
+    REFUSAL_IN_A_PIPELINE(
+        store ->
+            store.execute(
+                new Request.Many(List.of(new Request.Update(NAME, KEY, new Edit.Increment(1)))))),
+    BACKUP(store -> StoreExport.live(store.kv).seal(0, 0));
+
+    @SuppressWarnings("ImmutableEnumChecker") // The lambdas have no state.
+    private final Consumer<ServedStore> call;
+
+    Answer(Consumer<ServedStore> call) {
+      this.call = call;
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void answerWaitsForTheWriteThatItReveals(Answer answer) throws Exception {
+    startUntilSync(() -> keyspace.put(KEY, VALUE));
+
+    startUntilSync(() -> answer.call.accept(store));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void answerNeedsNoSyncOnceTheWriteIsDurable(Answer answer) {
+    keyspace.put(KEY, VALUE);
+
+    answer.call.accept(store);
+
+    assertThat(syncs).hasValue(1);
+  }
+
+  @Test
+  void answerDoesNotWaitForTheWriteOfAnotherKey() throws Exception {
+    startUntilSync(() -> keyspace.put(KEY, VALUE));
+
+    assertThat(keyspace.putIfAbsent(OTHER, VALUE)).isEmpty();
+    assertThat(kv.<Boolean>transact(tx -> tx.get(NAME, OTHER).isPresent())).isTrue();
+  }
+
+  @Test
+  void watchGetsWritesOnlyAfterTheirSync() throws Exception {
+    try (Watch watch = keyspace.watch(KeyRange.all())) {
+      startUntilSync(() -> keyspace.put(KEY, VALUE));
+      startUntilSync(
+          () ->
+              store.execute(
+                  new Request.Many(List.of(ServedStore.put("a", "1"), ServedStore.put("b", "1")))));
+      assertThat(watch.next(Duration.ZERO)).isEmpty();
+
+      finishSyncs();
+
+      assertThat(IntStream.range(0, 3).mapToObj(i -> watch.next(Duration.ZERO).orElseThrow()))
+          .map(Change::key)
+          .containsExactly(KEY, utf8("a"), utf8("b"));
+    }
+  }
+
+  @Test
+  void upkeepNeedsNoSyncUntilAnAnswerDependsOnIt() {
+    try (Watch watch = keyspace.watch(KeyRange.all())) {
+      assertThat(Upkeep.of(keyspace).delete(OTHER)).isTrue();
+      assertThat(watch.next(Duration.ZERO)).isPresent();
+      assertThat(syncs).hasValue(0);
+
+      assertThat(keyspace.delete(OTHER)).isFalse();
+
+      assertThat(syncs).hasValue(1);
+    }
+  }
+
+  @Test
+  void failedSyncLeavesTheWriteInDoubtAndRevealsItToNoConditionOrWatch() {
+    try (Watch watch = keyspace.watch(KeyRange.all())) {
+      syncFails = true;
+
+      assertThatThrownBy(() -> keyspace.put(KEY, VALUE))
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.IN_DOUBT));
+
+      assertThatThrownBy(() -> keyspace.putIfAbsent(KEY, VALUE))
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+      assertThat(watch.next(Duration.ZERO)).isEmpty();
+    }
+  }
+
+  @Test
+  void transactionThatFindsKeysAbsentCreatesNoKeyspace() {
+    assertThat(kv.<Integer>transact(tx -> tx.getAll("absent", List.of(KEY, OTHER)).size()))
+        .isZero();
+
+    assertThat(kv.keyspaces()).doesNotContain("absent");
+  }
+
+  @Test
+  void putAllOfAMapViewSyncsOnceForManyEntries() {
+    Map<String, String> entries = new HashMap<>();
+    IntStream.range(0, 1_000).forEach(i -> entries.put("key" + i, "value" + i));
+    Map<String, String> view = kv.keyspace("map").typed(Codec.utf8(), Codec.utf8()).asMap();
+
+    view.putAll(entries);
+
+    assertThat(syncs).hasValue(4);
+    assertThat(view).isEqualTo(entries);
+  }
+}

@@ -1,0 +1,58 @@
+package dev.quoin.kv.testkit.search;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.config.NodeSettings;
+import dev.quoin.kv.spi.internal.call.Upkeep;
+import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.storage.mmap.MmapEngine;
+import dev.quoin.kv.storage.mmap.MmapOptions;
+import dev.quoin.kv.transport.netty.NettyTransport;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A transaction with one read needs no commit, but must not report what a power loss can take. */
+final class DurableReadTest {
+  private final AtomicInteger syncs = new AtomicInteger();
+
+  @Test
+  void clientOfAStandaloneNodeWaitsUntilItsOnlyReadIsDurable(@TempDir Path directory) {
+    StorageEngine engine =
+        new ForwardingStorageEngine(MmapEngine.open(MmapOptions.at(directory))) {
+          @Override
+          public void sync() {
+            super.sync();
+            syncs.incrementAndGet();
+          }
+        };
+    NodeSettings anyPort =
+        NodeSettings.parse("quoin.listeners.main.endpoint = \"127.0.0.1:0\"", "test", Map.of());
+    try (EmbeddedKv store = EmbeddedKv.open(engine);
+        Node node = Node.builder().store(store).settings(anyPort).start();
+        Kv client =
+            KvClient.builder()
+                .transport(NettyTransport.client())
+                .endpoints(node.endpoints().get("main").toString())
+                .build()) {
+      Upkeep.of(store.keyspace("orders")).put(utf8("17"), utf8("paid"));
+      assertThat(client.keyspace("orders").get(utf8("17"))).isPresent();
+      assertThat(syncs).hasValue(0);
+
+      assertThat(client.<Boolean>transact(tx -> tx.get("orders", utf8("17")).isPresent())).isTrue();
+      assertThat(syncs).hasValue(1);
+
+      assertThat(client.<Boolean>transact(tx -> tx.get("absent", utf8("17")).isPresent()))
+          .isFalse();
+      assertThat(store.keyspaces()).doesNotContain("absent");
+    }
+  }
+}
