@@ -18,6 +18,7 @@ public final class Gathering {
   /** The maximum number of yields in one wait. */
   private static final int MAX_YIELDS = 1_000;
 
+  final Yields yields = new Yields(Platform.system().clock());
   private int lastBatchSize;
 
   /** Creates an instance whose first wait returns immediately. */
@@ -25,19 +26,20 @@ public final class Gathering {
 
   /**
    * Yields the CPU until the batch is as large as the previous one or other threads stop making
-   * progress.
+   * progress, unless the CPUs are busy with other work.
    *
    * @param arrived returns the current size of the batch, including the leader
    * @param progress returns a value that changes while other threads are preparing to join
    */
-  @SuppressWarnings("ThreadPriorityCheck") // the yield is only a scheduling hint
   public void await(IntSupplier arrived, LongSupplier progress) {
     long before = progress.getAsLong();
     int idle = 0;
     for (int i = 0;
-        i < MAX_YIELDS && idle < MAX_IDLE_YIELDS && arrived.getAsInt() < lastBatchSize;
+        i < MAX_YIELDS
+            && idle < MAX_IDLE_YIELDS
+            && arrived.getAsInt() < lastBatchSize
+            && yields.tryYield();
         i++) {
-      Thread.yield();
       long now = progress.getAsLong();
       idle = now == before ? idle + 1 : 0;
       before = now;

@@ -77,7 +77,6 @@ public final class GroupSync {
    *
    * @throws KvException with the outcome {@code IN_DOUBT} if this or an earlier sync fails
    */
-  @SuppressWarnings("ThreadPriorityCheck") // the yield is only a scheduling hint
   public void syncTo(long position) {
     int yieldsLeft = YIELDS_BEFORE_PARK;
     boolean queued = false;
@@ -92,8 +91,7 @@ public final class GroupSync {
           waiting.incrementAndGet();
           waiters.add(new Waiter(Thread.currentThread(), position));
         } else if (yieldsLeft > 0) {
-          yieldsLeft--;
-          Thread.yield();
+          yieldsLeft = gathering.yields.tryYield() ? yieldsLeft - 1 : 0;
         } else if (leading.get()) {
           LockSupport.parkNanos(this, MAX_PARK_NANOS);
           interrupted |= Thread.interrupted();
