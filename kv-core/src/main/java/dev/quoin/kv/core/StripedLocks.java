@@ -39,7 +39,8 @@ final class StripedLocks {
   private final BitSet all = new BitSet(STRIPES);
 
   /**
-   * Creates the locks. If writers hold them while they wait for the disk, each stripe has its own.
+   * Creates the locks. If writers hold them while they wait for each other's commit, each stripe
+   * has its own.
    */
   StripedLocks(boolean areHeldForLong) {
     shift = areHeldForLong ? 0 : SHARING_SHIFT;

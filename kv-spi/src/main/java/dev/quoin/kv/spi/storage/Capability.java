@@ -33,8 +33,9 @@ public enum Capability {
    */
   COSTLY_SNAPSHOTS,
   /**
-   * Even a {@code BUFFERED} write waits for the device. A store with {@code SYNC} then gains
-   * nothing from syncing later, and passes that durability with each write.
+   * Even a {@code BUFFERED} write waits for a commit, which only concurrent writers share. A store
+   * then lets as many writers as possible reach the engine at once, and passes {@code SYNC} with
+   * each write instead of syncing later.
    */
   COSTLY_BUFFERED_WRITES
 }

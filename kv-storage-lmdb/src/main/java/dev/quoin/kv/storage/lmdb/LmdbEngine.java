@@ -51,6 +51,7 @@ public final class LmdbEngine implements StorageEngine, NeighbourReader {
           Capability.EXTERNAL_LOG,
           Capability.MAPPED_READS,
           Capability.COSTLY_SNAPSHOTS,
+          Capability.COSTLY_BUFFERED_WRITES,
           Capability.NO_SYNC);
 
   static final String NAME = "lmdb";
