@@ -1,7 +1,9 @@
 package dev.quoin.kv.client.keyspace;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.message.Check;
@@ -45,7 +47,14 @@ public record ClientTransactions(
   public void awaitDurable(String keyspace, Bytes key, long nanos) {
     if (!isCluster.getAsBoolean()) {
       Check any = new Check.Unchanged(keyspace, key, null);
-      var unused = commit(new Request.Transact(List.of(any), List.of(), List.of()), nanos);
+      try {
+        var unused = commit(new Request.Transact(List.of(any), List.of(), List.of()), nanos);
+      } catch (KvException e) {
+        // A read-only store opens no session, and has nothing to sync.
+        if (e.code() != ErrorCode.UNSUPPORTED) {
+          throw e;
+        }
+      }
     }
   }
 

@@ -34,15 +34,9 @@ final class DurableReadTest {
             syncs.incrementAndGet();
           }
         };
-    NodeSettings anyPort =
-        NodeSettings.parse("quoin.listeners.main.endpoint = \"127.0.0.1:0\"", "test", Map.of());
     try (EmbeddedKv store = EmbeddedKv.open(engine);
-        Node node = Node.builder().store(store).settings(anyPort).start();
-        Kv client =
-            KvClient.builder()
-                .transport(NettyTransport.client())
-                .endpoints(node.endpoints().get("main").toString())
-                .build()) {
+        Node node = serve(store);
+        Kv client = connect(node)) {
       Upkeep.of(store.keyspace("orders")).put(utf8("17"), utf8("paid"));
       assertThat(client.keyspace("orders").get(utf8("17"))).isPresent();
       assertThat(syncs).hasValue(0);
@@ -54,5 +48,32 @@ final class DurableReadTest {
           .isFalse();
       assertThat(store.keyspaces()).doesNotContain("absent");
     }
+  }
+
+  @Test
+  void readOnlyNodeAnswersATransactionWithOneRead(@TempDir Path directory) {
+    try (Kv kv = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory)))) {
+      kv.keyspace("orders").put(utf8("17"), utf8("paid"));
+    }
+    try (EmbeddedKv store =
+            EmbeddedKv.open(
+                MmapEngine.open(MmapOptions.builder(directory).readOnly(true).build()));
+        Node node = serve(store);
+        Kv client = connect(node)) {
+      assertThat(client.<Boolean>transact(tx -> tx.get("orders", utf8("17")).isPresent())).isTrue();
+    }
+  }
+
+  private static Node serve(EmbeddedKv store) {
+    NodeSettings anyPort =
+        NodeSettings.parse("quoin.listeners.main.endpoint = \"127.0.0.1:0\"", "test", Map.of());
+    return Node.builder().store(store).settings(anyPort).start();
+  }
+
+  private static Kv connect(Node node) {
+    return KvClient.builder()
+        .transport(NettyTransport.client())
+        .endpoints(node.endpoints().get("main").toString())
+        .build();
   }
 }
