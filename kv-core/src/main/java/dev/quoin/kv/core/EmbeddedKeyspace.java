@@ -7,7 +7,9 @@ import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Lease;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
@@ -22,6 +24,7 @@ import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.internal.cache.PlatformKeyspace;
 import dev.quoin.kv.spi.internal.call.BackgroundCalls;
 import dev.quoin.kv.spi.internal.call.Upkeep;
+import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -104,6 +107,11 @@ final class EmbeddedKeyspace
   @Override
   public Keyspace unsynced() {
     return new EmbeddedKeyspace(store, name, timeout, Commit.Wait.NEVER);
+  }
+
+  @Override
+  public Lease unsyncedLease(Kv kv, Duration time) {
+    return Leases.begin(kv, new EmbeddedTransactions(store, Commit.Wait.NEVER), platform(), time);
   }
 
   @Override

@@ -36,8 +36,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class EmbeddedTransactions implements TransactionalStore {
   private final EmbeddedStore store;
+  private final Commit.Wait commitWait;
 
   EmbeddedTransactions(EmbeddedStore store) {
+    this(store, Commit.Wait.HERE);
+  }
+
+  EmbeddedTransactions(EmbeddedStore store, Commit.Wait commitWait) {
+    this.commitWait = commitWait;
     this.store = store;
   }
 
@@ -131,7 +137,7 @@ final class EmbeddedTransactions implements TransactionalStore {
   @Override
   public Response.Transacted commit(Request.Transact request, long nanos) {
     Deadline deadline = new Deadline(store.clock, store.clock.nanos() + Math.max(0, nanos));
-    Result result = execute(request, null, Commit.Wait.HERE, deadline);
+    Result result = execute(request, null, commitWait, deadline);
     return (Response.Transacted) result.toResponse(request);
   }
 

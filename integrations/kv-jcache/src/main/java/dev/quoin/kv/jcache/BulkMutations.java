@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.cache.Cache;
 import javax.cache.CacheException;
@@ -51,29 +50,18 @@ final class BulkMutations<K, V> {
 
   /** Stores several values, and calls the writer once. */
   void putAll(List<Cache.Entry<? extends K, ? extends V>> all) {
-    if (integration.writesThrough()) {
-      writeThroughAll(
-          all,
-          Cache.Entry::getKey,
-          CacheWriter::writeAll,
-          entry -> mutations.put(entry.getKey(), entry.getValue(), Mode.WRITTEN));
-    } else {
-      runAll(
-          all,
-          Cache.Entry::getKey,
-          expiries.isUniform(),
-          (entry, mutation) -> mutation.setValue(entry.getValue()));
-    }
+    changeAll(
+        all,
+        Cache.Entry::getKey,
+        CacheWriter::writeAll,
+        expiries.isUniform(),
+        (entry, mutation) -> mutation.setValue(entry.getValue()));
   }
 
   /** Removes several keys, and calls the writer once. */
   void removeAll(List<K> keys) {
-    if (integration.writesThrough()) {
-      writeThroughAll(
-          keys, key -> key, CacheWriter::deleteAll, key -> mutations.remove(key, Mode.WRITTEN));
-    } else {
-      runAll(keys, key -> key, false, (key, mutation) -> mutation.remove());
-    }
+    changeAll(
+        keys, key -> key, CacheWriter::deleteAll, false, (key, mutation) -> mutation.remove());
   }
 
   /**
@@ -87,22 +75,29 @@ final class BulkMutations<K, V> {
       Function<T, K> keyOf,
       boolean isBlind,
       BiConsumer<T, Mutation<K, V>> operation) {
-    for (int from = 0; from < items.size(); from += KEYS_PER_TRANSACTION) {
-      List<T> some = items.subList(from, Math.min(items.size(), from + KEYS_PER_TRANSACTION));
-      if (integration.writesThrough()
-          || !listeners.isEmpty()
-          || !tryTogether(some, keyOf, isBlind, operation)) {
-        for (T item : some) {
-          mutations.run(
-              keyOf.apply(item),
-              Mode.WRITTEN,
-              mutation -> {
-                operation.accept(item, mutation);
-                return true;
-              });
-        }
+    for (List<T> some : partition(items)) {
+      if (!tryTogether(some, keyOf, isBlind, operation)) {
+        some.forEach(item -> runAlone(item, keyOf, operation));
       }
     }
+  }
+
+  private static <T> List<List<T>> partition(List<T> items) {
+    List<List<T>> parts = new ArrayList<>();
+    for (int from = 0; from < items.size(); from += KEYS_PER_TRANSACTION) {
+      parts.add(items.subList(from, Math.min(items.size(), from + KEYS_PER_TRANSACTION)));
+    }
+    return parts;
+  }
+
+  private <T> void runAlone(T item, Function<T, K> keyOf, BiConsumer<T, Mutation<K, V>> operation) {
+    mutations.run(
+        keyOf.apply(item),
+        Mode.WRITTEN,
+        mutation -> {
+          operation.accept(item, mutation);
+          return true;
+        });
   }
 
   /** Returns false if it has changed nothing, and each item must run alone. */
@@ -111,6 +106,9 @@ final class BulkMutations<K, V> {
       Function<T, K> keyOf,
       boolean isBlind,
       BiConsumer<T, Mutation<K, V>> operation) {
+    if (!listeners.isEmpty()) {
+      return false;
+    }
     long start = statistics.start();
     List<List<Bytes>> ids = items.stream().map(keyOf).map(entries::ids).toList();
     boolean skipsRead = isBlind && ids.stream().allMatch(each -> each.size() == 1);
@@ -158,19 +156,18 @@ final class BulkMutations<K, V> {
   }
 
   /**
-   * Runs a bulk operation with the writer. The writer removes the items that it has written from
-   * the collection, and if it fails, the cache still changes for those. No failure keeps a written
-   * item from being applied.
-   *
-   * @param write calls the writer
-   * @param apply changes the cache for one item
+   * Like {@link #runAll}, but first calls the writer, if there is one. That removes the items that
+   * it has written from the collection, and if it fails, the cache still changes for those. No
+   * failure keeps a written item from being applied.
    */
-  private <T> void writeThroughAll(
+  private <T> void changeAll(
       List<T> items,
       Function<T, K> keyOf,
       BiConsumer<CacheWriter<K, V>, Collection<T>> write,
-      Consumer<T> apply) {
-    if (items.isEmpty()) {
+      boolean isBlind,
+      BiConsumer<T, Mutation<K, V>> operation) {
+    if (!integration.writesThrough() || items.isEmpty()) {
+      runAll(items, keyOf, isBlind, operation);
       return;
     }
     locks.withAll(
@@ -184,19 +181,36 @@ final class BulkMutations<K, V> {
           } catch (CacheWriterException e) {
             failures.add(e);
           }
-          for (T item : items) {
-            try {
-              if (!unwritten.contains(item)) {
-                apply.accept(item);
-              }
-            } catch (RuntimeException e) {
-              failures.add(e);
-            }
+          for (List<T> some :
+              partition(items.stream().filter(item -> !unwritten.contains(item)).toList())) {
+            applyWritten(some, keyOf, operation, failures);
           }
           if (!failures.isEmpty()) {
             throw failures.get(0);
           }
         });
+  }
+
+  private <T> void applyWritten(
+      List<T> items,
+      Function<T, K> keyOf,
+      BiConsumer<T, Mutation<K, V>> operation,
+      List<RuntimeException> failures) {
+    try {
+      if (tryTogether(items, keyOf, false, operation)) {
+        return;
+      }
+    } catch (RuntimeException e) {
+      // Alone, each item is either applied, or its outdated entry is discarded.
+      failures.add(e);
+    }
+    for (T item : items) {
+      try {
+        runAlone(item, keyOf, operation);
+      } catch (RuntimeException e) {
+        failures.add(e);
+      }
+    }
   }
 
   /** Loads keys with one call of the loader, and returns the values that it found. */

@@ -187,7 +187,7 @@ final class Mutations<K, V> {
   }
 
   /** Stores a value, without reading the key if nothing depends on its state. */
-  void put(K key, V value, Mode mode) {
+  void put(K key, V value) {
     List<Bytes> ids = entries.ids(key);
     if (ids.size() > 1
         || integration.writesThrough()
@@ -195,7 +195,7 @@ final class Mutations<K, V> {
         || !expiries.isUniform()) {
       run(
           key,
-          mode,
+          Mode.WRITING,
           mutation -> {
             mutation.setValue(value);
             return true;
@@ -209,10 +209,10 @@ final class Mutations<K, V> {
   }
 
   /** Removes a key, and returns whether it existed. */
-  boolean remove(K key, Mode mode) {
+  boolean remove(K key) {
     return run(
         key,
-        mode,
+        Mode.WRITING,
         mutation -> {
           mutation.remove();
           return mutation.existed();

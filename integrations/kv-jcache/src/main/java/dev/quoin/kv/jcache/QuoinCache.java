@@ -233,7 +233,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   @Override
   public void put(K key, V value) {
     check(key, value);
-    mutations.put(key, value, Mode.WRITING);
+    mutations.put(key, value);
   }
 
   @Override
@@ -317,7 +317,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   @Override
   public boolean remove(K key) {
     check(key);
-    return mutations.remove(key, Mode.WRITING);
+    return mutations.remove(key);
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.opener.Capacities;
 import dev.quoin.kv.opener.CapacityRestorer;
+import dev.quoin.kv.spi.internal.call.Upkeep;
 import dev.quoin.kv.spi.lease.SharedLease;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -54,7 +55,8 @@ public final class QuoinCacheManager implements CacheManager {
     this.bounded = BoundedCaches.of(settings);
     this.near = new NearCaches(settings);
     this.store = Stores.open(settings);
-    this.lease = new SharedLease(store.kv(), LEASE_TIME);
+    Kv kv = store.kv();
+    this.lease = new SharedLease(() -> Upkeep.lease(kv, LEASE_TIME));
     this.restorer = new CapacityRestorer(store.kv(), bounded.keyspace());
     if (settings.connectsAtStartup()) {
       prepareCapacities();

@@ -7,17 +7,21 @@ import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
+import java.io.Serializable;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.cache.Cache;
+import javax.cache.configuration.FactoryBuilder;
 import javax.cache.configuration.MutableConfiguration;
 import javax.cache.expiry.AccessedExpiryPolicy;
 import javax.cache.expiry.CreatedExpiryPolicy;
 import javax.cache.expiry.Duration;
+import javax.cache.integration.CacheWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,6 +89,36 @@ final class CacheSyncsTest {
 
     assertThat(syncsOf(() -> cache.removeAll(ENTRIES.keySet()))).isBetween(10, 11);
     assertThat(cache.getAll(ENTRIES.keySet())).isEmpty();
+  }
+
+  /** Accepts every change. */
+  static final class Database implements CacheWriter<Integer, String>, Serializable {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public void write(Cache.Entry<? extends Integer, ? extends String> entry) {}
+
+    @Override
+    public void writeAll(Collection<Cache.Entry<? extends Integer, ? extends String>> entries) {}
+
+    @Override
+    public void delete(Object key) {}
+
+    @Override
+    public void deleteAll(Collection<?> keys) {}
+  }
+
+  @Test
+  void locksOfAWriteThroughCacheNeedNoSync() {
+    Cache<Integer, String> cache =
+        cache(
+            new MutableConfiguration<Integer, String>()
+                .setWriteThrough(true)
+                .setCacheWriterFactory(FactoryBuilder.factoryOf(new Database())));
+    cache.put(0, "first");
+
+    assertThat(syncsOf(() -> cache.putAll(ENTRIES))).isEqualTo(10);
+    assertThat(cache.getAll(ENTRIES.keySet())).isEqualTo(ENTRIES);
   }
 
   @Test

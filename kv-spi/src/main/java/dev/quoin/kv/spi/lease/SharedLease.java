@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,16 +22,19 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class SharedLease implements AutoCloseable {
-  private final Kv kv;
-  private final Duration time;
+  private final Supplier<Lease> leases;
   private final ReentrantLock guard = new ReentrantLock();
   private @Nullable Lease current;
   private boolean isClosed;
 
   /** Creates an instance whose leases last for {@code time} without renewal. */
   public SharedLease(Kv kv, Duration time) {
-    this.kv = kv;
-    this.time = time;
+    this(() -> kv.lease(time));
+  }
+
+  /** Creates an instance that takes each new lease from {@code leases}. */
+  public SharedLease(Supplier<Lease> leases) {
+    this.leases = leases;
   }
 
   /**
@@ -74,7 +78,7 @@ public final class SharedLease implements AutoCloseable {
         throw KvException.notApplied(ErrorCode.CLOSED, "the owner of these locks is closed");
       }
       if (current == null || !current.isValid()) {
-        current = kv.lease(time);
+        current = leases.get();
       }
       return current;
     } finally {
