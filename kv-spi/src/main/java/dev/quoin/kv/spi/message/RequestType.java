@@ -262,7 +262,7 @@ public enum RequestType {
     if (!(request instanceof Request.Transact transact)) {
       return false;
     }
-    long entries = transact.then().size() + transact.otherwise().size();
+    long entries = (long) transact.then().size() + transact.otherwise().size();
     for (Check check : transact.checks()) {
       entries +=
           1
