@@ -17,6 +17,7 @@ import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,9 @@ final class EmbeddedStore {
   final Callbacks callbacks;
 
   private volatile boolean closed;
+
+  /** Completes at the end of {@link #close}, with whether that has closed the engine. */
+  private final CompletableFuture<Boolean> engineClosed = new CompletableFuture<>();
 
   EmbeddedStore(StorageEngine engine, EmbeddedOptions given) {
     EmbeddedOptions options =
@@ -127,12 +131,25 @@ final class EmbeddedStore {
     evictions.close();
     expiries.close();
     closed = true;
-    snapshots.close();
-    revisions.close();
-    feed.close();
-    batches.close();
-    if (options.closesEngine()) {
-      engine.close();
+    try {
+      snapshots.close();
+      revisions.close();
+      feed.close();
+      batches.close();
+      if (options.closesEngine()) {
+        engine.close();
+        engineClosed.complete(true);
+      }
+    } finally {
+      engineClosed.complete(false);
     }
+  }
+
+  /**
+   * Returns whether this store has closed its engine, which makes all writes durable. Waits for a
+   * close that is in progress.
+   */
+  boolean awaitCleanClose() {
+    return closed && engineClosed.join();
   }
 }

@@ -110,8 +110,10 @@ final class PendingSyncs {
     try {
       store.engine.sync();
     } catch (KvException e) {
-      throw KvException.inDoubt(
-          e.code(), "the write was applied, but may not be durable: " + e.getMessage(), e);
+      if (e.code() != ErrorCode.CLOSED || !store.awaitCleanClose()) {
+        throw KvException.inDoubt(
+            e.code(), "the write was applied, but may not be durable: " + e.getMessage(), e);
+      }
     } catch (RuntimeException e) {
       throw KvException.inDoubt(ErrorCode.INTERNAL, "the sync failed with " + e, e);
     }

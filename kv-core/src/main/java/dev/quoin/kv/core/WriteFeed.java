@@ -162,6 +162,8 @@ final class WriteFeed {
   long enable() {
     isEnabled = true;
     synchronized (this) {
+      // The thread that has synced the last writes may not have published them yet.
+      publish();
       return StoredChange.endOf(last);
     }
   }

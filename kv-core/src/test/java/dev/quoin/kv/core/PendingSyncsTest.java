@@ -220,6 +220,16 @@ class PendingSyncsTest {
   }
 
   @Test
+  void writeThatAwaitsItsSyncSucceedsIfTheStoreClosesFirst() throws Exception {
+    startUntilSync(() -> keyspace.put(KEY, VALUE));
+
+    kv.close();
+    finishSyncs();
+
+    assertThat(calls.get(0)).isCompleted();
+  }
+
+  @Test
   void transactionThatFindsKeysAbsentCreatesNoKeyspace() {
     assertThat(kv.<Integer>transact(tx -> tx.getAll("absent", List.of(KEY, OTHER)).size()))
         .isZero();
