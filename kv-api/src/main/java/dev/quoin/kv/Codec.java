@@ -36,7 +36,7 @@ public interface Codec<T> {
 
   /**
    * Returns false if encoded values are known not to sort as the values do. {@link
-   * TypedKeyspace#range} and {@link TypedKeyspace#prefix} then log a warning.
+   * TypedKeyspace#range} and {@link TypedKeyspace#prefix} then fail.
    */
   default boolean keepsOrder() {
     return true;

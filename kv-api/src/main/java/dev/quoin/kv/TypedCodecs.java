@@ -5,18 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The key and value codecs of a typed keyspace, with the keyspace's name for error messages. */
 record TypedCodecs<K, V>(String keyspace, Codec<K> keys, Codec<V> values) {
-  private static final int MAX_WARNINGS = 100;
-
-  /** The keyspaces for which {@link #bound} has warned. */
-  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
-
   TypedCodecs {
     Objects.requireNonNull(keys, "keyCodec");
     Objects.requireNonNull(values, "valueCodec");
@@ -28,13 +21,13 @@ record TypedCodecs<K, V>(String keyspace, Codec<K> keys, Codec<V> values) {
 
   /** Encodes a key as the bound of a range. */
   Bytes bound(K key) {
-    if (!keys.keepsOrder() && WARNED.size() < MAX_WARNINGS && WARNED.add(keyspace)) {
-      System.getLogger(TypedKeyspace.class.getName())
-          .log(
-              System.Logger.Level.WARNING,
-              "keyspace {0}: a range can miss keys, because the key codec does not keep their order"
-                  + " (10 sorts before 9); use TupleCodec for records, or Codec.orderedInt64() for numbers",
-              keyspace);
+    if (!keys.keepsOrder()) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          ("keyspace %s: a range would cover the wrong keys, because the key codec does not keep"
+                  + " their order (10 sorts before 9); store the keys with TupleCodec or"
+                  + " Codec.orderedInt64(), or pass encoded keys to KeyRange for a range of bytes")
+              .formatted(keyspace));
     }
     return key(key);
   }

@@ -206,6 +206,9 @@ public final class TypedKeyspace<K, V> {
   /**
    * Returns the range from {@code from} (inclusive) to {@code to} (exclusive). Keys are compared by
    * their encoded bytes.
+   *
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if the key codec does not
+   *     {@linkplain Codec#keepsOrder keep the order} of keys
    */
   public KeyRange range(K from, K to) {
     return KeyRange.of(codecs.bound(from), codecs.bound(to));
@@ -214,6 +217,9 @@ public final class TypedKeyspace<K, V> {
   /**
    * Returns the range of the keys whose encoding starts with that of {@code prefix}. For the
    * leading components of a record, use {@link TupleCodec#prefix}.
+   *
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if the key codec does not
+   *     {@linkplain Codec#keepsOrder keep the order} of keys
    */
   public KeyRange prefix(K prefix) {
     return KeyRange.prefix(codecs.bound(prefix));

@@ -4,6 +4,7 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
@@ -172,29 +173,32 @@ final class TypedApiTest {
   }
 
   @Test
-  void rangeOverACodecThatDoesNotKeepOrderWarnsOnce() {
-    List<String> warnings = new CopyOnWriteArrayList<>();
-    var logger = java.util.logging.Logger.getLogger(TypedKeyspace.class.getName());
-    Handler handler =
-        new java.util.logging.StreamHandler() {
-          @Override
-          public synchronized void publish(LogRecord record) {
-            warnings.add(record.getMessage());
-          }
-        };
-    logger.addHandler(handler);
-    try {
-      embedded.keyspace("ordered").typed(Codec.orderedInt64(), Codec.utf8()).range(2L, 10L);
-      assertThat(warnings).isEmpty();
-      var decimal =
-          embedded
-              .keyspace("decimal")
-              .typed(Codec.int64().map(Long::intValue, Integer::longValue), Codec.utf8());
-      decimal.range(2, 10);
-      decimal.range(3, 10);
-      assertThat(warnings).singleElement().asString().contains("TupleCodec", "orderedInt64");
-    } finally {
-      logger.removeHandler(handler);
+  void rangeOverACodecThatDoesNotKeepOrderIsRefused() {
+    Codec<Integer> digits = Codec.int64().map(Long::intValue, Integer::longValue);
+    var decimal = embedded.keyspace("decimal").typed(digits, Codec.utf8());
+
+    for (Runnable call : List.<Runnable>of(() -> decimal.range(2, 10), () -> decimal.prefix(2))) {
+      assertThatThrownBy(call::run)
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
+          .hasMessageContainingAll("decimal", "TupleCodec", "orderedInt64");
+    }
+
+    List.of(1, 2, 10, 30).forEach(key -> decimal.put(key, ""));
+    assertThat(decimal.deleteRange(decimal.single(30))).isEqualTo(1);
+    assertThat(decimal.deleteRange(KeyRange.of(digits.encode(1), digits.encode(2)))).isEqualTo(2);
+  }
+
+  @Test
+  void rangeOverAnOrderedOrCustomCodecCoversItsKeys() {
+    Codec<Long> padded =
+        Codec.of(key -> Bytes.utf8("%04d".formatted(key)), bytes -> Long.valueOf(bytes.toUtf8()));
+
+    for (Codec<Long> codec : List.of(Codec.orderedInt64(), padded)) {
+      var ordered = embedded.keyspace("ordered").typed(codec, Codec.utf8());
+      List.of(1L, 2L, 9L, 10L, 20L).forEach(key -> ordered.put(key, ""));
+
+      assertThat(ordered.deleteRange(ordered.range(2L, 10L))).isEqualTo(2);
     }
   }
 
