@@ -133,11 +133,17 @@ public final class JsonCodec<T> implements Codec<T> {
 
   /**
    * Replaces a value, and keeps the properties of {@code stored} that Jackson does not know, also
-   * in nested objects and in the values of maps. An ignored property and an alias are known. A list
-   * or number that neither decoding nor the function changes keeps its stored form. A changed list,
-   * or an object of another class, is replaced as a whole. With a mapper for another format than
-   * JSON, nothing is kept. Nor is anything kept if the result would not read back as the new value,
-   * which logs one warning for the class.
+   * in nested objects and in the values of maps. An ignored property and an alias are known. A
+   * list, an element of a list or set, or a number keeps its stored form if neither decoding nor
+   * the function changes it. An element that the function modifies in place keeps its unknown
+   * properties. An element that it replaces with a different one is a new value, and so is an
+   * object of another class. With a mapper for another format than JSON, nothing is kept. Nor is
+   * anything kept if the result would not read back as the new value, which logs one warning for
+   * the class.
+   *
+   * <p>An element is recognized as the same object, or else by its JSON. If the function both
+   * copies equal elements and changes their number, they are new values. So are all elements of a
+   * changed list in a value that uses {@code @JsonIdentityInfo}.
    *
    * <p>If the elements of a list or set serialize differently each time, it is replaced too, and
    * loses its unknown properties. That happens if a getter returns the current time, or shows the

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the elements of a decoded list or set in the stored array. Not thread-safe.
@@ -38,6 +40,29 @@ final class StoredElements {
       }
     }
     return true;
+  }
+
+  /** Returns the stored form of each decoded element, or null where that is in doubt. */
+  List<@Nullable JsonNode> formsOf(JsonNode decoded) {
+    boolean isInOrder =
+        decoded.size() == array.size()
+            && IntStream.range(0, array.size())
+                .allMatch(i -> JsonTrees.includes(array.get(i), decoded.get(i)));
+    List<@Nullable JsonNode> forms = new ArrayList<>();
+    for (int i = 0; i < decoded.size(); i++) {
+      forms.add(isInOrder ? array.get(i) : onlyFormOf(decoded.get(i)));
+    }
+    return forms;
+  }
+
+  private @Nullable JsonNode onlyFormOf(JsonNode element) {
+    List<JsonNode> forms =
+        candidates(element).stream()
+            .filter(stored -> JsonTrees.includes(stored, element))
+            .distinct()
+            .limit(2)
+            .toList();
+    return forms.size() == 1 ? forms.get(0) : null;
   }
 
   /** Tries no stored element twice, which would multiply the work on each level of nesting. */

@@ -7,13 +7,16 @@ import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,10 +31,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnknownProperties {
   /**
-   * A value as it is written, with the class of each of its JSON objects, and whether any of those
+   * A value as it is written, with the source of each of its JSON objects, and whether any of those
    * has {@code @JsonIdentityInfo}.
    */
-  record Outline(JsonNode tree, Map<JsonPointer, Class<?>> classes, boolean hasIdentities) {}
+  record Outline(JsonNode tree, Map<JsonPointer, Object> sources, boolean hasIdentities) {
+    @Nullable Class<?> classAt(JsonPointer path) {
+      Object source = sources.get(path);
+      return source == null ? null : source.getClass();
+    }
+
+    /** Returns the source of each element of an array, or null for one that is not an object. */
+    List<@Nullable Object> elementSources(JsonPointer path) {
+      List<@Nullable Object> elements = new ArrayList<>();
+      for (int i = 0, size = tree.at(path).size(); i < size; i++) {
+        elements.add(sources.get(path.appendIndex(i)));
+      }
+      return elements;
+    }
+  }
 
   private final ObjectMapper mapper;
   private final ObjectWriter writer;
@@ -48,7 +65,7 @@ final class UnknownProperties {
   }
 
   Outline outline(@Nullable Object value) throws IOException {
-    Map<JsonPointer, Class<?>> classes = new HashMap<>();
+    Map<JsonPointer, Object> sources = new HashMap<>();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (JsonGenerator generator =
         new JsonGeneratorDelegate(writer.createGenerator(out)) {
@@ -56,7 +73,7 @@ final class UnknownProperties {
           public void writeStartObject(@Nullable Object source) throws IOException {
             super.writeStartObject(source);
             if (source != null) {
-              classes.put(getOutputContext().getParent().pathAsPointer(), source.getClass());
+              sources.put(getOutputContext().getParent().pathAsPointer(), source);
             }
           }
         }) {
@@ -64,8 +81,8 @@ final class UnknownProperties {
     }
     return new Outline(
         JsonTrees.read(mapper.getFactory(), UnsafeBytes.wrap(out.toByteArray())),
-        classes,
-        classes.values().stream().anyMatch(type -> propertiesOf(type).hasIdentity));
+        sources,
+        sources.values().stream().anyMatch(source -> propertiesOf(source.getClass()).hasIdentity));
   }
 
   /**
@@ -74,25 +91,40 @@ final class UnknownProperties {
    * @param before the decoded value, or null if that cannot be written
    */
   Bytes merge(Bytes stored, @Nullable Outline before, Outline after) throws IOException {
+    JsonPointer root = JsonPointer.empty();
     return JsonTrees.write(
-        merge(JsonPointer.empty(), JsonTrees.read(mapper.getFactory(), stored), before, after));
+        merge(JsonTrees.read(mapper.getFactory(), stored), before, root, after, root));
   }
 
+  /** The two paths differ below an element that has changed its index. */
   private JsonNode merge(
-      JsonPointer path, JsonNode stored, @Nullable Outline before, Outline after) {
+      JsonNode stored,
+      @Nullable Outline before,
+      JsonPointer oldPath,
+      Outline after,
+      JsonPointer path) {
     JsonNode fresh = after.tree.at(path);
-    JsonNode old = before == null ? null : before.tree.at(path);
+    JsonNode old = before == null ? null : before.tree.at(oldPath);
     if (!(fresh instanceof ObjectNode object) || !stored.isObject()) {
-      // The elements of a changed list cannot be paired with the stored ones. Decoding may have
-      // changed it too, as when a constructor migrates an old value.
-      return fresh.equals(old) && JsonTrees.includes(stored, fresh) ? stored : fresh;
+      // Decoding may have changed a value too, as when a constructor migrates an old one.
+      if (fresh.equals(old) && JsonTrees.includes(stored, fresh)) {
+        return stored;
+      }
+      // Object IDs are numbered anew, so one inside a stored element could clash with a new one.
+      return fresh instanceof ArrayNode array
+              && stored.isArray()
+              && before != null
+              && !before.hasIdentities
+              && !after.hasIdentities
+          ? mergeElements(stored, before, oldPath, array, after, path)
+          : fresh;
     }
-    Class<?> type = after.classes.get(path);
+    Class<?> type = after.classAt(path);
     KnownProperties properties = type == null ? null : propertiesOf(type);
     if (before != null
         && properties != null
         && properties.isBean()
-        && !Objects.equals(type, before.classes.get(path))) {
+        && !Objects.equals(type, before.classAt(oldPath))) {
       return fresh;
     }
     ObjectNode unknown = object.objectNode();
@@ -108,7 +140,14 @@ final class UnknownProperties {
         unknown.set(storedName, stored.get(storedName));
         inStoredOrder.set(storedName, stored.get(storedName));
       } else if (object.has(name) && (name.equals(storedName) || !stored.has(name))) {
-        common.set(name, merge(path.appendProperty(name), stored.get(storedName), before, after));
+        common.set(
+            name,
+            merge(
+                stored.get(storedName),
+                before,
+                oldPath.appendProperty(name),
+                after,
+                path.appendProperty(name)));
         inStoredOrder.set(name, common.get(name));
       }
     }
@@ -124,6 +163,38 @@ final class UnknownProperties {
     // not be last, because Jackson rejects a repeated property once it has all the arguments of a
     // constructor.
     return unknown.<ObjectNode>setAll(lacking).setAll(common);
+  }
+
+  /**
+   * An element keeps its stored form if it is unchanged, and is merged if it was modified in place.
+   */
+  private JsonNode mergeElements(
+      JsonNode stored,
+      Outline before,
+      JsonPointer oldPath,
+      ArrayNode fresh,
+      Outline after,
+      JsonPointer path) {
+    JsonNode old = before.tree.at(oldPath);
+    if (!old.isArray()) {
+      return fresh;
+    }
+    List<@Nullable JsonNode> forms = new StoredElements(stored).formsOf(old);
+    int[] origins =
+        ElementOrigins.of(old, before.elementSources(oldPath), fresh, after.elementSources(path));
+    ArrayNode merged = fresh.arrayNode();
+    for (int i = 0; i < origins.length; i++) {
+      int origin = origins[i];
+      JsonNode form = origin == ElementOrigins.NEW ? null : forms.get(origin);
+      if (form == null) {
+        merged.add(fresh.get(i));
+      } else if (fresh.get(i).equals(old.get(origin))) {
+        merged.add(form);
+      } else {
+        merged.add(merge(form, before, oldPath.appendIndex(origin), after, path.appendIndex(i)));
+      }
+    }
+    return merged;
   }
 
   /**

@@ -126,7 +126,7 @@ class RewriteSearchTest {
       return Arrays.asList(null, "card", "visa", "").get(random.nextInt(4));
     }
 
-    /** Leaves lists and sets alone, because a changed one is replaced as a whole. */
+    /** Leaves lists and sets alone, because a replaced element is a new value. */
     Object change(Object value, int depth, SplittableRandom random) {
       if (value instanceof Part<?> part) {
         return levels

@@ -27,6 +27,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -109,7 +110,7 @@ class UnknownPropertiesTest {
   }
 
   @Test
-  void onlyAnUnchangedListKeepsItsStoredFormEvenIfTheValueIsModifiedInPlace() {
+  void listKeepsItsStoredElementsEvenIfTheValueIsModifiedInPlace() {
     String stored = "{'stops':[{'name':'Oslo','zip':1}],'length':1,'by_name':'ann','by_age':3}";
 
     assertThat(
@@ -130,7 +131,61 @@ class UnknownPropertiesTest {
                   trip.stops.add(0, new City("Bern"));
                   return trip;
                 }))
-        .contains("'stops':[{'name':'Bern'},{'name':'Oslo'}],");
+        .contains("'stops':[{'name':'Bern'},{'name':'Oslo','zip':1}],");
+  }
+
+  record Tour(List<City> stops) {}
+
+  private static String reroute(String stops, UnaryOperator<List<City>> change) {
+    return rewrite(Tour.class, "{'stops':" + stops + "}", old -> new Tour(change.apply(old.stops)))
+        .replaceAll("^\\{'stops':|}$", "");
+  }
+
+  @Test
+  void elementKeepsItsOwnStoredFormWhereverItMoves() {
+    String stops = "[{'zip':1,'name':'A'},{'zip':2,'name':'A'},{'zip':3,'name':'B'}]";
+
+    assertThat(reroute(stops, old -> List.of(old.get(2), old.get(1))))
+        .isEqualTo("[{'zip':3,'name':'B'},{'zip':2,'name':'A'}]");
+    assertThat(reroute(stops, old -> List.of(new City("A"), old.get(0), old.get(1), new City("C"))))
+        .isEqualTo("[{'name':'A'},{'zip':1,'name':'A'},{'zip':2,'name':'A'},{'name':'C'}]");
+  }
+
+  @Test
+  void copiedElementKeepsItsStoredFormUnlessItCouldBeAnother() {
+    String stops = "[{'zip':1,'name':'A'},{'zip':2,'name':'A'},{'zip':3,'name':'B'}]";
+
+    assertThat(reroute(stops, old -> List.of(new City("A"), new City("A"))))
+        .isEqualTo("[{'zip':1,'name':'A'},{'zip':2,'name':'A'}]");
+    assertThat(reroute(stops, old -> List.of(new City("B"), new City("A"))))
+        .isEqualTo("[{'zip':3,'name':'B'},{'name':'A'}]");
+  }
+
+  static class Region {
+    public Set<City> cities = new TreeSet<>(Comparator.comparing(City::name));
+    public List<Region> parts = new ArrayList<>();
+
+    public void setCities(List<City> stored) {
+      cities.addAll(stored);
+    }
+  }
+
+  @Test
+  void elementThatIsModifiedInPlaceKeepsItsUnknownPropertiesAndThoseOfItsSortedSet() {
+    String stored =
+        "{'cities':[],'parts':[{'id':1},{'id':2,'cities':[{'name':'C','zip':3},{'name':'A','zip':4}],'parts':[]}]}";
+
+    assertThat(
+            rewrite(
+                Region.class,
+                stored,
+                region -> {
+                  region.parts.remove(0);
+                  region.parts.get(0).cities.add(new City("B"));
+                  return region;
+                }))
+        .isEqualTo(
+            "{'cities':[],'parts':[{'id':2,'cities':[{'name':'A','zip':4},{'name':'B'},{'name':'C','zip':3}],'parts':[]}]}");
   }
 
   record Atlas(Map<String, City> cities, Optional<City> capital) {}
