@@ -7,6 +7,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Transaction;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -56,7 +57,7 @@ final class BulkWrite<V> {
   private final @Nullable Transaction tx;
   private final Kind kind;
   private final Step<V> step;
-  private final Iterator<StoredRow<V>> rows;
+  private Iterator<StoredRow<V>> rows = Collections.emptyIterator();
   private long done;
 
   /** The most rows in one write, which follows the conflicts. */
@@ -68,21 +69,20 @@ final class BulkWrite<V> {
   /** Whether the call has turned out to store a single batch, which is then atomic. */
   private boolean isAtomic;
 
-  BulkWrite(
-      TableLayout<?, V> layout,
-      @Nullable Transaction tx,
-      Kind kind,
-      Step<V> step,
-      Iterator<StoredRow<V>> rows) {
-    this.rows = rows;
+  BulkWrite(TableLayout<?, V> layout, @Nullable Transaction tx, Kind kind, Step<V> step) {
     this.layout = layout;
     this.tx = tx;
     this.kind = kind;
     this.step = step;
   }
 
-  /** Returns the number of affected rows. */
-  long run() {
+  boolean isInTransaction() {
+    return tx != null;
+  }
+
+  /** Writes rows, and returns how many this and the earlier runs have affected. */
+  long run(Iterator<StoredRow<V>> next) {
+    rows = next;
     try {
       while (rows.hasNext()) {
         write(nextBatch());

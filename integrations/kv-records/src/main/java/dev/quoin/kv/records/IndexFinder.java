@@ -9,23 +9,21 @@ import java.util.OptionalLong;
  * Finds rows by an index.
  *
  * @param isOneValue whether the ranges have a single value, which no row has twice
- * @param hasMovedRows see {@link #withMovedRows}
  */
-record IndexFinder<V>(
-    Indexer<V> indexer, RecordReads reads, boolean isOneValue, boolean hasMovedRows)
+record IndexFinder<V>(Indexer<V> indexer, RecordReads reads, boolean isOneValue)
     implements Selection.Finder<V> {
   IndexFinder(Indexer<V> indexer, RecordReads reads) {
-    this(indexer, reads, false, false);
+    this(indexer, reads, false);
   }
 
   @Override
   public IndexFinder<V> forOneValue() {
-    return new IndexFinder<>(indexer, reads, true, hasMovedRows);
+    return new IndexFinder<>(indexer, reads, true);
   }
 
   @Override
-  public IndexFinder<V> withMovedRows() {
-    return new IndexFinder<>(indexer, reads, isOneValue, true);
+  public boolean canRowsMove() {
+    return !isOneValue;
   }
 
   @Override

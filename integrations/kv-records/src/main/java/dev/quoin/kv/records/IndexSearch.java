@@ -1,27 +1,33 @@
 package dev.quoin.kv.records;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.records.IndexList.State;
 import dev.quoin.kv.records.ScanWindow.Position;
 import dev.quoin.kv.records.Selection.Hit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the first rows in a window of an index: it scans entries, and then reads their rows. A row
- * may change between the two, so each is checked against its entry. An instance serves one call.
+ * may change between the two, so each takes the position of its current value. An instance serves
+ * one call.
+ *
+ * <p>One page of a scan shows every row at one of its positions, whereas a row can move from a
+ * later page into an earlier one. If the entries yield too few rows, the search therefore repeats
+ * its scan with a higher limit. It continues behind a page only if that is full.
  *
  * <p>Rows with a {@linkplain Indexer note} may lack entries. Looking for notes would cost every
  * lookup a third request, so the list of indexes is read with the rows instead. If it said {@code
@@ -38,16 +44,21 @@ final class IndexSearch<V> {
   /** After this many changes of the list, the search reads notes, and so need not start again. */
   private static final int MAX_RESTARTS = 2;
 
+  /** The factor by which a repeated scan raises its limit. */
+  private static final int GROWTH = 3;
+
   private final Indexer<V> indexer;
   private final TableLayout<?, V> layout;
   private final IndexId index;
   private final RecordReads reads;
-  private final boolean hasMovedRows;
   private final ScanWindow window;
   private final long count;
   private final long maxBytes;
   private final NavigableMap<Position, Hit<V>> found;
   private long bytes;
+
+  /** The rows in {@link #found}, and the others that the current page of entries has named. */
+  private final Set<Bytes> seen = new HashSet<>();
 
   /** The first position that was left out because of {@link #maxBytes}. */
   private @Nullable Position cut;
@@ -57,7 +68,6 @@ final class IndexSearch<V> {
     this.layout = indexer.layout;
     this.index = indexer.index.id;
     this.reads = finder.reads();
-    this.hasMovedRows = finder.hasMovedRows();
     this.window = window;
     this.count = count;
     this.maxBytes = maxBytes;
@@ -82,6 +92,7 @@ final class IndexSearch<V> {
     }
     for (int restarts = 0; !search(list, restarts >= MAX_RESTARTS); restarts++) {
       found.clear();
+      seen.clear();
       bytes = 0;
       cut = null;
       list = layout.startMaintenance(layout.read(reads));
@@ -126,57 +137,81 @@ final class IndexSearch<V> {
         ids,
         layout::rowKey,
         (id, value) -> {
-          StoredRow<V> row = layout.stored(id, value);
-          Bytes key = firstMatch(indexer.entriesOrNone(row));
-          if (key != null) {
-            add(key, row);
+          if (addIfMatching(layout.stored(id, value))) {
+            seen.add(id);
           }
         });
   }
 
   private boolean scanEntries(Predicate<@Nullable Entry> isListValid) {
-    long missing = count;
-    Scan scan = window.scan(Math.min(count, RecordReads.BATCH));
+    Scan scan = window.scan(count);
     while (true) {
-      List<Entry> entries = reads.list(scan);
-      List<Bytes> keys = new ArrayList<>(entries.size() + 1);
+      Page page = scan.range().isEmpty() ? new Page(List.of(), null) : reads.scanner().apply(scan);
+      List<Entry> entries = page.entries();
+      if (!readRows(entries, isListValid)) {
+        return false;
+      } else if (!entries.isEmpty() && endsBy(entries.get(entries.size() - 1))) {
+        return true;
+      }
+      Scan next = page.next();
+      if (next != null) {
+        scan = next;
+        seen.clear();
+        found.keySet().forEach(position -> seen.add(position.id()));
+      } else if (entries.size() < scan.limit()) {
+        return true;
+      } else {
+        scan = scan.limit(GROWTH * scan.limit());
+      }
+    }
+  }
+
+  /** Reads new rows until the result is complete. Returns false if the list is no longer valid. */
+  private boolean readRows(List<Entry> entries, Predicate<@Nullable Entry> isListValid) {
+    List<Entry> unread = new ArrayList<>(entries.size());
+    for (Entry entry : entries) {
+      if (seen.add(entry.value())) {
+        unread.add(entry);
+      }
+    }
+    int done = 0;
+    // The first entry after a token is normally that of the previous page's last row.
+    int size = RecordReads.BATCH + 1;
+    do {
+      List<Entry> batch = unread.subList(done, Math.min(unread.size(), done + size));
+      List<Bytes> keys = new ArrayList<>(batch.size() + 1);
       keys.add(layout.listKey);
-      entries.forEach(entry -> keys.add(layout.rowKey(entry.value())));
+      batch.forEach(entry -> keys.add(layout.rowKey(entry.value())));
       List<@Nullable Entry> listAndRows = reads.getFirst(keys, 2);
       if (!isListValid.test(listAndRows.get(0))) {
         return false;
       }
-      int read = listAndRows.size() - 1;
-      for (int i = 0; i < read; i++) {
-        Entry entry = entries.get(i);
-        Entry row = listAndRows.get(i + 1);
-        if (row != null && addIfCurrent(entry.key(), layout.stored(row))) {
-          missing--;
+      for (Entry stored : listAndRows.subList(1, listAndRows.size())) {
+        if (stored != null) {
+          StoredRow<V> row = layout.stored(stored);
+          // An undecodable row fails the lookup that points to it, instead of silently going
+          // missing.
+          var unused = row.value(index);
+          addIfMatching(row);
         }
-        if (missing == 0 || isCutOff(new Position(entry.key(), entry.value()))) {
+        if (endsBy(unread.get(done++))) {
           return true;
         }
       }
-      if (read == entries.size() && read < scan.limit()) {
-        return true;
-      }
-      scan =
-          requireNonNull(scan.after(entries.get(read - 1).key(), 0))
-              .limit(RecordReads.nextSize(entries.size(), read, RecordReads.BATCH));
-    }
+      size = RecordReads.nextSize(batch.size(), listAndRows.size() - 1, RecordReads.BATCH);
+    } while (done < unread.size());
+    return true;
+  }
+
+  /** Returns whether the result has no room for a row behind an entry. */
+  private boolean endsBy(Entry entry) {
+    Position end = cut != null ? cut : found.size() == count ? found.lastKey() : null;
+    return end != null
+        && window.order().compare(new Position(entry.key(), entry.value()), end) >= 0;
   }
 
   private boolean isCutOff(Position position) {
     return cut != null && window.order().compare(position, cut) >= 0;
-  }
-
-  private boolean addIfCurrent(Bytes key, StoredRow<V> row) {
-    // An undecodable row fails the lookup that points to it, instead of silently going missing.
-    var unused = row.value(index);
-    NavigableSet<Bytes> entries = indexer.entriesOrNone(row);
-    Bytes first = firstMatch(entries);
-    boolean hasMoved = hasMovedRows && first != null && !entries.contains(key);
-    return (hasMoved || key.equals(first)) && add(key, row);
   }
 
   private @Nullable Bytes firstMatch(NavigableSet<Bytes> keys) {
@@ -188,15 +223,16 @@ final class IndexSearch<V> {
     return null;
   }
 
-  /** Returns false if the row belongs to another page. */
-  private boolean add(Bytes key, StoredRow<V> row) {
-    Position position = new Position(key, row.id);
-    if (!window.isAhead(position) || isCutOff(position)) {
+  /** Returns false if the row does not match, or belongs to another page. */
+  private boolean addIfMatching(StoredRow<V> row) {
+    Bytes key = firstMatch(indexer.entriesOrNone(row));
+    Position position = key == null ? null : new Position(key, row.id);
+    if (position == null || !window.isAhead(position) || isCutOff(position)) {
       return false;
     }
     Hit<V> hit = new Hit<>(position, row);
-    Hit<V> replaced = found.put(position, hit);
-    bytes += hit.bytes() - (replaced == null ? 0 : replaced.bytes());
+    found.put(position, hit);
+    bytes += hit.bytes();
     if (found.size() > count) {
       bytes -= found.pollLastEntry().getValue().bytes();
     }

@@ -22,8 +22,14 @@ import org.jspecify.annotations.Nullable;
  * The rows that a {@link Lookup} has selected, sorted by value and then by key. A row with several
  * matching values appears at the first of them. Immutable; each read queries the store.
  *
- * <p>A read returns only rows that match, and every matching row whose index values do not change
- * meanwhile. In a transaction it is serializable, and in a snapshot it is exact.
+ * <p>A read returns only rows that match. {@link #first} and {@link #page} return each row once, in
+ * the order of the values that they return. They leave out a row only if, at some time during the
+ * call, it did not match or belonged to another page. That takes a record store on one shard, and
+ * results whose index entries fit in one page of a scan.
+ *
+ * <p>Otherwise, as in a stream or from one page to the next, a row that moves within the index can
+ * be missed or appear twice. In a transaction a read is serializable, and in a snapshot it is
+ * exact.
  *
  * <p>A read fails with {@link ErrorCode#UNAVAILABLE} if the index of a large table is still being
  * built (see {@link Table#awaitIndexes}), and with {@link ErrorCode#NOT_FOUND} if it was dropped.
@@ -36,6 +42,8 @@ public final class Selection<K, V> {
    * A stream often ends early, and a transaction conflicts with writes to all that it has fetched.
    */
   private static final int FIRST_BATCH = 16;
+
+  private static final int MAX_BATCH = 4 * RecordReads.BATCH;
 
   record Hit<V>(ScanWindow.Position position, StoredRow<V> row) {
     int bytes() {
@@ -62,12 +70,9 @@ public final class Selection<K, V> {
       return this;
     }
 
-    /**
-     * Returns a finder that also returns a row that moves within the range while it is being read,
-     * at its earlier position. Otherwise the last page would miss such a row.
-     */
-    default Finder<V> withMovedRows() {
-      return this;
+    /** Returns whether a write can change the position of a row that stays within a range. */
+    default boolean canRowsMove() {
+      return false;
     }
   }
 
@@ -137,19 +142,24 @@ public final class Selection<K, V> {
   /**
    * Deletes the rows that still match when their turn comes, and returns their number. Outside a
    * transaction, it deletes them in atomic batches, and a failure says how many were deleted. It
-   * goes on while matching rows arrive faster than it deletes. It misses a row only if a write puts
-   * the row into a part of the selection that it has already passed.
+   * leaves no row that has matched for the whole call, and so goes on while matching rows arrive
+   * faster than it deletes.
    *
    * @throws KvException with {@link ErrorCode#UNSUPPORTED} in a snapshot
    */
   public long deleteAll() {
-    Stream<Hit<V>> hits = new Selection<>(table, finder.withMovedRows(), window).hits();
-    return table.deleteAll(
-        hits.map(Hit::row).iterator(), row -> finder.matches(row, window.range()));
+    BulkWrite<V> deletion = table.deletion(row -> finder.matches(row, window.range()));
+    // A row can move behind a pass of several batches, so the last pass must have only one.
+    for (Batches pass = new Batches(FIRST_BATCH); ; pass = new Batches(MAX_BATCH)) {
+      long deleted = deletion.run(StreamSupport.stream(pass, false).map(Hit::row).iterator());
+      if (pass.fetches == 1 || !finder.canRowsMove() || deletion.isInTransaction()) {
+        return deleted;
+      }
+    }
   }
 
   private Stream<Hit<V>> hits() {
-    return StreamSupport.stream(new Batches(), false);
+    return StreamSupport.stream(new Batches(FIRST_BATCH), false);
   }
 
   private List<Row<K, V>> decode(List<Hit<V>> hits) {
@@ -171,23 +181,26 @@ public final class Selection<K, V> {
   private final class Batches extends Spliterators.AbstractSpliterator<Hit<V>> {
     private final Deque<Hit<V>> fetched = new ArrayDeque<>();
     private @Nullable ScanWindow rest = window;
-    private long count = FIRST_BATCH;
+    private long count;
+    private long fetches;
 
-    Batches() {
+    Batches(int firstCount) {
       super(Long.MAX_VALUE, ORDERED | NONNULL);
+      this.count = firstCount;
     }
 
     @Override
     public boolean tryAdvance(Consumer<? super Hit<V>> action) {
       if (fetched.isEmpty() && rest != null) {
         Found<V> found = finder.find(rest, count, RecordReads.BATCH_BYTES);
+        fetches++;
         fetched.addAll(found.hits);
         rest = found.mayHaveMore ? window.after(fetched.getLast().position) : null;
         long bytes = fetched.stream().mapToLong(Hit::bytes).sum();
         if (fetched.size() < count) {
           count = fetched.size();
         } else if (bytes < Scan.DEFAULT_PAGE_BYTES / 4 && count <= RecordReads.BATCH) {
-          count = Math.min(4 * count, 4 * RecordReads.BATCH);
+          count = Math.min(4 * count, MAX_BATCH);
         }
       }
       Hit<V> next = fetched.poll();

@@ -5,7 +5,6 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,8 +88,8 @@ public class TableReader<K, V> {
     return byKey().all().count();
   }
 
-  /** Implements {@link Selection#deleteAll}. */
-  long deleteAll(Iterator<StoredRow<V>> found, Predicate<StoredRow<V>> stillMatches) {
+  /** Returns the writes of {@link Selection#deleteAll}. */
+  BulkWrite<V> deletion(Predicate<StoredRow<V>> stillMatches) {
     throw KvException.notApplied(
         ErrorCode.UNSUPPORTED,
         layout + ": a snapshot cannot delete rows; select them on the table or in a transaction");

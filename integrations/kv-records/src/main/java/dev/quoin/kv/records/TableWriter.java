@@ -8,7 +8,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.spi.internal.EscapedWrites;
 import dev.quoin.kv.spi.internal.Prefetcher;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -179,12 +178,12 @@ public class TableWriter<K, V> extends TableReader<K, V> {
   }
 
   private long writeAll(Stream<StoredRow<V>> rows, BulkWrite.Step<V> step) {
-    return new BulkWrite<>(layout, tx, BulkWrite.Kind.STORE, step, rows.iterator()).run();
+    return new BulkWrite<>(layout, tx, BulkWrite.Kind.STORE, step).run(rows.iterator());
   }
 
   @Override
-  long deleteAll(Iterator<StoredRow<V>> found, Predicate<StoredRow<V>> stillMatches) {
+  BulkWrite<V> deletion(Predicate<StoredRow<V>> stillMatches) {
     BulkWrite.Step<V> step = (change, rows) -> change.delete(rows, stillMatches);
-    return new BulkWrite<>(layout, tx, BulkWrite.Kind.DELETE, step, found).run();
+    return new BulkWrite<>(layout, tx, BulkWrite.Kind.DELETE, step);
   }
 }

@@ -164,6 +164,29 @@ class BusyTableTest {
     assertThat(edits[0]).as("the edits that came first").isGreaterThan(30);
   }
 
+  @Test
+  void deleteAllEndsBesideSteadyInsertsOfMatchingRows() {
+    Index<Order, Changed> changed = changed(() -> {});
+    Table<Long, Order> inserted = shop.store.table("notes", Long.class, Order.CODEC, changed);
+    Table<Long, Order> notes = job.store.table("notes", Long.class, Order.CODEC, changed);
+    notes.insertAll(rows(2_000, "ann"));
+    long[] lowestKey = new long[1];
+    int maxInserts = 5_000;
+    for (int writer = 0; writer < 8; writer++) {
+      shop.repeat(
+          2,
+          () -> lowestKey[0] > -maxInserts,
+          () -> inserted.insert(--lowestKey[0], Order.of("ann", "")));
+    }
+
+    long deleted = notes.by(changed).prefix("ann").deleteAll();
+
+    assertThat(lowestKey[0]).as("the inserts go on").isGreaterThan(-maxInserts);
+    assertThat(deleted).isGreaterThan(2_000);
+    assertThat(notes.byKey().range(0L, null).count()).isZero();
+    shop.close();
+  }
+
   record Changed(String customer, long number) {}
 
   private static Index<Order, Changed> changed(Runnable onEachRow) {
