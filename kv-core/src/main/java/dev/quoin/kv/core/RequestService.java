@@ -61,6 +61,11 @@ public interface RequestService {
       return Identity.NOBODY;
     }
 
+    /** Returns whether a {@link Request.GetAll} must see one instant even across shards. */
+    default boolean needsAtomicReads() {
+      return false;
+    }
+
     /**
      * Fails the request.
      *

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot the snapshot to read, whose shard map {@code map} then is; not kept by the copies
  * @param isExchange whether the request is an {@link Exchange} that a full cluster has rejected
  *     once
+ * @param isAtomic whether a read of keys in several shards must see one instant
  */
 @Internal
 public record RoutingContext(
@@ -29,7 +30,8 @@ public record RoutingContext(
     ShardMap map,
     ReadToken seen,
     @Nullable Snapshot snapshot,
-    boolean isExchange) {
+    boolean isExchange,
+    boolean isAtomic) {
   /** A snapshot, and the hybrid time that decides which of its entries have expired. */
   public record Snapshot(SnapshotQuery.Id id, long time) {}
 
@@ -41,7 +43,7 @@ public record RoutingContext(
   /** Creates the context of a request on a snapshot. */
   public RoutingContext(
       RequestContext context, ShardMap map, ReadToken seen, @Nullable Snapshot snapshot) {
-    this(context, map, seen, snapshot, false);
+    this(context, map, seen, snapshot, false, false);
   }
 
   /** Throws INVALID_ARGUMENT if the context has a malformed read token. */
@@ -95,11 +97,15 @@ public record RoutingContext(
   }
 
   public RoutingContext asExchange() {
-    return new RoutingContext(context, map, seen, null, true);
+    return new RoutingContext(context, map, seen, null, true, isAtomic);
+  }
+
+  public RoutingContext asAtomic() {
+    return new RoutingContext(context, map, seen, null, isExchange, true);
   }
 
   private RoutingContext copy(RequestContext newContext, ShardMap newMap, ReadToken newSeen) {
-    return new RoutingContext(newContext, newMap, newSeen, null, isExchange);
+    return new RoutingContext(newContext, newMap, newSeen, null, isExchange, isAtomic);
   }
 
   public long deadlineNanos() {

@@ -130,6 +130,12 @@ final class Call implements RequestService.Write {
     return responder.client();
   }
 
+  /** Redis clients rely on it. A read that a commit will validate can do without. */
+  @Override
+  public boolean needsAtomicReads() {
+    return responder.wire().equals("resp") && !context.isValidated();
+  }
+
   /** Sends a response that is not the last one. */
   synchronized void answerPart(Response response) {
     if (!isAnswered) {

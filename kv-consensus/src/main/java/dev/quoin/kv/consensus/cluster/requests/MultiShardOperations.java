@@ -22,7 +22,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 
-/** Reads that may span several shards. They are not atomic across shards. */
+/**
+ * Reads that may span several shards. They are not atomic across shards; see {@link AtomicReads}.
+ */
 final class MultiShardOperations {
 
   private final Shards shards;

@@ -9,6 +9,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.core.RequestService.Caller;
 import dev.quoin.kv.core.RequestService.Pages;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -38,6 +39,11 @@ final class ClusterFixture implements AutoCloseable {
           HeapShare.WHOLE);
 
   ClusterFixture(Path directory) {
+    this(directory, Feature.FIRST_LEVEL);
+  }
+
+  ClusterFixture(Path directory, int featureLevel) {
+    cluster.featureLevel = featureLevel;
     cluster.found(directory);
   }
 
@@ -99,6 +105,12 @@ final class ClusterFixture implements AutoCloseable {
   static final class RecordingCaller implements Caller {
     @Nullable Response response;
     @Nullable Throwable failure;
+    boolean needsAtomicReads;
+
+    @Override
+    public boolean needsAtomicReads() {
+      return needsAtomicReads;
+    }
 
     @Override
     public void answer(Response answer) {

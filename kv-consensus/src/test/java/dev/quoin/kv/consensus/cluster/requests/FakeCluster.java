@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -39,6 +40,9 @@ final class FakeCluster implements Cluster {
   private long index;
 
   int catchUps;
+
+  /** The level that the founders support. */
+  int featureLevel = Feature.FIRST_LEVEL;
 
   WorkingMemory workingMemory = new WorkingMemory(64 << 20);
 
@@ -70,8 +74,9 @@ final class FakeCluster implements Cluster {
     }
   }
 
-  private static CatalogCommand.NewNode node(String name) {
-    return new CatalogCommand.NewNode(name, 1, 1, Map.of("native", new Endpoint(name, 7400)));
+  private CatalogCommand.NewNode node(String name) {
+    return new CatalogCommand.NewNode(
+        name, 1, featureLevel, Map.of("native", new Endpoint(name, 7400)));
   }
 
   private static CatalogCommand.CreateKeyspace keyspace(String name, RouteRule rule) {

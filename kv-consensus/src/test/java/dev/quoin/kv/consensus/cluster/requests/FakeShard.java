@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.cluster.requests;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -33,6 +34,10 @@ final class FakeShard implements Shard {
   /** The responses to watch reads, by start position. */
   final Map<Long, CompletableFuture<Response.Changes.Part>> changes = new HashMap<>();
 
+  /** The keys that the history reports as changed. */
+  final List<Bytes> changedKeys = new ArrayList<>();
+
+  Runnable beforeRead = () -> {};
   @Nullable String leader = FakeCluster.NODE;
   @Nullable RuntimeException failure;
   int entriesReturned;
@@ -122,7 +127,11 @@ final class FakeShard implements Shard {
     reads.add(new Read(query, consistency, seen));
     if (failure != null) {
       return CompletableFuture.failedFuture(failure);
+    } else if (query instanceof Query.ReadKeys keys) {
+      Response changed = new Query.ReadKeys.Keys(keys.from(), changedKeys).toResponse();
+      return CompletableFuture.completedFuture(new ReadResult(machine.visibleIndex(), changed));
     }
+    beforeRead.run();
     try {
       Response response = machine.read(query, 0, () -> false).response();
       entriesReturned += ReadMeter.entries(response).size();

@@ -1,11 +1,9 @@
 package dev.quoin.kv.resp.command;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.Glob;
@@ -30,13 +28,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Generic key commands, such as DEL, EXISTS, TYPE, KEYS, SCAN, DBSIZE, FLUSHDB and FLUSHALL. */
 final class KeyCommands {
-  private static final int DELETE_CHUNK_KEYS = 128;
-
   private static final Keys PAIR = new Keys(1, 2, 1);
 
   static final List<RespCommand> ALL =
       List.of(
-          of("DEL", -2, "write", Keys.ALL, "Deletes keys.", KeyCommands::del),
+          of("DEL", -2, "write", Keys.ALL, "Deletes keys.", DeleteCommand::start),
           of(
               "EXISTS",
               -2,
@@ -44,7 +40,7 @@ final class KeyCommands {
               Keys.ALL,
               "Counts the given keys that exist.",
               KeyCommands::exists),
-          of("UNLINK", -2, "write", Keys.ALL, "Deletes keys.", KeyCommands::del),
+          of("UNLINK", -2, "write", Keys.ALL, "Deletes keys.", DeleteCommand::start),
           of(
               "TOUCH",
               -2,
@@ -126,7 +122,7 @@ final class KeyCommands {
             progress.request(), Response.Page.class, (page, out) -> count(progress.plus(page)));
   }
 
-  private static Step.Call counted(Request request) {
+  static Step.Call counted(Request request) {
     return new RespCall<>(
         request,
         Response.Counted.class,
@@ -136,63 +132,10 @@ final class KeyCommands {
         });
   }
 
-  private static Step del(RespArguments arguments, RespSession session) {
-    List<Request> deletes =
-        arguments.bytes(1, arguments.count()).stream()
-            .<Request>map(key -> new Request.Delete(session.keyspace(), key, DeleteOptions.ALWAYS))
-            .toList();
-    return deletes.size() == 1
-        ? counted(deletes.get(0))
-        : ifAllowed(deletes, session, del(deletes, 0, 0));
-  }
-
   /** Returns {@code first} if the client may make all the requests, and otherwise an error. */
-  private static Step ifAllowed(List<Request> requests, RespSession session, Step first) {
+  static Step ifAllowed(List<Request> requests, RespSession session, Step first) {
     KvException why = session.connection.login().authorize(requests);
     return why == null ? first : RespErrors.reply(RespErrors.of(why));
-  }
-
-  private static Step.Call del(List<Request> deletes, int from, long before) {
-    int to = Math.min(deletes.size(), from + DELETE_CHUNK_KEYS);
-    return new RespCall<>(
-        new Request.Many(deletes.subList(from, to)),
-        Response.class,
-        (answer, out) -> {
-          if (!(answer instanceof Response.Many many)) {
-            RespWriter.error(out, deleteError(answer, before));
-            return null;
-          }
-          long removed = before;
-          Response failure = null;
-          for (Response response : many.responses()) {
-            if (response instanceof Response.Counted counted) {
-              removed += counted.count();
-            } else if (failure == null || isInDoubt(response)) {
-              failure = response;
-            }
-          }
-          if (failure != null) {
-            RespWriter.error(out, deleteError(failure, removed));
-            return null;
-          }
-          if (to < deletes.size()) {
-            return del(deletes, to, removed);
-          }
-          RespWriter.integer(out, removed);
-          return null;
-        });
-  }
-
-  private static boolean isInDoubt(Response response) {
-    return response instanceof Response.Failed failed && failed.outcome() != Outcome.NOT_APPLIED;
-  }
-
-  /** Returns the error for a failed delete, marked as partial if other keys were deleted. */
-  private static String deleteError(Response response, long removed) {
-    if (!(response instanceof Response.Failed failed) || removed == 0 || isInDoubt(failed)) {
-      return RespErrors.of(response);
-    }
-    return RespErrors.of(RespErrors.partial("failed after deleting " + removed + " keys", failed));
   }
 
   private static Step type(RespArguments arguments, RespSession session) {
@@ -253,7 +196,7 @@ final class KeyCommands {
   }
 
   private static Step exists(RespArguments arguments, RespSession session) {
-    return ChunkedRead.of(session, arguments.bytes(1, arguments.count()), new Count());
+    return new AtomicRead(session.keyspace(), arguments.bytes(1, arguments.count()), new Count());
   }
 
   private static final class Count implements ChunkedRead.Reader {

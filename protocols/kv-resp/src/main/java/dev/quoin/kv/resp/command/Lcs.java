@@ -2,18 +2,15 @@ package dev.quoin.kv.resp.command;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
-import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.Hash;
 import dev.quoin.kv.resp.codec.RespArguments;
-import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
-import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.Response;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * {@code LCS key1 key2 [LEN] [IDX] [MINMATCHLEN n] [WITHMATCHLEN]}: finds the longest common
@@ -51,21 +48,37 @@ record Lcs(boolean lengthOnly, boolean withIndexes, long minMatchLength, boolean
     }
     Lcs lcs = new Lcs(lengthOnly, withIndexes, minLength, withLengths);
     List<Bytes> keys = arguments.bytes(1, 3);
-    return new RespCall<>(
-        new Request.GetAll(session.keyspace(), keys, ReadOptions.DEFAULT),
-        Response.Entries.class,
-        (found, out) -> {
-          lcs.reply(valueOf(keys.get(0), found), valueOf(keys.get(1), found), session, out);
-          return null;
-        });
+    return new AtomicRead(session.keyspace(), keys, new Values(lcs, session));
   }
 
-  private static Bytes valueOf(Bytes key, Response.Entries found) {
-    return found.entries().stream()
-        .filter(entry -> entry.key().equals(key))
-        .findFirst()
-        .map(Entry::value)
-        .orElse(Bytes.EMPTY);
+  /** Collects the two values, and replies. */
+  private static final class Values implements ChunkedRead.Reader {
+    private final Lcs lcs;
+    private final RespSession session;
+    private final List<Bytes> values = new ArrayList<>();
+
+    Values(Lcs lcs, RespSession session) {
+      this.lcs = lcs;
+      this.session = session;
+    }
+
+    @Override
+    public void read(List<Bytes> next, Map<Bytes, Entry> found, ByteBuf out) {
+      for (Bytes key : next) {
+        Entry entry = found.get(key);
+        values.add(entry == null ? Bytes.EMPTY : entry.value());
+      }
+    }
+
+    @Override
+    public void end(ByteBuf out) {
+      lcs.reply(values.get(0), values.get(1), session, out);
+    }
+
+    @Override
+    public void fail(int from, String error, ByteBuf out) {
+      RespWriter.error(out, error);
+    }
   }
 
   /** A run of equal bytes, given by its start in each value and its length. */

@@ -20,8 +20,8 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import io.netty.buffer.ByteBuf;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** COPY, MOVE, RENAME and RENAMENX, which write a value and its expiry under another key. */
@@ -29,6 +29,12 @@ final class MoveCommands {
   private static final Step.Reply NO_KEY = RespErrors.reply("ERR no such key");
   private static final Step.Reply SAME_KEY =
       RespErrors.reply("ERR source and destination objects are the same");
+
+  private static final Step.Reply ZERO = out -> RespWriter.integer(out, 0);
+  private static final Step.Reply ONE = out -> RespWriter.integer(out, 1);
+
+  /** The index of the source's check in a transaction. */
+  private static final int SOURCE_CHECK = 0;
 
   private MoveCommands() {}
 
@@ -107,19 +113,43 @@ final class MoveCommands {
     if (move.isOntoItself()) {
       return SAME_KEY;
     }
-    PutOptions condition = replaces ? PutOptions.ALWAYS : PutOptions.ifAbsent();
-    Step first =
-        read(
-            move,
-            (entry, expiry, out) -> {
-              if (entry != null) {
-                return SetCommands.conditionalPut(
-                    move.target(), move.to(), entry.value(), condition.expires(expiry));
-              }
-              RespWriter.integer(out, 0);
-              return null;
-            });
-    return TimedCommand.of(first, session.clock);
+    return TimedCommand.of(
+        copy(move, replaces ? PutOptions.ALWAYS : PutOptions.ifAbsent()), session.clock);
+  }
+
+  /** Copies an entry in one transaction, retrying if the entry changed after it was read. */
+  private static Step copy(Move move, PutOptions condition) {
+    return read(
+        move,
+        (entry, expiry, out) ->
+            entry == null
+                ? ZERO
+                : RespCall.transact(
+                    new Request.Transact(
+                        checks(move, entry, condition),
+                        List.of(put(move, entry, expiry)),
+                        List.of()),
+                    () ->
+                        SetCommands.conditionalPut(
+                            move.target(), move.to(), entry.value(), condition.expires(expiry)),
+                    (done, unused) ->
+                        switch (done.failedCheck()) {
+                          case Response.Transacted.SUCCEEDED -> ONE;
+                          case SOURCE_CHECK -> copy(move, condition);
+                          default -> ZERO;
+                        }));
+  }
+
+  private static List<Check> checks(Move move, Entry source, PutOptions condition) {
+    Check unchanged = new Check.Unchanged(move.keyspace(), move.from(), source.version());
+    return condition.mustBeAbsent()
+        ? List.of(unchanged, new Check.Unchanged(move.target(), move.to(), null))
+        : List.of(unchanged);
+  }
+
+  private static Request put(Move move, Entry source, Expiry expiry) {
+    return new Request.Put(
+        move.target(), move.to(), source.value(), PutOptions.ALWAYS.expires(expiry));
   }
 
   /** {@code MOVE key n}. */
@@ -128,13 +158,7 @@ final class MoveCommands {
     Move move = new Move(session.keyspace(), key, database(arguments, 2, session), key);
     return move.isOntoItself()
         ? SAME_KEY
-        : TimedCommand.of(
-            rename(
-                move,
-                PutOptions.ifAbsent(),
-                out -> RespWriter.integer(out, 0),
-                out -> RespWriter.integer(out, 1)),
-            session.clock);
+        : TimedCommand.of(rename(move, PutOptions.ifAbsent(), ZERO, ONE), session.clock);
   }
 
   private static String database(RespArguments arguments, int index, RespSession session) {
@@ -152,12 +176,7 @@ final class MoveCommands {
 
   static Step renameNx(RespArguments arguments, RespSession session) {
     return TimedCommand.of(
-        rename(
-            move(arguments, session),
-            PutOptions.ifAbsent(),
-            NO_KEY,
-            out -> RespWriter.integer(out, 1)),
-        session.clock);
+        rename(move(arguments, session), PutOptions.ifAbsent(), NO_KEY, ONE), session.clock);
   }
 
   private static Move move(RespArguments arguments, RespSession session) {
@@ -177,30 +196,36 @@ final class MoveCommands {
           if (entry == null) {
             return absent;
           } else if (move.isOntoItself()) {
-            return condition.mustBeAbsent()
-                ? (Step.Reply) rest -> RespWriter.integer(rest, 0)
-                : reply;
-          }
-          List<Check> checks =
-              new ArrayList<>(
-                  List.of(new Check.Unchanged(move.keyspace(), move.from(), entry.version())));
-          if (condition.mustBeAbsent()) {
-            checks.add(new Check.Unchanged(move.target(), move.to(), null));
+            return condition.mustBeAbsent() ? ZERO : reply;
           }
           List<Request> writes =
               List.of(
-                  new Request.Put(
-                      move.target(), move.to(), entry.value(), PutOptions.ALWAYS.expires(expiry)),
+                  put(move, entry, expiry),
                   new Request.Delete(move.keyspace(), move.from(), DeleteOptions.ALWAYS));
           return RespCall.transact(
-              new Request.Transact(checks, writes, List.of()),
+              new Request.Transact(checks(move, entry, condition), writes, List.of()),
               () -> writeThenRemove(move, entry, condition.expires(expiry), reply),
               (done, unused) ->
                   switch (done.failedCheck()) {
                     case Response.Transacted.SUCCEEDED -> reply;
-                    case 0 -> rename(move, condition, absent, reply);
-                    default -> (Step.Reply) rest -> RespWriter.integer(rest, 0);
+                    case SOURCE_CHECK -> rename(move, condition, absent, reply);
+                    default ->
+                        ifUnchanged(move, entry, () -> rename(move, condition, absent, reply));
                   });
+        });
+  }
+
+  /**
+   * Replies that the destination exists, if the source still does. Across shards, a transaction may
+   * have checked only the destination, which another client's rename of this source has created.
+   */
+  private static Step ifUnchanged(Move move, Entry source, Supplier<Step> otherwise) {
+    return RespCall.exclusive(
+        new Request.Get(move.keyspace(), move.from(), ReadOptions.DEFAULT),
+        Response.Found.class,
+        (found, out) -> {
+          Entry now = found.entry();
+          return now != null && now.version().equals(source.version()) ? ZERO : otherwise.get();
         });
   }
 

@@ -208,7 +208,7 @@ final class StringCommands {
         return RespErrors.overloaded(session.connection);
       }
     }
-    return ChunkedRead.of(session, keys, new Values(keys.size(), session));
+    return new AtomicRead(session.keyspace(), keys, new Values(keys.size(), session));
   }
 
   /** Builds the reply to MGET. After a failure partway, each remaining element is an error. */

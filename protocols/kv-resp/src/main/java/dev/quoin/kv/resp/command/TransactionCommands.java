@@ -113,7 +113,10 @@ final class TransactionCommands {
       return RespErrors.reply("ERR WATCH inside MULTI is not allowed");
     }
     return ChunkedRead.of(
-        session, arguments.bytes(1, arguments.count()), new Watch(session, session.keyspace()));
+        session.keyspace(),
+        arguments.bytes(1, arguments.count()),
+        null,
+        new Watch(session, session.keyspace()));
   }
 
   /** Records the versions of the keys given to WATCH. */

@@ -21,8 +21,11 @@ import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.ExpiryRead;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.transport.RequestHandler;
+import dev.quoin.kv.spi.transport.Responder;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -225,13 +228,25 @@ public final class TransactionPlan {
     if (keys.isEmpty()) {
       return commit();
     }
-    return RespCall.exclusive(
+    return new ValidatedRead(
         inSnapshot(new Request.GetAll(keyspace, List.copyOf(keys), ReadOptions.DEFAULT)),
-        Response.class,
         (response, out) ->
             response instanceof Response.Entries found
                 ? follow(keys, found.entries())
                 : afterReads(failure(response)));
+  }
+
+  /** A read that need not see one instant, because the commit checks its versions. */
+  private record ValidatedRead(Request request, RespCall.Then<Response> then) implements Step.Call {
+    @Override
+    public void dispatch(RequestHandler node, RequestContext context, Responder responder) {
+      node.handle(context.withValidated(true), request, responder);
+    }
+
+    @Override
+    public @Nullable Step onResponse(Response response, ByteBuf out) {
+      return then.onResponse(response, out);
+    }
   }
 
   private static Bytes key(Request request) {

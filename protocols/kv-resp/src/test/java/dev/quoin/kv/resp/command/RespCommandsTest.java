@@ -113,20 +113,28 @@ final class RespCommandsTest {
   }
 
   @Test
-  void delThatFailsHalfwayReportsHowManyKeysItDeleted() {
-    assertThat(ask("SET a 1", "DEL a fail:UNAVAILABLE", "DEL a fail:UNAVAILABLE"))
-        .isEqualTo(
-            "+OK|-ERR failed after deleting 1 keys: injected failure (in doubt)|"
-                + "-CLUSTERDOWN injected failure|");
+  void delThatFailsDeletesNothing() {
+    assertThat(ask("SET a 1", "DEL a fail:UNAVAILABLE", "EXISTS a"))
+        .isEqualTo("+OK|-CLUSTERDOWN injected failure|:1|");
   }
 
   @Test
-  void delWhoseLaterPartIsRejectedReportsThatItDeletedKeys() {
+  void delWithoutTransactionsThatFailsHalfwayReportsHowManyKeysItDeleted() {
+    assertThat(ask("SET a 1", "DEL a fail:UNSUPPORTED", "DEL a fail:UNSUPPORTED"))
+        .isEqualTo(
+            "+OK|-ERR failed after deleting 1 keys: injected failure (in doubt)|"
+                + "-ERR injected failure|");
+  }
+
+  @Test
+  void delOfTooManyKeysWhoseLaterPartIsRejectedReportsThatItDeletedKeys() {
     ask("SET a 1");
     AtomicInteger parts = new AtomicInteger();
     RequestHandler busy =
         (context, request, responder) -> {
-          if (request instanceof Request.Many && parts.incrementAndGet() > 1) {
+          if (request instanceof Request.Transact) {
+            responder.fail(KvException.notApplied(ErrorCode.TOO_LARGE, "too many keys"));
+          } else if (request instanceof Request.Many && parts.incrementAndGet() > 1) {
             responder.fail(KvException.notApplied(ErrorCode.OVERLOADED, "too busy"));
           } else {
             node.handle(context, request, responder);
@@ -155,12 +163,21 @@ final class RespCommandsTest {
   void mgetThatFailsMidReplyReturnsAnErrorPerRemainingKey() {
     String keys = "a ".repeat(ChunkedRead.CHUNK_KEYS);
     assertThat(ask("MGET fail:OVERLOADED a")).isEqualTo("-BUSY injected failure|");
-    assertThat(ask("MGET " + keys + "b fail:OVERLOADED", "PING"))
-        .isEqualTo(
-            "*34|"
-                + "$-1|".repeat(ChunkedRead.CHUNK_KEYS)
-                + "-BUSY injected failure|".repeat(2)
-                + "+PONG|");
+    RequestHandler busy =
+        (context, request, responder) ->
+            node.handle(
+                context,
+                request instanceof Request.ReadSnapshot chunk ? chunk.read() : request,
+                responder);
+    try (EmbeddedClient other = EmbeddedClient.resp(busy)) {
+      assertThat(ask(other, "MGET " + keys + "b fail:OVERLOADED", "PING"))
+          .isEqualTo(
+              "*34|"
+                  + "$-1|".repeat(ChunkedRead.CHUNK_KEYS)
+                  + "-BUSY injected failure|".repeat(2)
+                  + "+PONG|");
+    }
+    assertThat(node.requests()).last().isInstanceOf(Request.CloseSnapshot.class);
     assertThat(ask("EXISTS a fail:DAMAGED", "DEL a fail:DAMAGED"))
         .isEqualTo("-ERR injected failure|".repeat(2));
   }

@@ -1,6 +1,7 @@
 package dev.quoin.kv.resp.command;
 
 import static dev.quoin.kv.resp.testing.EmbeddedClient.resp;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -14,6 +15,7 @@ import dev.quoin.kv.resp.testing.ManualExecutor;
 import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +23,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -179,6 +183,96 @@ final class SeveralKeysTest {
       assertThat(client.ask(command + "\r\n")).isIn(":1\r\n", "+OK\r\n");
     }
     assertThat(seen).isSubsetOf(":" + before, ":" + after).contains(":" + after);
+  }
+
+  /** Another client replaces all values after each request. The larger ones exceed a response. */
+  @ParameterizedTest
+  @CsvSource({"100, 1, 1", "40, 500000, 1", "2, 500000, 20"})
+  void mgetSeesOneInstant(int keys, int valueBytes, int repetitions) {
+    StoreHandler node = new StoreHandler();
+    AtomicInteger edition = new AtomicInteger('a');
+    Runnable replace =
+        () -> {
+          Bytes value =
+              Bytes.utf8(Character.toString(edition.getAndIncrement()).repeat(valueBytes));
+          for (int key = 0; key < keys; key++) {
+            node.execute(
+                new Request.Put("default", Bytes.utf8("k" + key), value, PutOptions.ALWAYS));
+          }
+        };
+    replace.run();
+    String names = IntStream.range(0, keys).mapToObj(key -> " k" + key).collect(joining());
+    try (EmbeddedClient client =
+        resp(
+            (context, request, responder) -> {
+              node.handle(context, request, responder);
+              replace.run();
+            })) {
+      List<Character> editions =
+          client
+              .ask("MGET" + names.repeat(repetitions) + "\r\n")
+              .lines()
+              .map(line -> line.charAt(0))
+              .filter(Character::isLetter)
+              .toList();
+
+      assertThat(editions).hasSize(keys * repetitions).containsOnly(editions.get(0));
+    }
+  }
+
+  @Test
+  void delOfManyKeysIsAtomicForOtherClients() {
+    StoreHandler node = new StoreHandler();
+    String keys = IntStream.range(0, 300).mapToObj(key -> " k" + key).collect(joining());
+    Set<String> seen = new TreeSet<>();
+    try (EmbeddedClient observer = resp(node);
+        EmbeddedClient client =
+            resp(
+                (context, request, responder) -> {
+                  node.handle(context, request, responder);
+                  seen.add(observer.ask("DBSIZE\r\n").strip());
+                })) {
+      observer.ask("MSET" + keys.replace(" k", " 1 k").substring(2) + " 1\r\n");
+      assertThat(client.ask("DEL" + keys + "\r\n")).isEqualTo(":300\r\n");
+    }
+    assertThat(seen).containsExactly(":0");
+  }
+
+  @Test
+  void copyDoesNotOverwriteALaterWriteOfBothKeysWithTheOldValue() {
+    StoreHandler node = new StoreHandler();
+    try (EmbeddedClient other = resp(node);
+        EmbeddedClient client =
+            resp(
+                (context, request, responder) -> {
+                  if (request.isWrite() && other.ask("EXISTS b\r\n").equals(":0\r\n")) {
+                    other.ask("MSET a 2 b 2\r\n");
+                  }
+                  node.handle(context, request, responder);
+                })) {
+      other.ask("SET a 1\r\n");
+      assertThat(client.ask("COPY a b REPLACE\r\nGET b\r\n")).isEqualTo(":1\r\n$1\r\n2\r\n");
+    }
+  }
+
+  /** In a cluster, the shard of the destination may make its check first. */
+  @Test
+  void renamenxThatLosesToTheSameCommandFindsNoSource() {
+    StoreHandler node = new StoreHandler();
+    try (EmbeddedClient other = resp(node);
+        EmbeddedClient client =
+            resp(
+                (context, request, responder) -> {
+                  if (request instanceof Request.Transact) {
+                    other.ask("RENAMENX a b\r\n");
+                    responder.answer(new Response.Transacted(1, List.of()), true);
+                  } else {
+                    node.handle(context, request, responder);
+                  }
+                })) {
+      other.ask("SET a 1\r\n");
+      assertThat(client.ask("RENAMENX a b\r\n")).isEqualTo("-ERR no such key\r\n");
+    }
   }
 
   @Test

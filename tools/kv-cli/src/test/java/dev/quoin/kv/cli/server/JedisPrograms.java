@@ -8,8 +8,17 @@ import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -174,5 +183,51 @@ final class JedisPrograms {
       replies.add(transaction.discard());
     }
     return replies;
+  }
+
+  /** Returns the number of different values in each MGET, until those have seen many editions. */
+  static List<Object> readBesideWriters(RedisTarget server, int valueBytes) throws Exception {
+    String[] keys = IntStream.range(0, 10).mapToObj(i -> "price:" + i).toArray(String[]::new);
+    AtomicInteger editions = new AtomicInteger();
+    Consumer<Jedis> write =
+        jedis -> {
+          String value = editions.incrementAndGet() + ".".repeat(valueBytes);
+          jedis.mset(Stream.of(keys).flatMap(key -> Stream.of(key, value)).toArray(String[]::new));
+        };
+    AtomicBoolean isDone = new AtomicBoolean();
+    List<FutureTask<Boolean>> writers = new ArrayList<>();
+    Set<Object> counts = new TreeSet<>();
+    try (Jedis reader = connect(server)) {
+      write.accept(reader);
+      for (int i = 0; i < 3; i++) {
+        writers.add(
+            new FutureTask<>(
+                () -> {
+                  try (Jedis writer = connect(server)) {
+                    while (!isDone.get()) {
+                      write.accept(writer);
+                    }
+                    return true;
+                  } finally {
+                    isDone.set(true);
+                  }
+                }));
+        new Thread(writers.get(i), "writer").start();
+      }
+      for (Set<String> seen = new HashSet<>(); seen.size() < 30 && !isDone.get(); ) {
+        List<String> values = reader.mget(keys);
+        seen.add(values.get(0));
+        counts.add(values.stream().distinct().count());
+      }
+      isDone.set(true);
+      for (FutureTask<Boolean> writer : writers) {
+        writer.get();
+      }
+      reader.del(keys);
+      reader.set("done", "1");
+    } finally {
+      isDone.set(true);
+    }
+    return List.copyOf(counts);
   }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.FutureTask;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
@@ -107,6 +109,44 @@ final class RedisComparisonTest {
   void lettuceCountsDuringGracefulRestarts(boolean isSecure) throws Exception {
     int restarts = Seeds.rounds(isSecure ? 2 : 8);
     compareLettuce(isSecure, lettuce -> lettuce.countDuringRestarts(restarts));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          MSET all=0;   MSET all=1|MSET all=2|MGET all
+          MSET a 0 b 0; MSET a 1 b 1|MGET a b|MGET b a
+          MSET a 0 b 0; MSET a 1 b 1|LCS a b|LCS b a LEN
+          MSET all=0;   DEL all|MSET all=1|EXISTS all
+          MSET all=0;   UNLINK all|DEL all|TOUCH all
+          DEL a b c;    MSETNX a 1 b 1|MSETNX b 2 c 2|MGET a b c
+          MSET a 0 b 0; MSETNX a 1 b 1 c 1|DEL a b|EXISTS a b c
+          SET a 0;      RENAME a b|RENAME b c|EXISTS a b c
+          SET a 0;      RENAMENX a b|RENAMENX a b|MGET a b
+          SET a 0;      COPY a b REPLACE|MSET a 1 b 1|MGET a b
+          SET a 0;      COPY a b|DEL a b|RENAME a c
+          HSET a f 0;   HSETNX a f 1|HSETNX a f 2|HDEL a f
+          """)
+  void concurrentCommandsHaveAnOutcomeOfRedis(String setup, String commands) throws Exception {
+    RedisRace race = new RedisRace(setup, List.of(commands.split("\\|", -1)));
+    Set<List<String>> serial = race.serialOutcomes(SERVERS.get(0));
+    long seed = Seeds.next("delays");
+
+    for (RedisTarget server : SERVERS.subList(1, SERVERS.size())) {
+      assertThat(race.concurrentOutcomes(server, 100, seed))
+          .as(server.name)
+          .hasSizeGreaterThan(1)
+          .isSubsetOf(serial);
+    }
+  }
+
+  /** The larger values are too much for a transaction to read. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100_000})
+  void mgetEndsBesideSteadyWritersAndSeesWholeWrites(int valueBytes) throws Exception {
+    compare(server -> JedisPrograms.readBesideWriters(server, valueBytes));
   }
 
   private static void compareJedis(boolean isSecure, Program<Jedis> program) throws Exception {
