@@ -127,4 +127,10 @@ public final class PolymorphicJsonCodec implements Codec<Object> {
           ErrorCode.INVALID_ARGUMENT, "cannot read the value as JSON: " + e.getMessage(), e);
     }
   }
+
+  /** Returns false. Use {@link dev.quoin.kv.TupleCodec} for keys. */
+  @Override
+  public boolean keepsOrder() {
+    return false;
+  }
 }

@@ -76,4 +76,10 @@ public final class SerializationCodec implements Codec<Object> {
   public Object decode(Bytes bytes) {
     return serialization.decode(bytes);
   }
+
+  /** Returns false. Use {@link dev.quoin.kv.TupleCodec} for keys. */
+  @Override
+  public boolean keepsOrder() {
+    return false;
+  }
 }
