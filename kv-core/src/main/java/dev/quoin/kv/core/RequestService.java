@@ -61,8 +61,12 @@ public interface RequestService {
       return Identity.NOBODY;
     }
 
-    /** Returns whether a {@link Request.GetAll} must see one instant even across shards. */
-    default boolean needsAtomicReads() {
+    /**
+     * Returns whether several shards must behave like one: a {@link Request.GetAll} then sees one
+     * instant, and the parts of a {@link Request.Many} take effect in order. Such a caller has no
+     * session, and ignores the versions that its writes return.
+     */
+    default boolean expectsSerialOrder() {
       return false;
     }
 

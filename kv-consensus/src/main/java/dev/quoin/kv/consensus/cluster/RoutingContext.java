@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot the snapshot to read, whose shard map {@code map} then is; not kept by the copies
  * @param isExchange whether the request is an {@link Exchange} that a full cluster has rejected
  *     once
- * @param isAtomic whether a read of keys in several shards must see one instant
+ * @param isSerial whether the caller {@linkplain
+ *     dev.quoin.kv.core.RequestService.Caller#expectsSerialOrder expects a serial order}
  */
 @Internal
 public record RoutingContext(
@@ -31,7 +32,7 @@ public record RoutingContext(
     ReadToken seen,
     @Nullable Snapshot snapshot,
     boolean isExchange,
-    boolean isAtomic) {
+    boolean isSerial) {
   /** A snapshot, and the hybrid time that decides which of its entries have expired. */
   public record Snapshot(SnapshotQuery.Id id, long time) {}
 
@@ -97,15 +98,15 @@ public record RoutingContext(
   }
 
   public RoutingContext asExchange() {
-    return new RoutingContext(context, map, seen, null, true, isAtomic);
+    return new RoutingContext(context, map, seen, null, true, isSerial);
   }
 
-  public RoutingContext asAtomic() {
+  public RoutingContext asSerial() {
     return new RoutingContext(context, map, seen, null, isExchange, true);
   }
 
   private RoutingContext copy(RequestContext newContext, ShardMap newMap, ReadToken newSeen) {
-    return new RoutingContext(newContext, newMap, newSeen, null, isExchange, isAtomic);
+    return new RoutingContext(newContext, newMap, newSeen, null, isExchange, isSerial);
   }
 
   public long deadlineNanos() {

@@ -132,7 +132,7 @@ final class Call implements RequestService.Write {
 
   /** Redis clients rely on it. A read that a commit will validate can do without. */
   @Override
-  public boolean needsAtomicReads() {
+  public boolean expectsSerialOrder() {
     return responder.wire().equals("resp") && !context.isValidated();
   }
 

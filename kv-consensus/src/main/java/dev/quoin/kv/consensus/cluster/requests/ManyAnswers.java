@@ -45,13 +45,17 @@ final class ManyAnswers {
         if (failure instanceof KvException known) {
           answer(Answer.of(Response.Failed.of(known)));
         } else {
-          budget.close();
-          whole.fail(
-              new IllegalStateException(
-                  "unexpected failure in one part of a combined request", failure));
+          abandon(failure);
         }
       }
     };
+  }
+
+  /** Fails the whole request because of a defect. */
+  void abandon(Throwable failure) {
+    budget.close();
+    whole.fail(
+        new IllegalStateException("unexpected failure in one part of a combined request", failure));
   }
 
   private Answer combine() {

@@ -57,13 +57,9 @@ class AtomicReadsTest {
   }
 
   private List<String> read(String keyspace) {
-    ClusterFixture.RecordingCaller caller = new ClusterFixture.RecordingCaller();
-    caller.needsAtomicReads = true;
-    node.requests.execute(
-        ClusterFixture.NO_SESSION,
-        new Request.GetAll(keyspace, List.of(utf8(FIRST), utf8(second)), ReadOptions.DEFAULT),
-        caller);
-    return ((Response.Entries) caller.now())
+    Request read =
+        new Request.GetAll(keyspace, List.of(utf8(FIRST), utf8(second)), ReadOptions.DEFAULT);
+    return ((Response.Entries) node.callSerially(read))
         .entries().stream().map(entry -> entry.value().toUtf8()).toList();
   }
 

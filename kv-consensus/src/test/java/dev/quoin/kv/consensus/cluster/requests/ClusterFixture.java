@@ -62,6 +62,14 @@ final class ClusterFixture implements AutoCloseable {
     return caller.now();
   }
 
+  /** Sends a request as a Redis client does. */
+  Response callSerially(Request request) {
+    RecordingCaller caller = new RecordingCaller();
+    caller.expectsSerialOrder = true;
+    requests.execute(NO_SESSION, request, caller);
+    return caller.now();
+  }
+
   KvException failureOf(RequestContext context, Request request) {
     try {
       throw new AssertionError("answered: " + call(context, request));
@@ -105,11 +113,11 @@ final class ClusterFixture implements AutoCloseable {
   static final class RecordingCaller implements Caller {
     @Nullable Response response;
     @Nullable Throwable failure;
-    boolean needsAtomicReads;
+    boolean expectsSerialOrder;
 
     @Override
-    public boolean needsAtomicReads() {
-      return needsAtomicReads;
+    public boolean expectsSerialOrder() {
+      return expectsSerialOrder;
     }
 
     @Override

@@ -38,6 +38,7 @@ final class FakeShard implements Shard {
   final List<Bytes> changedKeys = new ArrayList<>();
 
   Runnable beforeRead = () -> {};
+  Runnable beforeSubmit = () -> {};
   @Nullable String leader = FakeCluster.NODE;
   @Nullable RuntimeException failure;
   int entriesReturned;
@@ -114,6 +115,7 @@ final class FakeShard implements Shard {
     if (failure != null) {
       return CompletableFuture.failedFuture(failure);
     }
+    beforeSubmit.run();
     submissions.add(submission);
     index++;
     List<Result> results =

@@ -16,11 +16,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pipelined commands that are sent to the node as one {@link Request.Many}. The node may execute
- * the parts in any order, so they must have distinct keys for each command to see the effects of
- * earlier ones.
+ * Pipelined commands that are sent to the node as one {@link Request.Many}. A cluster keeps the
+ * order of the parts only for Redis clients, so they must have distinct keys for each command to
+ * see the effects of earlier ones.
  */
 final class CommandBatch implements Step.Call {
+  /**
+   * Writes have short replies, so a batch of nothing else may exceed its limit. A cluster commits
+   * it as one transaction, whose cost hardly depends on its size.
+   */
+  private static final int MAX_WRITES = 1_024;
+
   private final List<Step.Call> parts = new ArrayList<>();
   private final List<Request> requests = new ArrayList<>();
   private final Set<Bytes> keys = new HashSet<>(32);
@@ -31,6 +37,8 @@ final class CommandBatch implements Step.Call {
 
   private @Nullable Request request;
   private int done;
+  private boolean hasRead;
+  private long bytes;
 
   /** Creates a batch with one command, which must satisfy {@link #isBatchable}. */
   CommandBatch(Step.Call first, int limit) {
@@ -50,12 +58,19 @@ final class CommandBatch implements Step.Call {
     if (isFull() || !(step instanceof Step.Call callStep) || callStep.isExclusive()) {
       return false;
     }
-    Bytes key = keyOf(callStep.request());
-    return key != null && keys.add(key) && parts.add(callStep) && requests.add(callStep.request());
+    Request next = callStep.request();
+    Bytes key = keyOf(next);
+    if (key == null || (parts.size() >= limit && !next.isWrite()) || !keys.add(key)) {
+      return false;
+    }
+    hasRead |= !next.isWrite();
+    bytes += next.bytes();
+    return parts.add(callStep) && requests.add(next);
   }
 
   boolean isFull() {
-    return parts.size() == limit;
+    return parts.size() >= limit
+        && (hasRead || parts.size() == MAX_WRITES || bytes >= BatchLimit.BUDGET_BYTES);
   }
 
   int size() {
@@ -132,12 +147,12 @@ final class CommandBatch implements Step.Call {
     long keptBytes = 0;
     for (int i = done; i < responses.length; i++) {
       Response response = responses[i];
-      long bytes =
+      long readBytes =
           response == null || requests.get(i).isWrite() ? 0 : ResponseSize.payloadBytes(response);
-      if (keptBytes + bytes > BatchLimit.BUDGET_BYTES) {
+      if (keptBytes + readBytes > BatchLimit.BUDGET_BYTES) {
         responses[i] = null;
       } else {
-        keptBytes += bytes;
+        keptBytes += readBytes;
       }
     }
   }

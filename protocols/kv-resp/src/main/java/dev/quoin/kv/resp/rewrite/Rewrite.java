@@ -93,6 +93,14 @@ public final class Rewrite implements Step.Call {
     return decision;
   }
 
+  String keyspace() {
+    return keyspace;
+  }
+
+  Bytes key() {
+    return key;
+  }
+
   /** Returns the native edit, or null if the change has none. */
   public Edit.@Nullable Increment edit() {
     return edit;
@@ -108,7 +116,7 @@ public final class Rewrite implements Step.Call {
     return new Request.Get(keyspace, key, ReadOptions.DEFAULT);
   }
 
-  /** A rewrite is combined with other rewrites of its key instead of joining a command batch. */
+  /** A rewrite is combined with other rewrites instead of joining a command batch. */
   @Override
   public boolean isDirect() {
     return false;
@@ -116,7 +124,7 @@ public final class Rewrite implements Step.Call {
 
   @Override
   public Step.@Nullable Call combine(Step next) {
-    return next instanceof Rewrite rewrite ? new RewriteGroup(this, rewrite) : null;
+    return next instanceof Rewrite rewrite ? new RewriteBatch(this, rewrite) : null;
   }
 
   @Override

@@ -15,26 +15,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consecutive pipelined {@link Rewrite}s that run concurrently. Rewrites of the same key keep their
- * order, because they join that key's round in order.
+ * Consecutive pipelined {@link Rewrite}s of one key. They keep their order, because they join that
+ * key's round in order.
  */
 final class RewriteGroup implements Step.Call {
   /** The maximum group size, which bounds memory use: each reply may contain a previous value. */
-  private static final int MAX = 16;
+  static final int MAX = 16;
 
-  private final List<Rewrite> parts = new ArrayList<>();
+  private final List<Rewrite> parts;
   private final List<@Nullable Response> responses = new ArrayList<>();
 
-  RewriteGroup(Rewrite first, Rewrite second) {
-    parts.add(first);
-    parts.add(second);
-  }
-
-  @Override
-  public Step.@Nullable Call combine(Step next) {
-    return parts.size() < MAX && next instanceof Rewrite rewrite && parts.add(rewrite)
-        ? this
-        : null;
+  RewriteGroup(List<Rewrite> parts) {
+    this.parts = parts;
   }
 
   @Override

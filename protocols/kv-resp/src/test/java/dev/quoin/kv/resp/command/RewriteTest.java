@@ -154,8 +154,8 @@ final class RewriteTest {
     assertThat(replies(executor, clients))
         .containsExactly(bulk(1).repeat(3) + bulk(8).repeat(2) + bulk(9));
     assertThat(slow.requests().stream().filter(Request::isWrite))
-        .as("writes of n, m and n")
-        .hasSize(3);
+        .as("one write of n and m, and one of n")
+        .hasSize(2);
     clients.forEach(EmbeddedClient::close);
   }
 

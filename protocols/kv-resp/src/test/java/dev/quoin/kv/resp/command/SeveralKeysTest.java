@@ -18,7 +18,9 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,6 +30,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests multi-step commands on several keys, and their order within a pipeline. */
 final class SeveralKeysTest {
@@ -252,6 +255,60 @@ final class SeveralKeysTest {
                 })) {
       other.ask("SET a 1\r\n");
       assertThat(client.ask("COPY a b REPLACE\r\nGET b\r\n")).isEqualTo(":1\r\n$1\r\n2\r\n");
+    }
+  }
+
+  /** The node executes the latest of the waiting requests first. */
+  @Test
+  void pipelinedRewritesBecomeVisibleInOrderAndABadOneFailsAlone() {
+    StoreHandler node = new StoreHandler();
+    Deque<Runnable> waiting = new ArrayDeque<>();
+    try (EmbeddedClient observer = resp(node);
+        EmbeddedClient client =
+            resp(
+                (context, request, responder) ->
+                    waiting.push(() -> node.handle(context, request, responder)))) {
+      observer.ask("SET text x\r\n");
+      client.send(
+          "INCR a\r\nINCR text\r\nINCR b\r\nINCR a\r\nHSET text f 1\r\nHSET c f 1\r\nHSET c g 1\r\n");
+      while (!waiting.isEmpty()) {
+        waiting.pop().run();
+        client.channel().runPendingTasks();
+
+        assertThat(observer.ask("EXISTS a\r\nEXISTS b\r\nEXISTS c\r\n").replaceAll("\\D", ""))
+            .matches("1*0*");
+      }
+
+      assertThat(client.receive().lines().map(line -> line.split(" ", -1)[0]))
+          .containsExactly(":1", "-ERR", ":1", ":2", "-WRONGTYPE", ":1", ":1");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"INCR", "GETDEL"})
+  void pipelinedRewritesWithoutTransactionsRunOneByOne(String command) {
+    try (EmbeddedClient client = resp(withoutTransactions(new StoreHandler()))) {
+      client.ask("MSET a 1 b 1 c 1\r\n");
+
+      assertThat(client.ask("% a\r\n% b\r\n% c\r\n".replace("%", command)))
+          .isEqualTo((command.equals("INCR") ? ":2\r\n" : "$1\r\n1\r\n").repeat(3));
+    }
+  }
+
+  @Test
+  void pipelinedRewritesEndBesideAWriterOfOneOfTheirKeys() {
+    StoreHandler node = new StoreHandler();
+    try (EmbeddedClient other = resp(node);
+        EmbeddedClient client =
+            resp(
+                (context, request, responder) -> {
+                  if (request instanceof Request.Transact) {
+                    other.ask("HINCRBY b other 1\r\n");
+                  }
+                  node.handle(context, request, responder);
+                })) {
+      assertThat(client.ask("HSET a f 1\r\nHSET b f 1\r\nHSET c f 1\r\nHLEN b\r\n"))
+          .isEqualTo(":1\r\n:1\r\n:1\r\n:2\r\n");
     }
   }
 

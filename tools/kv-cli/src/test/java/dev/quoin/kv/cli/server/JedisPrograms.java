@@ -25,6 +25,7 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Transaction;
+import redis.clients.jedis.params.SetParams;
 
 /**
  * Programs that use Jedis with its defaults, and return their replies. Jedis sends 8 KiB at a time,
@@ -229,5 +230,45 @@ final class JedisPrograms {
       isDone.set(true);
     }
     return List.copyOf(counts);
+  }
+
+  /**
+   * Creates keys with pipelines, while another client waits for one of them and then counts the
+   * earlier ones. Returns how many of those were missing, and the replies.
+   */
+  static List<Object> readBesidePipelines(RedisTarget server, String command, int size)
+      throws Exception {
+    List<Object> missing = new ArrayList<>();
+    try (Jedis writer = connect(server);
+        Jedis reader = connect(server)) {
+      for (int round = 0; round < 60; round++) {
+        String prefix = round + ":";
+        String[] keys = IntStream.range(0, size).mapToObj(i -> prefix + i).toArray(String[]::new);
+        FutureTask<List<Object>> writes =
+            new FutureTask<>(
+                () -> {
+                  try (Pipeline pipeline = writer.pipelined()) {
+                    for (String key : keys) {
+                      switch (command) {
+                        case "SET" -> pipeline.set(key, "1");
+                        case "SET NX" -> pipeline.set(key, "1", SetParams.setParams().nx());
+                        case "INCR" -> pipeline.incr(key);
+                        default -> pipeline.hset(key, "field", "1");
+                      }
+                    }
+                    return pipeline.syncAndReturnAll();
+                  }
+                });
+        new Thread(writes, "pipeline").start();
+        int flag = size - 1 - round % (size - 1);
+        while (!reader.exists(keys[flag]) && !writes.isDone()) {
+          Thread.onSpinWait();
+        }
+        missing.add(flag - reader.exists(Arrays.copyOf(keys, flag)));
+        missing.add(writes.get());
+        reader.del(Arrays.copyOfRange(keys, 1, size));
+      }
+    }
+    return missing;
   }
 }

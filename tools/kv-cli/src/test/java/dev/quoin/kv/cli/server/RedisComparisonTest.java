@@ -142,6 +142,12 @@ final class RedisComparisonTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"SET, 3", "SET, 200", "SET NX, 200", "INCR, 3", "INCR, 200", "HSET, 3", "HSET, 200"})
+  void pipelinedWritesBecomeVisibleInOrder(String command, int keys) throws Exception {
+    compare(server -> JedisPrograms.readBesidePipelines(server, command, keys));
+  }
+
   /** The larger values are too much for a transaction to read. */
   @ParameterizedTest
   @ValueSource(ints = {1, 100_000})
