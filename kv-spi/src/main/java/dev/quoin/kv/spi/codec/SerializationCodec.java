@@ -17,6 +17,9 @@ import java.util.function.Predicate;
  * always trusted. Writing applies the same rule as reading, so that a missing pattern is reported
  * when an object is stored.
  *
+ * <p>Unlike plain serialization, it keeps the fields that an object inherits from classes that are
+ * not serializable, unless its class has a {@code writeObject} or {@code readResolve} method.
+ *
  * <p>The first byte of a value gives its form: a UTF-8 string, a byte array, a long, or a
  * serialization stream.
  */
@@ -59,7 +62,8 @@ public final class SerializationCodec implements Codec<Object> {
    * Serializes an object.
    *
    * @throws KvException {@code INVALID_ARGUMENT} if it holds an object that is not serializable or
-   *     not trusted
+   *     not trusted, or whose inherited fields cannot be restored. In the last case, the cause is
+   *     an {@link InvalidClassException}.
    */
   @Override
   public Bytes encode(Object value) {

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InvalidClassException;
 import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -15,8 +18,11 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -156,5 +162,117 @@ final class SerializationCodecTest {
     assertThat(exact.decode(writtenAs(OfferD.class, offer)))
         .isEqualTo(List.of(new OfferD(1, "lamp")));
     assertThat(exact.decode(exact.encode(new ItemC[] {new ItemC()}))).isInstanceOf(ItemC[].class);
+  }
+
+  static class Audited {
+    final System.Logger log = System.getLogger("audit");
+    final Object lock = new Object();
+    final DateTimeFormatter format = DateTimeFormatter.ISO_DATE;
+    final List<Object> notes = new ArrayList<>();
+    int revision = 1;
+  }
+
+  static class Invoice extends Audited implements Serializable {
+    private static final long serialVersionUID = 1;
+
+    Invoice(int revision) {
+      this.revision = revision;
+    }
+  }
+
+  static final class Receipt implements Serializable {
+    private static final long serialVersionUID = 1;
+  }
+
+  static final class Hashed extends Invoice {
+    private static final long serialVersionUID = 1;
+    final boolean hasConstantHash;
+
+    Hashed(int revision, boolean hasConstantHash) {
+      super(revision);
+      this.hasConstantHash = hasConstantHash;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Hashed that && that.revision == revision;
+    }
+
+    @Override
+    public int hashCode() {
+      return hasConstantHash ? 0 : revision;
+    }
+  }
+
+  static final class SelfWritten extends Audited implements Serializable {
+    private static final long serialVersionUID = 1;
+
+    private void writeObject(ObjectOutputStream out) throws IOException {
+      out.defaultWriteObject();
+      out.writeInt(revision);
+    }
+
+    private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException {
+      in.defaultReadObject();
+      revision = in.readInt();
+    }
+  }
+
+  @Test
+  void inheritedFieldsComeBackWhereverTheirObjectIsInTheValue() throws Exception {
+    Invoice outer = new Invoice(2);
+    outer.notes.addAll(List.of(outer, new Invoice(3)));
+    Object value = Map.of("invoices", new HashSet<>(Set.of(outer)));
+    for (SerializationCodec codec : List.of(trusting, trusting.rejectingChangedClasses())) {
+      Map<?, ?> read = (Map<?, ?>) codec.decode(codec.encode(value));
+      Invoice copy = (Invoice) ((Set<?>) read.get("invoices")).iterator().next();
+      assertThat(copy.revision).isEqualTo(2);
+      assertThat(copy.notes.get(0)).isSameAs(copy);
+      assertThat(((Invoice) copy.notes.get(1)).revision).isEqualTo(3);
+    }
+    byte[] bytes = trusting.encode(outer).toByteArray();
+    try (ObjectInputStream plain = new ObjectInputStream(new ByteArrayInputStream(bytes))) {
+      assertThat(plain.readObject()).isInstanceOf(Invoice.class);
+    }
+  }
+
+  @Test
+  void valueWhoseInheritedFieldsCannotBeRestoredIsRejected() {
+    Invoice unserializable = new Invoice(1);
+    unserializable.notes.add(Optional.empty());
+    assertThatThrownBy(() -> trusting.encode(unserializable))
+        .hasMessageContainingAll("Invoice", "Audited.notes")
+        .hasCauseInstanceOf(InvalidClassException.class);
+    for (Object value :
+        List.of(
+            new HashSet<>(Set.of(new Hashed(2, false))),
+            new HashSet<>(Set.of(new Hashed(2, true), new Hashed(3, true))),
+            new HashMap<>(Map.of(List.of(new Hashed(2, false)), "")),
+            Set.of(new Hashed(2, false), new Hashed(3, false)))) {
+      assertThatThrownBy(() -> trusting.encode(value))
+          .hasMessageContaining("Hashed")
+          .hasCauseInstanceOf(InvalidClassException.class);
+    }
+  }
+
+  @Test
+  void classWithItsOwnFormRestoresItsInheritedFieldsItself() {
+    SelfWritten written = new SelfWritten();
+    written.revision = 2;
+    written.notes.add(Optional.empty());
+    SerializationCodec exact = trusting.rejectingChangedClasses();
+    assertThat(((SelfWritten) exact.decode(exact.encode(written))).revision).isEqualTo(2);
+  }
+
+  @Test
+  void valueWhoseInheritedFieldsAreMissingOrHaveChangedIsRejectedOnlyOnRequest() {
+    for (Bytes bytes :
+        List.of(
+            writtenAs(Invoice.class, new Receipt()), writtenAs(Receipt.class, new Invoice(2)))) {
+      assertThat(trusting.decode(bytes)).isInstanceOf(List.class);
+      assertThatThrownBy(() -> trusting.rejectingChangedClasses().decode(bytes))
+          .hasMessageContaining("inherited fields")
+          .hasCauseInstanceOf(InvalidClassException.class);
+    }
   }
 }

@@ -11,9 +11,8 @@ import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
 import java.io.ObjectStreamException;
 import java.io.OutputStream;
-import java.io.Serializable;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -267,16 +266,13 @@ public final class CanonicalForm {
    * Serialization omits the fields of a superclass that is not serializable, so keys would collide.
    */
   private static void checkSuperclasses(Class<?> type) throws InvalidClassException {
-    for (Class<?> above = type.getSuperclass();
-        above != null && !above.getName().startsWith("java.");
-        above = above.getSuperclass()) {
-      if (!Serializable.class.isAssignableFrom(above)
-          && Stream.of(above.getDeclaredFields())
-              .anyMatch(
-                  field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)) {
-        throw new InvalidClassException(
-            type.getName(), "its superclass " + above.getName() + " is not serializable");
-      }
+    List<Field> omitted = InheritedFields.of(type).omitted();
+    if (!omitted.isEmpty()) {
+      throw new InvalidClassException(
+          type.getName(),
+          "its superclass "
+              + omitted.get(0).getDeclaringClass().getName()
+              + " is not serializable");
     }
   }
 

@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Java serialization that reads and writes only trusted classes. It implements {@link
@@ -108,8 +109,14 @@ public final class TrustedSerialization implements Codec<Object> {
           ByteBuffer.allocate(1 + Long.BYTES).put(LONG).putLong(number).array());
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-    try (ObjectOutputStream out = new Output(bytes)) {
+    InheritedValues inherited = new InheritedValues();
+    try (ObjectOutputStream out = new Output(bytes, inherited)) {
       out.writeObject(value);
+      if (!inherited.isEmpty()) {
+        inherited.write(out);
+        out.flush();
+        checkRestored(inherited, UnsafeBytes.wrap(bytes.toByteArray()));
+      }
     } catch (NotSerializableException e) {
       throw invalid(
           "class "
@@ -120,6 +127,19 @@ public final class TrustedSerialization implements Codec<Object> {
       throw invalid("cannot serialize a " + value.getClass().getName() + ": " + e, e);
     }
     return UnsafeBytes.wrap(bytes.toByteArray());
+  }
+
+  private void checkRestored(InheritedValues written, Bytes bytes) throws IOException {
+    InheritedValues copy = new InheritedValues();
+    try (Input in = new Input(bytes, copy)) {
+      var unused = in.readValue();
+      if (written.hasSameCollections(copy)) {
+        return;
+      }
+    } catch (IOException | ClassNotFoundException | RuntimeException e) {
+      throw (IOException) written.lost().initCause(e);
+    }
+    throw written.lost();
   }
 
   /** Returns whether a string certainly survives UTF-8, which cannot encode a lone surrogate. */
@@ -149,10 +169,8 @@ public final class TrustedSerialization implements Codec<Object> {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT, "the value is not a serialized Java object");
     }
-    try (Input in = new Input(bytes)) {
-      Object value = Objects.requireNonNull(in.readObject(), "the stream holds null");
-      in.checkSuperclasses();
-      return value;
+    try (Input in = new Input(bytes, null)) {
+      return in.readValue();
     } catch (KvException e) {
       throw e;
     } catch (IOException | ClassNotFoundException | RuntimeException | StackOverflowError e) {
@@ -200,14 +218,29 @@ public final class TrustedSerialization implements Codec<Object> {
   }
 
   private final class Output extends ObjectOutputStream {
+    private final InheritedValues inherited;
 
-    Output(OutputStream bytes) throws IOException {
+    Output(OutputStream bytes, InheritedValues inherited) throws IOException {
       super(bytes);
+      this.inherited = inherited;
+      enableReplaceObject(true);
     }
 
     @Override
-    protected void annotateClass(Class<?> type) {
+    protected Object replaceObject(Object object) {
+      inherited.add(object);
+      return object;
+    }
+
+    /** Names the inherited fields, which follow the value. Earlier releases skip the annotation. */
+    @Override
+    protected void annotateClass(Class<?> type) throws IOException {
       checkTrusted(type);
+      InheritedFields fields = InheritedFields.of(type);
+      if (!fields.isEmpty()) {
+        writeByte(InheritedValues.FORMAT);
+        writeUTF(fields.description());
+      }
     }
   }
 
@@ -215,10 +248,17 @@ public final class TrustedSerialization implements Codec<Object> {
     /** The classes in the stream that may have changed. */
     private final Set<Class<?>> seen = new HashSet<>();
 
-    Input(Bytes bytes) throws IOException {
+    /** Receives the objects that are read, if the writer checks its value. */
+    private final @Nullable InheritedValues copy;
+
+    private boolean hasInheritedValues;
+
+    Input(Bytes bytes, @Nullable InheritedValues copy) throws IOException {
       super(
           new ByteArrayInputStream(
               UnsafeBytes.array(bytes), UnsafeBytes.offset(bytes), bytes.length()));
+      this.copy = copy;
+      enableResolveObject(copy != null);
       long maxLength = Math.max(1 << 16, (long) MAX_SLOTS_PER_BYTE * bytes.length());
       ObjectInputFilter limits =
           info ->
@@ -227,6 +267,23 @@ public final class TrustedSerialization implements Codec<Object> {
                   : ObjectInputFilter.Status.UNDECIDED;
       // The filter of the JVM, if there is one, still applies.
       setObjectInputFilter(ObjectInputFilter.merge(limits, getObjectInputFilter()));
+    }
+
+    Object readValue() throws IOException, ClassNotFoundException {
+      Object value = Objects.requireNonNull(readObject(), "the stream holds null");
+      if (hasInheritedValues) {
+        InheritedValues.read(this);
+      }
+      checkSuperclasses();
+      return value;
+    }
+
+    @Override
+    protected @Nullable Object resolveObject(@Nullable Object object) {
+      if (copy != null && object != null) {
+        copy.add(object);
+      }
+      return object;
     }
 
     @Override
@@ -243,16 +300,27 @@ public final class TrustedSerialization implements Codec<Object> {
       }
       if (mayChange(type)) {
         seen.add(type);
-        if (rejectsChanges.test(type)
-            && !haveSameFields(description, ObjectStreamClass.lookup(type))) {
-          throw new InvalidClassException(type.getName(), "its fields have changed");
+        String inherited = read() == InheritedValues.FORMAT ? readUTF() : "";
+        hasInheritedValues |= !inherited.isEmpty();
+        if (rejectsChanges.test(type)) {
+          checkFields(description, inherited, type);
         }
       }
       return type;
     }
 
+    private void checkFields(ObjectStreamClass stored, String inherited, Class<?> type)
+        throws IOException {
+      if (!haveSameFields(stored, ObjectStreamClass.lookup(type))) {
+        throw new InvalidClassException(type.getName(), "its fields have changed");
+      } else if (!inherited.equals(InheritedFields.of(type).description())) {
+        throw new InvalidClassException(
+            type.getName(), "its inherited fields have changed, or were not stored");
+      }
+    }
+
     /** The fields of a new superclass would be left empty. */
-    void checkSuperclasses() throws InvalidClassException {
+    private void checkSuperclasses() throws InvalidClassException {
       for (Class<?> type : seen) {
         Class<?> above = type.getSuperclass();
         if (above != null
