@@ -9,6 +9,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.boot.cache.CacheEntries.Found;
 import dev.quoin.kv.spi.codec.ObjectKeys;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.internal.Printable;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -52,9 +53,6 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
    * callers.
    */
   private final Map<Bytes, Load> loads = new ConcurrentHashMap<>();
-
-  /** The thread is the one that runs a blocking loader, and null for an asynchronous one. */
-  private record Load(CompletableFuture<@Nullable Object> result, @Nullable Thread thread) {}
 
   QuoinCache(
       String name,
@@ -200,10 +198,10 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     if (found != null) {
       return (T) fromStoreValue(found);
     }
-    Load own = new Load(new CompletableFuture<>(), Thread.currentThread());
+    Load own = new Load();
     Load running = loads.putIfAbsent(id, own);
     if (running != null) {
-      return (T) await(running, key, loader);
+      return (T) (own.isWithin(running) ? call(key, loader) : await(running, key, loader));
     }
     try {
       Object value = load(id, own, key, loader);
@@ -224,7 +222,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     if (found != null) {
       return fromStoreValue(found);
     }
-    Object value = call(key, loader);
+    Object value = own.run(() -> call(key, loader));
     Bytes bytes = own.equals(loads.get(id)) ? tryEncode(toStoreValue(value)) : null;
     if (bytes != null) {
       afterCommit(id, () -> entries.fill(id, entry, bytes), () -> {});
@@ -240,21 +238,17 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     try {
       return loader.call();
     } catch (Exception e) {
-      throw new ValueRetrievalException(key, loader, e);
+      throw new LoadException(key, loader, e);
     }
   }
 
-  private @Nullable Object await(Load running, Object key, Callable<?> loader) {
-    if (Thread.currentThread().equals(running.thread())) {
-      throw new IllegalStateException(
-          "The loader of key %s in cache %s loads that key again".formatted(key, name));
-    }
+  private static @Nullable Object await(Load running, Object key, Callable<?> loader) {
     try {
       return running.result().join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof ValueRetrievalException failure
           ? failure
-          : new ValueRetrievalException(key, loader, e.getCause());
+          : new LoadException(key, loader, e.getCause());
     }
   }
 
@@ -276,7 +270,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
       misses.increment();
       return loader.get();
     }
-    Load own = new Load(new CompletableFuture<>(), null);
+    Load own = new Load();
     // Only a miss may share a result: a read that began earlier could be stale.
     CompletableFuture<@Nullable Object> retrieved =
         entries
@@ -289,7 +283,9 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
                   }
                   Load running = loads.putIfAbsent(id, own);
                   if (running != null) {
-                    return running.result();
+                    return own.isWithin(running)
+                        ? own.run(loader).<@Nullable Object>thenApply(value -> value)
+                        : running.result();
                   }
                   var unused =
                       loadAsync(id, own, loader)
@@ -316,7 +312,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
               Object found = decode(entry);
               return found != null
                   ? CompletableFuture.<@Nullable Object>completedFuture(fromStoreValue(found))
-                  : loader.get().thenCompose(value -> fillAsync(id, own, entry, value));
+                  : own.run(loader).thenCompose(value -> fillAsync(id, own, entry, value));
             });
   }
 
@@ -386,5 +382,19 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     loads.clear();
     supersede(null);
     return entries.clear();
+  }
+
+  /** Spring's message has the key as it is. */
+  private static final class LoadException extends ValueRetrievalException {
+    private static final long serialVersionUID = 1;
+
+    LoadException(Object key, Callable<?> loader, @Nullable Throwable cause) {
+      super(key, loader, cause);
+    }
+
+    @Override
+    public String getMessage() {
+      return Printable.of(super.getMessage());
+    }
   }
 }

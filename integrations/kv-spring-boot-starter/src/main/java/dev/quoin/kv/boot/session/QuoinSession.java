@@ -3,6 +3,7 @@ package dev.quoin.kv.boot.session;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.Printable;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -122,7 +123,9 @@ public final class QuoinSession implements Session {
       } else if (!(value instanceof Throwable)) {
         throw e;
       }
-      LOG.log(Level.WARNING, "Cannot store the session attribute " + name + ": " + e.getMessage());
+      LOG.log(
+          Level.WARNING,
+          "Cannot store the session attribute " + Printable.of(name + ": " + e.getMessage()));
       return null;
     }
   }
@@ -163,8 +166,8 @@ public final class QuoinSession implements Session {
       } catch (RuntimeException e) {
         LOG.log(
             Level.WARNING,
-            "Cannot decode the session attribute " + name + ", so it counts as absent",
-            e);
+            "Cannot decode the session attribute "
+                + Printable.of(name + ", so it counts as absent: " + e));
         decoded.put(name, null);
       }
     }

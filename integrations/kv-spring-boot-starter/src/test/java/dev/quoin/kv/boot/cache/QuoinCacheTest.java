@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.SimpleKey;
@@ -108,12 +109,66 @@ final class QuoinCacheTest {
                     }))
         .isInstanceOf(Cache.ValueRetrievalException.class)
         .hasCauseInstanceOf(IOException.class);
-    assertThatThrownBy(() -> cache.get("k", () -> cache.get("k", () -> 1)))
-        .hasCauseInstanceOf(IllegalStateException.class);
     assertThatThrownBy(
             cache.retrieve("k", () -> CompletableFuture.failedFuture(new IOException()))::join)
         .hasCauseInstanceOf(IOException.class);
     assertThat(cache.get("k", () -> 2)).isEqualTo(2);
+  }
+
+  @Test
+  void loaderThatLoadsItsOwnKeyRunsTheInnerLoader() throws Exception {
+    Cache cache = cache("a", true);
+    Cache other = cache("b", true);
+    Supplier<CompletableFuture<String>> inner = () -> CompletableFuture.completedFuture("v");
+    List<CompletableFuture<String>> calls =
+        List.of(
+            cache.retrieve(1, () -> cache.retrieve(1, inner)),
+            cache.retrieve(2, () -> other.retrieve(2, () -> cache.retrieve(2, inner))),
+            cache.retrieve(3, () -> CompletableFuture.completedFuture(cache.get(3, () -> "v"))),
+            CompletableFuture.supplyAsync(
+                () -> cache.get(4, () -> cache.retrieve(4, inner).join())),
+            CompletableFuture.supplyAsync(() -> cache.get(5, () -> cache.get(5, () -> "v"))));
+    Awaits.until(() -> calls.stream().allMatch(CompletableFuture::isDone));
+    assertThat(calls).extracting(CompletableFuture::join).containsOnly("v");
+    for (int key = 1; key <= calls.size(); key++) {
+      assertThat(cache.get(key, String.class)).isEqualTo("v");
+    }
+  }
+
+  @Test
+  void loaderThatLoadsAnotherKeySharesThatKeysLoad() throws Exception {
+    QuoinCache cache = (QuoinCache) cache("a", true);
+    CompletableFuture<String> slow = new CompletableFuture<>();
+    CompletableFuture<Boolean> started = new CompletableFuture<>();
+    CompletableFuture<String> first =
+        cache.retrieve(
+            "shared",
+            () -> {
+              started.complete(true);
+              return slow;
+            });
+    Awaits.until(started::isDone);
+    CompletableFuture<String> second =
+        cache.retrieve(
+            "k", () -> cache.retrieve("shared", () -> CompletableFuture.completedFuture("again")));
+    Awaits.until(() -> cache.misses() == 3);
+    slow.complete("once");
+    assertThat(List.of(first.join(), second.join())).containsOnly("once");
+  }
+
+  @Test
+  void failureOfALoaderEscapesControlCharactersInTheKey() {
+    assertThatThrownBy(
+            () ->
+                cache("a", true)
+                    .get(
+                        "a\nb",
+                        () -> {
+                          throw new IOException();
+                        }))
+        .message()
+        .contains("u000ab")
+        .doesNotContain("\n");
   }
 
   @Test

@@ -9,9 +9,12 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.codec.SerializationCodec;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.testkit.TestKv;
+import java.io.Serializable;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,7 +37,8 @@ final class QuoinSessionRepositoryTest {
         new QuoinSessionRepository(
             kv,
             "sessions",
-            SerializationCodec.of(getClass().getClassLoader(), List.of(), "setting"),
+            SerializationCodec.of(
+                getClass().getClassLoader(), List.of(User.class.getName()), "setting"),
             Duration.ofMinutes(30),
             UuidSessionIdGenerator.getInstance());
   }
@@ -133,6 +137,35 @@ final class QuoinSessionRepositoryTest {
                 .getAttributeNames())
         .isEmpty();
     assertThatThrownBy(() -> saved("cart", new Object())).isInstanceOf(KvException.class);
+  }
+
+  static class Principal {
+    boolean isBlocked;
+  }
+
+  static final class User extends Principal implements Serializable {
+    private static final long serialVersionUID = 1;
+  }
+
+  @Test
+  void attributeKeepsTheFieldsOfASuperclassThatIsNotSerializable() {
+    User user = new User();
+    user.isBlocked = true;
+    User read = sessions.findById(saved("user", user).getId()).getAttribute("user");
+    assertThat(read.isBlocked).isTrue();
+  }
+
+  @Test
+  void warningEscapesControlCharactersInTheNameOfAnAttribute() {
+    List<String> warnings = new ArrayList<>();
+    Logger log = Logger.getLogger(QuoinSession.class.getName());
+    log.setFilter(entry -> !warnings.add(entry.getMessage()));
+    try {
+      saved("a\nb", new DriverException());
+    } finally {
+      log.setFilter(null);
+    }
+    assertThat(warnings).singleElement().asString().contains("u000ab").doesNotContain("\n");
   }
 
   @Test
