@@ -159,6 +159,7 @@
     <cron-utils.version>9.2.1</cron-utils.version>
     <typesafe-config.version>1.4.9</typesafe-config.version>
     <jcache.version>1.1.1</jcache.version>
+    <hibernate.version>6.6.53.Final</hibernate.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
 
     <!-- The starter is compiled against the oldest release line that it supports. -->

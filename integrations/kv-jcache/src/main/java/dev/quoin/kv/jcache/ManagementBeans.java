@@ -1,5 +1,6 @@
 package dev.quoin.kv.jcache;
 
+import dev.quoin.kv.spi.internal.Printable;
 import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.Set;
@@ -59,7 +60,8 @@ final class ManagementBeans {
         registered.add(type);
       }
     } catch (JMException e) {
-      throw new CacheException("Cannot update the MBeans of cache " + cache.getName(), e);
+      throw new CacheException(
+          "Cannot update the MBeans of cache " + Printable.of(cache.getName()), e);
     }
   }
 

@@ -99,7 +99,16 @@ final class Mutation<K, V> implements MutableEntry<K, V> {
 
   @Override
   public void setValue(V newValue) {
-    encoded = entries.encodeValue(newValue);
+    set(newValue, entries.encodeOrEvict(key, newValue));
+  }
+
+  /** Like {@link #setValue}, but fails unless the value can be stored. */
+  void store(V newValue) {
+    set(newValue, entries.encodeValue(key, newValue));
+  }
+
+  private void set(V newValue, Bytes bytes) {
+    encoded = bytes;
     value = newValue;
     action = Action.SET;
   }

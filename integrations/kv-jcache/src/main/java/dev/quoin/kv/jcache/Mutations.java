@@ -204,7 +204,10 @@ final class Mutations<K, V> {
     }
     long start = statistics.start();
     entries.put(
-        ids.get(0), entries.encodeKey(key), entries.encodeValue(value), expiries.forCreation());
+        ids.get(0),
+        entries.encodeKey(key),
+        entries.encodeOrEvict(key, value),
+        expiries.forCreation());
     statistics.put(start);
   }
 

@@ -3,6 +3,7 @@ package dev.quoin.kv.jcache;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.jcache.Mutations.Mode;
+import dev.quoin.kv.spi.internal.Printable;
 import dev.quoin.kv.spi.lease.SharedLease;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.lang.System.Logger.Level;
@@ -119,7 +120,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   /** Checks that the cache is open and that no argument is null. */
   private void check(Object... arguments) {
     if (isClosed()) {
-      throw new IllegalStateException("Cache " + name + " is closed");
+      throw new IllegalStateException("Cache " + Printable.of(name) + " is closed");
     }
     for (Object argument : arguments) {
       Objects.requireNonNull(argument, "an argument of the cache operation is null");
@@ -219,7 +220,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
       }
     } catch (RuntimeException e) {
       if (listener == null) {
-        Resources.LOG.log(Level.WARNING, "Cannot load entries of cache " + name, e);
+        Resources.LOG.log(Level.WARNING, "Cannot load entries of cache " + Printable.of(name), e);
       } else {
         listener.onException(e);
       }
@@ -259,7 +260,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
           if (integration.writesThrough()) {
             // The writer must not get an entry that the cache is going to reject.
             entries.encodeKey(key);
-            entries.encodeValue(value);
+            entries.encodeOrEvict(key, value);
           }
           all.add(
               new QuoinCacheEntry<>(
@@ -293,7 +294,8 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
         entry -> {
           boolean holds = condition.test(entry);
           if (holds) {
-            entry.setValue(value);
+            // The caller may rely on being the only one to succeed.
+            entry.store(value);
           }
           return holds;
         });

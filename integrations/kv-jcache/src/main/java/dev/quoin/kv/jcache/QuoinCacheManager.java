@@ -6,6 +6,8 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.opener.Capacities;
 import dev.quoin.kv.opener.CapacityRestorer;
+import dev.quoin.kv.spi.codec.SerializationCodec;
+import dev.quoin.kv.spi.internal.Printable;
 import dev.quoin.kv.spi.internal.call.Upkeep;
 import dev.quoin.kv.spi.lease.SharedLease;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
@@ -121,7 +123,7 @@ public final class QuoinCacheManager implements CacheManager {
       String name, C configuration) {
     Objects.requireNonNull(configuration, "configuration");
     if (find(name) != null) {
-      throw new CacheException("A cache named " + name + " already exists");
+      throw new CacheException("A cache named " + Printable.of(name) + " already exists");
     } else if (!configuration.isStoreByValue()) {
       throw new UnsupportedOperationException("Quoin stores caches by value, not by reference");
     }
@@ -152,12 +154,18 @@ public final class QuoinCacheManager implements CacheManager {
       String name, Class<K> keyType, Class<V> valueType) {
     String where = bounded.contains(name) ? bounded.keyspace() : settings.keyspace();
     Keyspace keyspace = StoredEntries.call(() -> store.kv().keyspace(where));
+    // Spring and Hibernate create their caches without types.
+    boolean holdsState =
+        !bounded.contains(name) && (keyType != Object.class || valueType != Object.class);
+    SerializationCodec codec = settings.codec(keyType, valueType, holdsState);
     return new StoredEntries<>(
         keyspace,
         near.reader(name, keyspace),
         settings.namespace(),
         name,
-        settings.codec(keyType, valueType, !bounded.contains(name)),
+        codec,
+        new HibernateEntries(name, codec, settings.loader()),
+        holdsState,
         keyType,
         valueType);
   }
@@ -179,7 +187,8 @@ public final class QuoinCacheManager implements CacheManager {
     List<Class<?>> requested = List.of(keyType, valueType);
     if (cache != null && !cache.types().equals(requested)) {
       throw new ClassCastException(
-          "Cache %s has the types %s, not %s".formatted(name, cache.types(), requested));
+          "Cache %s has the types %s, not %s"
+              .formatted(Printable.of(name), cache.types(), requested));
     }
     return getCache(name);
   }

@@ -4,6 +4,7 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.codec.SerializationCodec;
 import dev.quoin.kv.spi.internal.ByteOrderMark;
+import dev.quoin.kv.spi.internal.Printable;
 import dev.quoin.kv.spi.internal.Units;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,19 +50,6 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
           QuoinCachingProvider.PRIVATE,
           TRUSTED_CLASSES);
 
-  /**
-   * Whether a class declares a {@code serialVersionUID}, and so decides itself which of its earlier
-   * forms are valid.
-   */
-  private static final ClassValue<Boolean> IS_VERSIONED =
-      new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-          return Stream.of(type.getDeclaredFields())
-              .anyMatch(field -> field.getName().equals("serialVersionUID"));
-        }
-      };
-
   static Settings of(URI uri, ClassLoader loader, Properties given) {
     boolean isFile = uri.toString().endsWith(".properties");
     // The location of a file differs between the processes that share a cache.
@@ -105,7 +93,7 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
         if (name.startsWith("quoin.") && !name.startsWith(ENGINE_PREFIX) && !known.contains(name)) {
           Resources.LOG.log(
               System.Logger.Level.WARNING,
-              "Ignoring the unknown setting " + name + "; the settings are " + known);
+              "Ignoring the unknown setting " + Printable.of(name) + "; the settings are " + known);
         }
       }
     }
@@ -220,9 +208,10 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
   /**
    * Returns a codec that trusts the configured patterns and the packages of the cache's types.
    *
-   * @param mayHoldState whether a changed record must still be read, instead of counting as absent
+   * @param holdsState whether a value of a changed class is still read, instead of counting as
+   *     absent
    */
-  SerializationCodec codec(Class<?> keyType, Class<?> valueType, boolean mayHoldState) {
+  SerializationCodec codec(Class<?> keyType, Class<?> valueType, boolean holdsState) {
     String configured = get(TRUSTED_CLASSES);
     List<String> patterns =
         new ArrayList<>(configured == null ? List.of() : List.of(configured.split("[,;]", -1)));
@@ -233,8 +222,8 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
       }
     }
     try {
-      return SerializationCodec.of(loader, patterns, TRUSTED_CLASSES)
-          .rejectingChangedClasses(type -> !mayHoldState && !IS_VERSIONED.get(type));
+      SerializationCodec codec = SerializationCodec.of(loader, patterns, TRUSTED_CLASSES);
+      return holdsState ? codec : codec.rejectingChangedClasses();
     } catch (IllegalArgumentException e) {
       throw new CacheException(TRUSTED_CLASSES + " is malformed: " + e.getMessage(), e);
     }

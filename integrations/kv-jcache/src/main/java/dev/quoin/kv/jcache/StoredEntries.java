@@ -20,6 +20,7 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.codec.ObjectKeys;
 import dev.quoin.kv.spi.codec.SerializationCodec;
 import dev.quoin.kv.spi.internal.Edits;
+import dev.quoin.kv.spi.internal.Printable;
 import dev.quoin.kv.spi.internal.cache.PlatformKeyspace;
 import dev.quoin.kv.spi.internal.call.Upkeep;
 import dev.quoin.kv.spi.internal.retry.ConflictWarning;
@@ -38,6 +39,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -123,16 +126,16 @@ final class StoredEntries<K, V> {
       @Nullable V decoded,
       boolean isOutdated) {}
 
-  private static final String HIBERNATE_LOCKABLES =
-      "org.hibernate.cache.spi.support.AbstractReadWriteAccess$";
-
   private final Keyspace keyspace;
   private final Keyspace unsynced;
   private final @Nullable Function<Bytes, Optional<Entry>> near;
   private final String name;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
+  private final Set<String> warnedOfLosses = ConcurrentHashMap.newKeySet();
   private final Bytes prefix;
   private final SerializationCodec codec;
+  private final HibernateEntries values;
+  private final boolean holdsState;
   private final Class<K> keyType;
   private final Class<V> valueType;
   private final long origin = Platform.system().random().nextLong() >>> 1;
@@ -146,6 +149,8 @@ final class StoredEntries<K, V> {
       String namespace,
       String name,
       SerializationCodec codec,
+      HibernateEntries values,
+      boolean holdsState,
       Class<K> keyType,
       Class<V> valueType) {
     this.keyspace = keyspace;
@@ -154,8 +159,10 @@ final class StoredEntries<K, V> {
     this.clock =
         (keyspace instanceof PlatformKeyspace own ? own.platform() : Platform.system()).clock();
     this.refreshes = new RecentRefreshes(clock);
-    this.name = name;
+    this.name = Printable.of(name);
     this.codec = codec;
+    this.values = values;
+    this.holdsState = holdsState;
     this.keyType = keyType;
     this.valueType = valueType;
     Bytes plain = new BinaryWriter().text(namespace).text(name).finish();
@@ -165,11 +172,11 @@ final class StoredEntries<K, V> {
             : ObjectKeys.of(List.of(namespace, name));
   }
 
-  static <T> T call(Supplier<T> call) {
+  static <T extends @Nullable Object> T call(Supplier<T> call) {
     try {
       return call.get();
     } catch (KvException e) {
-      throw new CacheException(e.getMessage(), e);
+      throw new CacheException(Printable.of(e.getMessage()), e);
     }
   }
 
@@ -185,8 +192,28 @@ final class StoredEntries<K, V> {
   }
 
   /** Serializes a value, or throws {@link ClassCastException} if it has the wrong type. */
-  Bytes encodeValue(V value) {
-    return call(() -> codec.encode(valueType.cast(Objects.requireNonNull(value, "value"))));
+  Bytes encodeValue(K key, V value) {
+    return call(() -> values.encode(key, valueType.cast(Objects.requireNonNull(value, "value"))));
+  }
+
+  /**
+   * Like {@link #encodeValue}, but unless the cache holds state, a value that would lose inherited
+   * fields only evicts the old one. The method whose result it is then still succeeds.
+   */
+  Bytes encodeOrEvict(K key, V value) {
+    try {
+      return encodeValue(key, value);
+    } catch (CacheException e) {
+      if (holdsState || !(causeOf(e) instanceof InvalidClassException loss)) {
+        throw e;
+      }
+      if (warnedOfLosses.add(String.valueOf(loss.classname))) {
+        Resources.LOG.log(
+            System.Logger.Level.WARNING,
+            "Cache " + name + " cannot store a value, so it is not cached: " + e.getMessage());
+      }
+      return Unreadable.VALUE;
+    }
   }
 
   K decodeKey(Bytes key) {
@@ -194,7 +221,7 @@ final class StoredEntries<K, V> {
   }
 
   V decodeValue(Bytes value) {
-    return valueType.cast(call(() -> codec.decode(value)));
+    return valueType.cast(call(() -> values.decode(value)));
   }
 
   boolean isOwn(Stored stored) {
@@ -221,8 +248,7 @@ final class StoredEntries<K, V> {
     V value = found.decoded();
     // Hibernate decides whether it may write from an absent key, or from the version or lock that
     // a read-write region wraps around each value. A stale one would let it restore an old row.
-    boolean mayGuardAWrite =
-        value == null || value.getClass().getName().startsWith(HIBERNATE_LOCKABLES);
+    boolean mayGuardAWrite = value == null || HibernateEntries.isLockable(value);
     return mayGuardAWrite ? read(ids) : found;
   }
 
@@ -255,8 +281,13 @@ final class StoredEntries<K, V> {
     Bytes value = stored.value();
     long write = stored.origin() + stored.sequence();
     try {
-      V decoded = value == null ? null : decodeValue(value);
-      return new Found<>(id, hidden, entry.version(), write, value, decoded, false);
+      V decoded =
+          value == null || value.equals(Unreadable.VALUE)
+              ? null
+              : valueType.cast(call(() -> values.read(stored.key(), value)));
+      return decoded == null
+          ? new Found<>(id, hidden, entry.version(), write, null, null, value != null)
+          : new Found<>(id, hidden, entry.version(), write, value, decoded, false);
     } catch (CacheException | ClassCastException e) {
       // Any other failure is thrown only by an operation that needs the value.
       boolean isOutdated = isOutdated(e);
@@ -273,7 +304,7 @@ final class StoredEntries<K, V> {
 
   /** Returns whether deserialization failed because a class has changed or is gone, and logs it. */
   private boolean isOutdated(RuntimeException failure) {
-    Throwable cause = failure.getCause() instanceof KvException known ? known.getCause() : null;
+    Throwable cause = causeOf(failure);
     boolean isOutdated =
         cause instanceof InvalidClassException
             || cause instanceof InvalidObjectException
@@ -281,9 +312,17 @@ final class StoredEntries<K, V> {
     if (isOutdated && !hasWarned.getAndSet(true)) {
       Resources.LOG.log(
           System.Logger.Level.WARNING,
-          "Cache " + name + " ignores entries that were written with other classes: " + cause);
+          "Cache "
+              + name
+              + " ignores entries that were written with other classes: "
+              + Printable.of(cause));
     }
     return isOutdated;
+  }
+
+  /** Returns what serialization has thrown. */
+  private static @Nullable Throwable causeOf(RuntimeException failure) {
+    return failure.getCause() instanceof KvException known ? known.getCause() : null;
   }
 
   /** Returns what the next write stores: a value, or a tombstone for null. */

@@ -37,6 +37,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
@@ -510,10 +511,8 @@ final class SharedCacheTest {
   record UsageB(int used, int added) implements Serializable {}
 
   @Test
-  void stateSurvivesANewFieldInARecordOrInAClassThatDeclaresItsVersion(@TestKv Kv kv) {
-    Cache<String, Object> cache =
-        newManager(null, Map.of(QuoinCachingProvider.KV, kv, "quoin.trusted-classes", "dev.**"))
-            .createCache("c", new MutableConfiguration<>());
+  void typedStateSurvivesANewFieldInARecordOrInAClassThatDeclaresItsVersion(@TestKv Kv kv) {
+    Cache<String, Object> cache = trusting(kv).createCache("c", typed());
     cache.put("class", new QuotaA());
     cache.put("record", new UsageA(99));
     renameClass(kv.keyspace("jcache"), "QuotaA", "QuotaB");
@@ -521,6 +520,101 @@ final class SharedCacheTest {
     assertThat(cache.putIfAbsent("class", new QuotaB())).isFalse();
     assertThat(((QuotaB) cache.get("class")).used).isEqualTo(99);
     assertThat(cache.get("record")).isEqualTo(new UsageB(99, 0));
+  }
+
+  private CacheManager trusting(Kv kv) {
+    return newManager(
+        null,
+        Map.of(
+            QuoinCachingProvider.KV,
+            kv,
+            "quoin.trusted-classes",
+            "dev.**",
+            "quoin.bounded-caches",
+            "bounded",
+            "quoin.max-entries",
+            "100"));
+  }
+
+  private static MutableConfiguration<String, Object> typed() {
+    return new MutableConfiguration<String, Object>().setTypes(String.class, Object.class);
+  }
+
+  @Test
+  void changedClassIsAMissInACacheWithoutTypesOrWithACapacity(@TestKv Kv kv) {
+    CacheManager manager = trusting(kv);
+    List<Cache<String, Object>> caches =
+        List.of(
+            manager.createCache("untyped", new MutableConfiguration<String, Object>()),
+            manager.createCache("bounded", typed()));
+    Map<String, Object> values = Map.of("class", new QuotaA(), "record", new UsageA(99));
+    caches.forEach(cache -> cache.putAll(values));
+    caches.forEach(cache -> assertThat(cache.getAll(values.keySet())).hasSize(2));
+    for (String keyspace : List.of("jcache", "jcache-bounded")) {
+      renameClass(kv.keyspace(keyspace), "QuotaA", "QuotaB");
+      renameClass(kv.keyspace(keyspace), "UsageA", "UsageB");
+    }
+    caches.forEach(cache -> assertThat(cache.getAll(values.keySet())).isEmpty());
+  }
+
+  static class Owned {
+    Object owner;
+  }
+
+  static final class Ticket extends Owned implements Serializable {
+    private static final long serialVersionUID = 1;
+
+    Ticket(Object owner) {
+      this.owner = owner;
+    }
+  }
+
+  @Test
+  void valueThatWouldLoseAnInheritedFieldIsRefusedAsStateAndEvictsInACache(@TestKv Kv kv) {
+    CacheManager manager = trusting(kv);
+    Cache<String, Object> state = manager.createCache("state", typed());
+    state.put("k", new Ticket("ann"));
+    assertThat(((Ticket) state.get("k")).owner).isEqualTo("ann");
+    state.put("k", "old");
+    assertThatThrownBy(() -> state.put("k", new Ticket(Optional.of("ann"))))
+        .isInstanceOf(CacheException.class)
+        .hasMessageContainingAll("Ticket", "Owned");
+    assertThat(state.get("k")).isEqualTo("old");
+
+    Cache<String, Object> cache = manager.createCache("a\nb", new MutableConfiguration<>());
+    cache.put("k", "old");
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger(QuoinCache.class.getName());
+    log.setFilter(entry -> !warnings.add(entry.getMessage()));
+    try {
+      cache.put("k", new Ticket(Optional.of("ann")));
+      cache.putAll(Map.of("other", new Ticket(Optional.of("bob"))));
+      assertThat(cache.get("k")).isNull();
+      assertThat(cache.iterator()).isExhausted();
+    } finally {
+      log.setFilter(null);
+    }
+    assertThat(warnings).singleElement().asString().contains("Ticket").doesNotContain("\n");
+    assertThatThrownBy(() -> cache.putIfAbsent("k", new Ticket(Optional.of("ann"))))
+        .hasMessageContaining("Ticket");
+    assertThat(cache.putIfAbsent("k", "new")).isTrue();
+  }
+
+  @Test
+  void messagesEscapeControlCharactersInACachesName(@TestKv Kv kv) {
+    CacheManager manager = newManager(kv);
+    String name = "a\r\n\033b";
+    Cache<String, Long> cache = manager.createCache(name, counters());
+    for (Runnable call :
+        List.<Runnable>of(
+            () -> manager.createCache(name, counters()),
+            () -> manager.getCache(name, Long.class, Long.class),
+            () -> {
+              cache.close();
+              cache.clear();
+            })) {
+      assertThatThrownBy(call::run).message().contains("u001bb").doesNotContainPattern("\\p{Cc}");
+    }
   }
 
   /** Preview 4 includes the hash code in the key that it stores, and later releases do not. */

@@ -4,7 +4,6 @@ import dev.quoin.kv.Kv;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Properties;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -35,8 +34,6 @@ import org.springframework.util.ClassUtils;
 final class QuoinJCacheAutoConfiguration {
   static final String PROVIDER = "dev.quoin.kv.jcache.QuoinCachingProvider";
   private static final String TRUSTED_CLASSES = "quoin.trusted-classes";
-  private static final String REGION_PREFIX = "spring.jpa.properties.hibernate.cache.region_prefix";
-  private static final Pattern HIBERNATE_ENTRIES = Pattern.compile("org\\.hibernate\\.(\\*|cache)");
 
   /** The same interface in Spring Boot 3 and 4, which is why a proxy implements it. */
   private static final List<String> CUSTOMIZERS =
@@ -118,20 +115,6 @@ final class QuoinJCacheAutoConfiguration {
         trusted.add(0, own);
       }
       settings.setProperty(TRUSTED_CLASSES, String.join(",", trusted));
-      warnOfHibernate(trusted);
-    }
-
-    /** An application can still hand the manager to Hibernate, if it trusts Hibernate's entries. */
-    private void warnOfHibernate(List<String> trusted) {
-      if (trusted.stream().anyMatch(each -> HIBERNATE_ENTRIES.matcher(each).find())
-          && !context.getEnvironment().containsProperty(REGION_PREFIX)) {
-        System.getLogger(QuoinJCacheAutoConfiguration.class.getName())
-            .log(
-                System.Logger.Level.WARNING,
-                "The entries of Spring Boot's JCache manager outlive this deployment. If Hibernate uses that manager, give each deployment a new "
-                    + REGION_PREFIX
-                    + ". Otherwise a changed entity is read into the wrong fields.");
-      }
     }
   }
 }

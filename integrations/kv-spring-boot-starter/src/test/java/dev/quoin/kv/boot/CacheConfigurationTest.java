@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -347,17 +348,53 @@ final class CacheConfigurationTest {
             });
   }
 
+  static class Lent {
+    Object reader;
+  }
+
+  static final class Loan extends Lent implements Serializable {
+    private static final long serialVersionUID = 1;
+  }
+
   @Test
-  void aJCacheManagerThatTrustsHibernateWarnsUnlessThereIsARegionPrefix() {
-    ApplicationContextRunner trusting = withJCache("quoin.trusted-classes=org.hibernate.**");
-    ApplicationContextRunner prefixed =
-        trusting.withPropertyValues("spring.jpa.properties.hibernate.cache.region_prefix=v2");
-    assertThat(List.of(withJCache(), trusting, prefixed))
-        .extracting(
-            runner ->
-                warnings(QuoinJCacheAutoConfiguration.class, () -> runner.run(context -> {}))
-                    .size())
-        .containsExactly(0, 1, 0);
+  void resultKeepsItsInheritedFieldsOrIsReturnedUncachedWithAWarning() {
+    Loan loan = new Loan();
+    loan.reader = Optional.of("ann");
+    Loan storable = new Loan();
+    storable.reader = "bob";
+    Map.of(
+            dev.quoin.kv.boot.cache.QuoinCache.class,
+            with(),
+            dev.quoin.kv.jcache.QuoinCache.class,
+            withJCache())
+        .forEach(
+            (logger, runner) ->
+                runner.run(
+                    context -> {
+                      Cache cache = books(context);
+                      cache.put("a", storable);
+                      assertThat(cache.get("a", Loan.class).reader).isEqualTo("bob");
+                      assertThat(warnings(logger, () -> cache.put("a", loan)))
+                          .singleElement()
+                          .asString()
+                          .contains(Loan.class.getName());
+                      assertThat(cache.get("a", () -> loan)).isSameAs(loan);
+                      assertThat(cache.get("a")).isNull();
+                    }));
+  }
+
+  @Test
+  void warningEscapesControlCharactersInTheNameOfACache() {
+    with()
+        .run(
+            context -> {
+              Cache cache = context.getBean(CacheManager.class).getCache("a\nb");
+              assertThat(warnings(cache.getClass(), () -> cache.put("k", new Plain("Emma"))))
+                  .singleElement()
+                  .asString()
+                  .contains("u000ab")
+                  .doesNotContain("\n");
+            });
   }
 
   @Test
