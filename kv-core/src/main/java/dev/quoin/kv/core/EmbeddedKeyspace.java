@@ -200,7 +200,11 @@ final class EmbeddedKeyspace
 
   @Override
   public Page scan(Scan scan) {
-    return reads.scan(scan, deadline());
+    return reads.scan(scan, false, deadline());
+  }
+
+  Page scanWithExpiries(Scan scan) {
+    return reads.scan(scan, true, deadline());
   }
 
   @Override

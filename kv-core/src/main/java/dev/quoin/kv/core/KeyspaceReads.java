@@ -151,12 +151,14 @@ final class KeyspaceReads {
             reader.getAll(keys, MAX_RESULT_BYTES, ReadMeter.NONE, now, deadlineCheck(deadline)));
   }
 
-  Page scan(Scan scan, Deadline deadline) {
+  Page scan(Scan scan, boolean withExpiries, Deadline deadline) {
     KeyspaceTable keyspace = find();
     return keyspace == null
         ? new Page(List.of(), null)
         : readMany(
-            keyspace, deadline, (reader, now) -> reader.page(scan, now, deadlineCheck(deadline)));
+            keyspace,
+            deadline,
+            (reader, now) -> reader.page(scan, withExpiries, now, deadlineCheck(deadline)));
   }
 
   long count(KeyRange range, Deadline deadline) {

@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
 public final class PagedScan {
   private final KeyspaceReads reads;
   private final Deadline deadline;
+  private final boolean withExpiries;
   private @Nullable Scan rest;
   private int pages;
 
-  PagedScan(KeyspaceReads reads, Deadline deadline, Scan scan, int pages) {
+  PagedScan(KeyspaceReads reads, Deadline deadline, Scan scan, int pages, boolean withExpiries) {
     this.reads = reads;
     this.deadline = deadline;
+    this.withExpiries = withExpiries;
     this.rest = scan;
     this.pages = pages;
   }
@@ -38,7 +40,7 @@ public final class PagedScan {
     if (scan == null || pages <= 0) {
       throw new NoSuchElementException("the scan has no more pages");
     }
-    Page page = reads.scan(scan, deadline);
+    Page page = reads.scan(scan, withExpiries, deadline);
     rest = page.next();
     pages--;
     return new Response.Page(page.entries(), rest != null);

@@ -1,13 +1,19 @@
 package dev.quoin.kv.core;
 
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Page;
+import dev.quoin.kv.Scan;
 import dev.quoin.kv.core.operation.EvictionLog;
+import dev.quoin.kv.spi.internal.ValueWithExpiry;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.List;
 
-/** The properties of an embedded store's keyspaces that its public API does not expose. */
+/**
+ * The properties and reads of an embedded store's keyspaces that its public API does not expose.
+ */
 @Internal
 public final class StoreKeyspaces {
   private StoreKeyspaces() {}
@@ -29,5 +35,12 @@ public final class StoreKeyspaces {
   /** Returns the keyspaces that have a capacity, with their evictions since the store opened. */
   public static List<EvictionLog.Summary> evictions(EmbeddedKv kv) {
     return kv.store().evictions.summaries();
+  }
+
+  /**
+   * Reads a page of an embedded store's keyspace. Each value is an encoded {@link ValueWithExpiry}.
+   */
+  public static Page scanWithExpiries(Keyspace embedded, Scan scan) {
+    return ((EmbeddedKeyspace) embedded).scanWithExpiries(scan);
   }
 }

@@ -191,7 +191,11 @@ public final class StoreService implements AutoCloseable {
       scan = scan.pageBytes(MAX_PAGE_BYTES);
     }
     return new PagedScan(
-        access(request.keyspace()).reads(), deadline(context), scan, request.pages());
+        access(request.keyspace()).reads(),
+        deadline(context),
+        scan,
+        request.pages(),
+        request.withExpiries());
   }
 
   private KeyspaceReads reads(Request request) {

@@ -11,6 +11,7 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.entry.VerifiedLookup;
+import dev.quoin.kv.spi.internal.ValueWithExpiry;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Cursor;
@@ -166,8 +167,10 @@ public record KeyspaceReader(
    * Returns the first page of a scan. Even a keys-only scan reads the stored values, because their
    * headers hold the versions. Only the last page may be empty, because clients continue after the
    * last key, so a page skips any number of expired entries before its first.
+   *
+   * @param withExpiries whether each value is an encoded {@link ValueWithExpiry}
    */
-  public Page page(Scan scan, long now, Runnable checkDeadline) {
+  public Page page(Scan scan, boolean withExpiries, long now, Runnable checkDeadline) {
     List<Entry> entries = new ArrayList<>();
     if (scan.limit() == 0 || scan.range().isEmpty()) {
       return new Page(entries, null);
@@ -198,6 +201,12 @@ public record KeyspaceReader(
         if (scan.isKeysOnly()) {
           // The cursor's key may be a view of an array that also holds values.
           entry = new Entry(Bytes.copyOf(key.asByteBuffer()), Bytes.EMPTY, entry.version());
+        }
+        if (withExpiries) {
+          long end = endMillis(ValueHeader.expiresAtMillis(stored));
+          entry =
+              new Entry(
+                  entry.key(), new ValueWithExpiry(entry.value(), end).encode(), entry.version());
         }
         entries.add(entry);
         bytes += entry.key().length() + entry.value().length();

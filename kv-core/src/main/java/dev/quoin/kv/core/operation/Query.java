@@ -64,7 +64,9 @@ public sealed interface Query
       case GET_EXPIRY -> new GetExpiry(keyspace, ((Request.GetExpiry) read).key());
       case LOAD -> new Load(keyspace, ((Request.Load) read).key());
       case GET_ALL -> new GetAll(keyspace, ((Request.GetAll) read).keys());
-      case SCAN -> new ReadPage(keyspace, ((Request.Scan) read).scan());
+      case SCAN ->
+          new ReadPage(
+              keyspace, ((Request.Scan) read).scan(), ((Request.Scan) read).withExpiries());
       case COUNT -> new Count(keyspace, ((Request.Count) read).range());
       default -> throw new IllegalArgumentException("not a read of entries: " + read);
     };
@@ -257,7 +259,11 @@ public sealed interface Query
   }
 
   /** Reads the first page of a scan. The scan's read options are ignored. */
-  record ReadPage(int keyspace, Scan scan) implements Query {
+  record ReadPage(int keyspace, Scan scan, boolean withExpiries) implements Query {
+    public ReadPage(int keyspace, Scan scan) {
+      this(keyspace, scan, false);
+    }
+
     @Override
     public KeyRange range() {
       return scan.range();
@@ -271,7 +277,7 @@ public sealed interface Query
     @Override
     public void encode(BinaryWriter out) {
       out.octet(QueryCodec.READ_PAGE).number(keyspace);
-      QueryCodec.scan(scan, out);
+      QueryCodec.page(this, out);
     }
 
     @Override
@@ -280,7 +286,7 @@ public sealed interface Query
         return new Response.Page(List.of(), false);
       }
       int pageBytes = Math.min(scan.pageBytes(), KeyspaceReader.MAX_PAGE_BYTES);
-      Page page = reader.page(scan.pageBytes(pageBytes), now, checkDeadline);
+      Page page = reader.page(scan.pageBytes(pageBytes), withExpiries, now, checkDeadline);
       return new Response.Page(page.entries(), page.next() != null);
     }
   }

@@ -29,6 +29,7 @@ public final class QueryCodec {
   static final int TAKE_SNAPSHOT = 15;
   private static final int REVERSE = 1;
   private static final int KEYS_ONLY = 2;
+  private static final int EXPIRIES = 4;
 
   private QueryCodec() {}
 
@@ -48,7 +49,7 @@ public final class QueryCodec {
         switch (kind) {
           case GET -> new Query.Get(keyspace, key(in));
           case GET_ALL -> new Query.GetAll(keyspace, in.list("keys", QueryCodec::key));
-          case READ_PAGE -> new Query.ReadPage(keyspace, scan(in));
+          case READ_PAGE -> page(keyspace, in);
           case COUNT -> new Query.Count(keyspace, CommandCodec.range(in));
           case GET_EXPIRY -> new Query.GetExpiry(keyspace, key(in));
           case READ_CHANGES -> changes(keyspace, in);
@@ -77,22 +78,29 @@ public final class QueryCodec {
     return in.bytes("key", CommandCodec.MAX_KEY_BYTES);
   }
 
-  static void scan(Scan scan, BinaryWriter out) {
+  static void page(Query.ReadPage query, BinaryWriter out) {
+    Scan scan = query.scan();
     CommandCodec.range(out, scan.range());
-    out.octet((scan.isReverse() ? REVERSE : 0) | (scan.isKeysOnly() ? KEYS_ONLY : 0));
+    out.octet(
+        (scan.isReverse() ? REVERSE : 0)
+            | (scan.isKeysOnly() ? KEYS_ONLY : 0)
+            | (query.withExpiries() ? EXPIRIES : 0));
     out.number(scan.limit()).number(scan.pageBytes());
   }
 
-  private static Scan scan(BinaryReader in) {
+  private static Query page(int keyspace, BinaryReader in) {
     Scan scan = Scan.range(CommandCodec.range(in));
-    int flags = in.number("flags", 0, REVERSE | KEYS_ONLY);
+    int flags = in.number("flags", 0, REVERSE | KEYS_ONLY | EXPIRIES);
     scan = (flags & REVERSE) == 0 ? scan : scan.reversed();
     scan = (flags & KEYS_ONLY) == 0 ? scan : scan.keysOnly();
     long limit = in.number();
     if (limit < 0) {
       throw in.malformed("limit: " + limit + " (expected: >= 0)");
     }
-    return scan.limit(limit).pageBytes(in.number("page", 1, Integer.MAX_VALUE));
+    return new Query.ReadPage(
+        keyspace,
+        scan.limit(limit).pageBytes(in.number("page", 1, Integer.MAX_VALUE)),
+        (flags & EXPIRIES) != 0);
   }
 
   private static Query copy(BinaryReader in) {

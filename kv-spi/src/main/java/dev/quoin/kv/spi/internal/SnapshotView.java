@@ -100,9 +100,14 @@ public final class SnapshotView implements ReadView {
     }
   }
 
-  private Response read(Request read) {
+  /** Returns the request that executes a read in this view. */
+  public Request inView(Request read) {
     checkOpen();
-    return requests.execute(new Request.ReadSnapshot(snapshot, read), timeout);
+    return new Request.ReadSnapshot(snapshot, read);
+  }
+
+  private Response read(Request read) {
+    return requests.execute(inView(read), timeout);
   }
 
   @Override

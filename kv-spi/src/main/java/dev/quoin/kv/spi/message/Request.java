@@ -385,8 +385,11 @@ public sealed interface Request {
    * @param keyspace the name of the keyspace
    * @param scan the range, direction, limit and page size
    * @param pages the maximum number of pages, such as 1 or {@link #ALL_PAGES}
+   * @param withExpiries whether each value is followed by its entry's expiry: eight big-endian
+   *     bytes with the milliseconds since 1970, or 0 if it never expires
    */
-  record Scan(String keyspace, dev.quoin.kv.Scan scan, int pages) implements Request {
+  record Scan(String keyspace, dev.quoin.kv.Scan scan, int pages, boolean withExpiries)
+      implements Request {
     /** Requests all pages of the scan. */
     public static final int ALL_PAGES = Integer.MAX_VALUE;
 
@@ -395,6 +398,11 @@ public sealed interface Request {
       if (pages < 1) {
         throw new IllegalArgumentException("pages: " + pages + " (expected: >= 1)");
       }
+    }
+
+    /** Creates a scan without expiries. */
+    public Scan(String keyspace, dev.quoin.kv.Scan scan, int pages) {
+      this(keyspace, scan, pages, false);
     }
 
     @Override

@@ -49,6 +49,7 @@ final class MergedPages implements RequestService.Pages {
   private final KeyspaceRoute keyspace;
   private List<Shard> targets = List.of();
   private final Consistency consistency;
+  private final boolean withExpiries;
   private final Executor executor;
 
   /** The fraction of a page that each shard is expected to contribute. */
@@ -63,12 +64,14 @@ final class MergedPages implements RequestService.Pages {
 
   /** Long pages are merged on {@code executor}, to keep that work off the shards' threads. */
   MergedPages(Shards shards, RoutingContext routing, Request.Scan request, Executor executor) {
+    shards.checkFeatures(request);
     Scan scan = request.scan();
     this.shards = shards;
     this.routing = routing;
     this.keyspace = routing.keyspace(request.keyspace());
 
     this.consistency = shards.consistency(keyspace, scan.readOptions().consistency());
+    this.withExpiries = request.withExpiries();
     this.executor = executor;
 
     this.rest = scan.pageBytes(Math.min(scan.pageBytes(), StoreService.MAX_PAGE_BYTES));
@@ -119,7 +122,9 @@ final class MergedPages implements RequestService.Pages {
     IntFunction<Query> queries =
         i ->
             new Query.ReadPage(
-                keyspace.number(), scan.pageBytes(bytes(scan.pageBytes(), shares[i])));
+                keyspace.number(),
+                scan.pageBytes(bytes(scan.pageBytes(), shares[i])),
+                withExpiries);
     CompletableFuture<List<Answer>> parts =
         shares.length == 1 && !begun
             ? shards

@@ -167,6 +167,7 @@ final class Requests {
             .setReverse(scan.isReverse())
             .setPageBytes(scan.pageBytes())
             .setKeysOnly(scan.isKeysOnly())
+            .setWithExpiries(request.withExpiries())
             .setConsistency(Values.consistency(scan.readOptions()));
     if (scan.limit() != Long.MAX_VALUE) {
       sent.setLimit(scan.limit());
@@ -197,7 +198,11 @@ final class Requests {
         request.getMaxPages() == 0
             ? Request.Scan.ALL_PAGES
             : Values.saturated(request.getMaxPages());
-    return new Request.Scan(keyspace(request.hasKeyspace(), request.getKeyspace()), scan, pages);
+    return new Request.Scan(
+        keyspace(request.hasKeyspace(), request.getKeyspace()),
+        scan,
+        pages,
+        request.getWithExpiries());
   }
 
   static CountRequest.Builder count(Request.Count request) {

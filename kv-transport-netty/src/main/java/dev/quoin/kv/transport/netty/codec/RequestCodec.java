@@ -29,7 +29,8 @@ import java.util.Set;
  *  8 delete         keyspace, key, delete options
  *  9 delete range   keyspace, range
  * 10 batch          keyspace, count (varint), then for each: 1, key, value (put) or 2, key (delete)
- * 11 scan           keyspace, range, flags (1 reverse, 2 keys only), limit (64-bit varint),
+ * 11 scan           keyspace, range, flags (1 reverse, 2 keys only, 4 with expiries),
+ *                   limit (64-bit varint),
  *                   page size in bytes (varint), pages (varint), read options
  * 12 count          keyspace, range
  * 13 many           count (varint), then for each: type and fields of a get, put, delete or update
@@ -52,6 +53,7 @@ public final class RequestCodec {
 
   private static final int REVERSE = 1;
   private static final int KEYS_ONLY = 2;
+  private static final int EXPIRIES = 4;
 
   /** The minimum encoded size of a batch write: its tag and an empty key. */
   private static final int MIN_WRITE_BYTES = 2;
@@ -203,7 +205,10 @@ public final class RequestCodec {
   private static void writeScan(FrameWriter out, Request.Scan request) {
     Scan scan = request.scan();
     ValueCodec.write(out.name(request.keyspace()), scan.range());
-    out.unsignedByte((scan.isReverse() ? REVERSE : 0) | (scan.isKeysOnly() ? KEYS_ONLY : 0));
+    out.unsignedByte(
+        (scan.isReverse() ? REVERSE : 0)
+            | (scan.isKeysOnly() ? KEYS_ONLY : 0)
+            | (request.withExpiries() ? EXPIRIES : 0));
     out.varLong(scan.limit());
     out.varInt(scan.pageBytes());
     out.varInt(request.pages());
@@ -267,8 +272,8 @@ public final class RequestCodec {
     String keyspace = in.name();
     KeyRange range = ValueCodec.range(in);
     int tag = in.unsignedByte();
-    if (tag > (REVERSE | KEYS_ONLY)) {
-      throw Frame.malformed("scan flags: " + tag + " (expected: 0 to 3)");
+    if (tag > (REVERSE | KEYS_ONLY | EXPIRIES)) {
+      throw Frame.malformed("scan flags: " + tag + " (expected: 0 to 7)");
     }
     long limit = in.varLong();
     int pageBytes = in.varInt();
@@ -281,7 +286,8 @@ public final class RequestCodec {
     Scan scan = Scan.range(range).limit(limit).pageBytes(pageBytes);
     scan = (tag & REVERSE) != 0 ? scan.reversed() : scan;
     scan = (tag & KEYS_ONLY) != 0 ? scan.keysOnly() : scan;
-    return new Request.Scan(keyspace, scan.with(ValueCodec.readOptions(in)), pages);
+    return new Request.Scan(
+        keyspace, scan.with(ValueCodec.readOptions(in)), pages, (tag & EXPIRIES) != 0);
   }
 
   static List<Request> readParts(FrameReader in) {

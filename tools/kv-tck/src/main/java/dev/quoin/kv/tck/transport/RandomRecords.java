@@ -81,7 +81,8 @@ final class RandomRecords {
         delete(),
         new Request.DeleteRange(text(), range()),
         new Request.Batch(text(), batch()),
-        new Request.Scan(text(), scan(), 1 + random.nextInt(Integer.MAX_VALUE)),
+        new Request.Scan(
+            text(), scan(), 1 + random.nextInt(Integer.MAX_VALUE), random.nextBoolean()),
         new Request.Scan(text(), scan(), Request.Scan.ALL_PAGES),
         new Request.Count(text(), range()),
         new Request.Many(list(this::part)),
