@@ -35,6 +35,7 @@ module dev.quoin.kv.spi {
   exports dev.quoin.kv.spi.watch;
   exports dev.quoin.kv.spi.internal to
       dev.quoin.kv.backup,
+      dev.quoin.kv.backup.s3,
       dev.quoin.kv.client,
       dev.quoin.kv.consensus,
       dev.quoin.kv.core,

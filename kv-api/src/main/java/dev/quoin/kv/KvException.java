@@ -1,11 +1,12 @@
 package dev.quoin.kv;
 
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a store operation fails. Use {@link #code} to find out why it failed and {@link
  * #outcome} to find out whether it may have changed data. The message is for people and may change
- * between releases.
+ * between releases. It is one line, in which a control character appears as in {@code \x0a}.
  *
  * <p>The {@linkplain dev.quoin.kv package documentation} lists the programming errors that throw
  * standard JDK exceptions instead.
@@ -23,9 +24,26 @@ public class KvException extends RuntimeException {
 
   /** Creates an exception with the given cause, which may be null. */
   public KvException(ErrorCode code, Outcome outcome, String message, @Nullable Throwable cause) {
-    super(message, cause);
+    super(escape(message), cause);
     this.code = code;
     this.outcome = outcome;
+  }
+
+  /** A message may quote a user's text or a node's response, which must not imitate a log line. */
+  private static @Nullable String escape(@Nullable String message) {
+    if (message == null || message.chars().noneMatch(KvException::isControl)) {
+      return message;
+    }
+    return message
+        .codePoints()
+        .mapToObj(
+            c ->
+                isControl(c) ? Bytes.utf8(Character.toString(c)).toString() : Character.toString(c))
+        .collect(Collectors.joining());
+  }
+
+  private static boolean isControl(int character) {
+    return Character.isISOControl(character) || character == 0x2028 || character == 0x2029;
   }
 
   /** Returns an exception with the outcome {@link Outcome#NOT_APPLIED}. */

@@ -1,5 +1,6 @@
 package dev.quoin.kv.records;
 
+import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.internal.cache.PlatformKeyspace;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -25,7 +26,7 @@ final class ClockMismatch {
       LOG.log(
           Level.WARNING,
           "The store has its own clock, but the jobs, tasks and index builds of record store %s use the system's clock and threads. Call RecordStore.withPlatform with the platform of your TestClock or VirtualCluster."
-              .formatted(context.name()));
+              .formatted(Escapes.of(context.name())));
     }
   }
 }

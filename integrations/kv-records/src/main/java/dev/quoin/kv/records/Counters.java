@@ -10,6 +10,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TupleCodec;
+import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.message.CounterValue;
 import java.util.Iterator;
 import java.util.Map;
@@ -190,6 +191,6 @@ public final class Counters<K> {
 
   @Override
   public String toString() {
-    return "counters " + name + " of " + context.name();
+    return "counters " + name + " of " + Escapes.of(context.name());
   }
 }

@@ -7,6 +7,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.records.IndexList.State;
+import dev.quoin.kv.spi.internal.Escapes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -386,7 +387,7 @@ final class IndexPass<V> {
     return problems.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "%s cannot include %s of the rows; replace or delete them, or correct the index and raise its version:\n  %s"
-                .formatted(indexer, problemCount, String.join("\n  ", problems)));
+            "%s cannot include %s of the rows; replace or delete them, or correct the index and raise its version: %s"
+                .formatted(indexer, problemCount, Escapes.of(String.join("; ", problems))));
   }
 }

@@ -3,6 +3,7 @@ package dev.quoin.kv.records;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.TupleCodec;
+import dev.quoin.kv.spi.internal.Escapes;
 import java.util.regex.Pattern;
 
 /** Builds keys and ranges from tuple components. */
@@ -29,7 +30,7 @@ final class Keys {
     if (!isName(name)) {
       throw new IllegalArgumentException(
           "%s name: \"%s\" (expected: 1 to 64 characters from A-Z a-z 0-9 . _ -)"
-              .formatted(kind, name));
+              .formatted(kind, Escapes.of(name)));
     }
     return name;
   }

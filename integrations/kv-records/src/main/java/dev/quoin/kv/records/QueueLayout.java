@@ -8,6 +8,7 @@ import dev.quoin.kv.Codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.TupleCodec;
+import dev.quoin.kv.spi.internal.Escapes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -261,11 +262,11 @@ final class QueueLayout {
   }
 
   String describe(String id) {
-    return isTask ? toString() : this + ", job " + id;
+    return isTask ? toString() : this + ", job " + Escapes.of(id);
   }
 
   @Override
   public String toString() {
-    return kind() + " " + name + " of " + context.name();
+    return kind() + " " + name + " of " + Escapes.of(context.name());
   }
 }

@@ -3,6 +3,7 @@ package dev.quoin.kv.records;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.records.QueueLayout.Slot;
+import dev.quoin.kv.spi.internal.Escapes;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -223,7 +224,7 @@ final class QueueRound {
         () ->
             LOG.log(
                 wasLast ? Level.ERROR : Level.WARNING,
-                "A job failed: " + layout.describe(slot.id()) + ": " + error));
+                "A job failed: " + layout.describe(slot.id()) + ": " + Escapes.of(error)));
     abandoned.add(
         new AttemptReport(
             layout.visibleId(slot.id(), draft.get(layout.payloadKey(slot.id()))),

@@ -2,6 +2,7 @@ package dev.quoin.kv.records;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
@@ -56,7 +57,10 @@ public final class RecordKeys {
   public static String describeTable(Bytes listKey) {
     String name = listKey.slice(0, listKey.length() - LIST_END.length()).toUtf8();
     int endOfTag = name.indexOf('}');
-    return "table " + name.substring(endOfTag + 2) + " of " + name.substring(1, endOfTag);
+    return "table "
+        + name.substring(endOfTag + 2)
+        + " of "
+        + Escapes.of(name.substring(1, endOfTag));
   }
 
   private static boolean hasTag(Bytes key) {

@@ -8,6 +8,7 @@ import dev.quoin.kv.Codec;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.TupleCodec;
+import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.util.List;
 
@@ -58,7 +59,7 @@ public final class RecordStore {
         || utf8(name).length() > MAX_NAME_BYTES) {
       throw new IllegalArgumentException(
           "record store name: \"%s\" (expected: 1 to %s bytes without braces)"
-              .formatted(name, MAX_NAME_BYTES));
+              .formatted(Escapes.of(name), MAX_NAME_BYTES));
     }
     return new RecordStore(new StoreContext(kv, kv.keyspace(keyspace), name, Platform.system()));
   }
@@ -169,6 +170,6 @@ public final class RecordStore {
 
   @Override
   public String toString() {
-    return "RecordStore[" + context.name() + " in " + context.keyspace().name() + "]";
+    return "RecordStore[" + Escapes.of(context.name()) + " in " + context.keyspace().name() + "]";
   }
 }

@@ -6,6 +6,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.spi.internal.EscapedWrites;
+import dev.quoin.kv.spi.internal.Escapes;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +105,6 @@ public final class Sequence {
 
   @Override
   public String toString() {
-    return "sequence " + name + " of " + context.name();
+    return "sequence " + name + " of " + Escapes.of(context.name());
   }
 }

@@ -2,6 +2,7 @@ package dev.quoin.kv.records;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -110,7 +111,7 @@ final class StatusPoller {
         LOG.log(
             Level.WARNING,
             "The status of %s cannot be read, so its gauges have no value: %s"
-                .formatted(layout, e));
+                .formatted(layout, Escapes.of(e.toString())));
       }
     } finally {
       if (!isStopped) {

@@ -67,7 +67,7 @@ public final class Table<K, V> extends TableWriter<K, V> {
     List<String> problems = new ArrayList<>();
     waits.forEach(wait -> wait.catchUp(remaining.get()).ifPresent(problems::add));
     if (!problems.isEmpty()) {
-      throw KvException.notApplied(ErrorCode.CONDITION_FAILED, String.join("\n", problems));
+      throw KvException.notApplied(ErrorCode.CONDITION_FAILED, String.join("; ", problems));
     }
   }
 

@@ -10,6 +10,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.TupleCodec;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.internal.Escapes;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
@@ -273,7 +274,7 @@ final class TableLayout<K, V> {
 
   String keyText(Bytes id) {
     try {
-      return String.valueOf(keys.decode(id));
+      return Escapes.of(String.valueOf(keys.decode(id)));
     } catch (RuntimeException ofAnotherType) {
       return id.toString();
     }
@@ -281,6 +282,6 @@ final class TableLayout<K, V> {
 
   @Override
   public String toString() {
-    return "table " + name + " of " + context.name();
+    return "table " + name + " of " + Escapes.of(context.name());
   }
 }

@@ -56,8 +56,8 @@ final class MisplacedSettings {
     }
     if (isUnsafe) {
       throw Settings.error(
-          "the node would run without the authentication or TLS that its configuration asks for:\n"
-              + String.join("\n", messages));
+          "the node would run without the authentication or TLS that its configuration asks for: "
+              + String.join("; ", messages));
     }
     return List.copyOf(messages);
   }

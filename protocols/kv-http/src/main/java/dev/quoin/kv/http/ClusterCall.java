@@ -42,7 +42,15 @@ final class ClusterCall {
       write(json, node, Objects.requireNonNull(map.nodes().get(node.name())));
     }
     json.writeEndArray();
-    StatusJson.write(json, overview.status());
+    StatusJson.write(
+        json,
+        overview.status(),
+        name ->
+            overview.nodes().stream()
+                .filter(node -> node.name().equals(name))
+                .findAny()
+                .map(Overview.Node::facts)
+                .orElse(Map.of()));
     json.writeArrayFieldStart("traffic");
     for (Traffic traffic : overview.traffic()) {
       write(json, traffic);

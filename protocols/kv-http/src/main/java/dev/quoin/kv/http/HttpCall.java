@@ -7,14 +7,13 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.netty.json.JsonTtl;
+import dev.quoin.kv.spi.internal.Utf8;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.trace.TraceHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
@@ -77,11 +76,11 @@ record HttpCall(HttpRequest head, RequestTarget target, Bytes body) {
   }
 
   private static String text(String what, Bytes bytes) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(bytes.asByteBuffer()).toString();
-    } catch (CharacterCodingException e) {
+    String text = Utf8.decode(bytes);
+    if (text == null) {
       throw HttpException.badRequest(what + ": " + bytes + " (expected: UTF-8)");
     }
+    return text;
   }
 
   /** Returns a query parameter as a duration, or null if it is absent. */

@@ -1,6 +1,7 @@
 package dev.quoin.kv.http;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.internal.PercentEncoding;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +26,7 @@ record RequestTarget(List<Bytes> path, Map<String, Bytes> parameters) {
     int mark = from.indexOf('?');
     List<Bytes> path = new ArrayList<>();
     for (String part : from.substring(1, mark < 0 ? from.length() : mark).split("/", -1)) {
-      path.add(PercentEncoding.decode(part, false));
+      path.add(decode(part, false));
     }
     return new RequestTarget(path, mark < 0 ? Map.of() : parameters(from.substring(mark + 1)));
   }
@@ -35,8 +36,7 @@ record RequestTarget(List<Bytes> path, Map<String, Bytes> parameters) {
     for (String parameter : query.split("&", -1)) {
       int equals = parameter.indexOf('=');
       String name = equals < 0 ? parameter : parameter.substring(0, equals);
-      Bytes value =
-          equals < 0 ? Bytes.EMPTY : PercentEncoding.decode(parameter.substring(equals + 1), true);
+      Bytes value = equals < 0 ? Bytes.EMPTY : decode(parameter.substring(equals + 1), true);
       if (!name.isEmpty() && parameters.put(name, value) != null) {
         throw HttpException.badRequest("duplicate parameter " + shown(name));
       }
@@ -46,10 +46,18 @@ record RequestTarget(List<Bytes> path, Map<String, Bytes> parameters) {
 
   /** Escapes text from a request for use in an error message. */
   static String shown(String text) {
-    return PercentEncoding.decode(text.replace("%", "%25"), false).toString();
+    return decode(text.replace("%", "%25"), false).toString();
   }
 
   @Nullable Bytes parameter(String name) {
     return parameters.get(name);
+  }
+
+  private static Bytes decode(String text, boolean isQuery) {
+    try {
+      return PercentEncoding.decode(text, isQuery);
+    } catch (IllegalArgumentException e) {
+      throw HttpException.badRequest(String.valueOf(e.getMessage()));
+    }
   }
 }

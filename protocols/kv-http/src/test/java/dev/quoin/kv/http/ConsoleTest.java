@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.TupleCodec;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
+import dev.quoin.kv.spi.internal.PercentEncoding;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;

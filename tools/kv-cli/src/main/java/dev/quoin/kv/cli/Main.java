@@ -41,9 +41,7 @@ public final class Main {
     int code;
     try {
       code =
-          run(
-              terminal,
-              isBatch ? BatchArguments.ofProcess() : ProcessArguments.ofProcess(arguments));
+          run(terminal, isBatch ? BatchArguments.ofProcess() : ProcessArguments.checked(arguments));
     } catch (UsageException e) {
       code = FailureReport.print(e, terminal);
     }

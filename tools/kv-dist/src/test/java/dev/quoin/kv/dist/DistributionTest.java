@@ -57,6 +57,27 @@ class DistributionTest {
   }
 
   @Test
+  void launcherReadsUtf8InAnyLocaleAndLeavesTheLocaleToALockedCommand() throws Exception {
+    String script =
+        """
+      export LC_ALL=C
+      "$0" put "$(printf '\\303\\274')" one --data "$1"
+      "$0" get --readable '\\xc3\\xbc' --data "$1"
+      "$0" put "$(printf '\\377')" two --data "$1" || echo "$?"
+      "$0" lock name --data "$1" -- sh -c 'echo "$LC_ALL"'
+      """;
+    Answer answer =
+        kv.run(
+            Path.of("/bin/sh"),
+            "",
+            "-c",
+            script,
+            kv.home().resolve("bin/kv"),
+            directory.resolve("utf8"));
+    assertThat(answer.out()).isEqualTo("OK\none\n2\nC\n");
+  }
+
+  @Test
   void launcherPrintsVersionHelpAndTypoSuggestions() throws Exception {
     Answer unknown = kv.run("gte", "k");
     assertThat(unknown.code()).isEqualTo(2);

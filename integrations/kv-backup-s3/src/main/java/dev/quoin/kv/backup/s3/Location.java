@@ -1,10 +1,9 @@
 package dev.quoin.kv.backup.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.internal.PercentEncoding;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.URLEncoder;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -122,12 +121,8 @@ record Location(String bucket, String prefix, String region, URI base) {
             + encode(prefix + folder + "/"));
   }
 
-  /** Escapes all but the unreserved characters of RFC 3986. */
   private static String encode(String text) {
-    return URLEncoder.encode(text, UTF_8)
-        .replace("+", "%20")
-        .replace("*", "%2A")
-        .replace("%7E", "~");
+    return PercentEncoding.encode(Bytes.utf8(text));
   }
 
   @Override

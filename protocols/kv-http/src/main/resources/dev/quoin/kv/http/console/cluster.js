@@ -168,7 +168,7 @@ function replica(group, node) {
   const [kind, text] = !its
     ? (!group.members.includes(node.node) ? ['none', '']
       : node.answers ? ['bad', 'missing'] : ['bad', '?'])
-    : its.catchingUp ? ['late', 'copying']
+    : its.unhealthy ? ['bad', its.unhealthy] : its.catchingUp ? ['late', 'copying']
       : its.role === 'leader' && group.leader === node.node ? ['leads', 'leads']
         : its.lag === 0 ? ['follows', 'follows']
           : [its.lag < HIGH_LAG ? 'follows' : 'late', `${count(its.lag)} behind`];

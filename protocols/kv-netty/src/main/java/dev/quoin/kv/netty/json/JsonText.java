@@ -9,14 +9,11 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.Version;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
+import dev.quoin.kv.spi.internal.Utf8;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -73,7 +70,7 @@ public final class JsonText {
    * overlong UTF-8, which would let different byte sequences name the same key.
    */
   public static boolean isUtf8(byte[] input) {
-    return ByteBufUtil.isText(Unpooled.wrappedBuffer(input), StandardCharsets.UTF_8);
+    return Utf8.isValid(UnsafeBytes.wrap(input));
   }
 
   public static JsonInput parser(byte[] input) throws IOException {
@@ -94,7 +91,7 @@ public final class JsonText {
   }
 
   public static void write(JsonGenerator json, Bytes bytes) throws IOException {
-    String text = text(bytes);
+    String text = Utf8.decode(bytes);
     if (text != null) {
       json.writeString(text);
     } else {
@@ -127,18 +124,6 @@ public final class JsonText {
       return new Version(
           Long.parseUnsignedLong(parts.group(1)), Integer.parseUnsignedInt(parts.group(2)));
     } catch (NumberFormatException e) {
-      return null;
-    }
-  }
-
-  private static @Nullable String text(Bytes bytes) {
-    try {
-      return StandardCharsets.UTF_8
-          .newDecoder()
-          .decode(
-              ByteBuffer.wrap(UnsafeBytes.array(bytes), UnsafeBytes.offset(bytes), bytes.length()))
-          .toString();
-    } catch (CharacterCodingException e) {
       return null;
     }
   }

@@ -1,22 +1,30 @@
 package dev.quoin.kv.netty.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ClusterStatus.Group;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Writes cluster status in the JSON format shared by {@code kv status} and the HTTP API. */
 public final class StatusJson {
   private StatusJson() {}
 
-  /** Writes the {@code groups} and {@code alarms} fields into the current object. */
-  public static void write(JsonGenerator json, ClusterStatus status) throws IOException {
+  /**
+   * Writes the {@code groups} and {@code alarms} fields into the current object.
+   *
+   * @param facts returns what a node reports of itself
+   */
+  public static void write(
+      JsonGenerator json, ClusterStatus status, Function<String, Map<String, String>> facts)
+      throws IOException {
     json.writeArrayFieldStart("groups");
     for (Group group : status.groups().values()) {
-      write(json, group, status.isServing(group));
+      write(json, group, status.isServing(group), facts);
     }
     json.writeEndArray();
     json.writeArrayFieldStart("alarms");
@@ -26,7 +34,12 @@ public final class StatusJson {
     json.writeEndArray();
   }
 
-  private static void write(JsonGenerator json, Group group, boolean isServing) throws IOException {
+  private static void write(
+      JsonGenerator json,
+      Group group,
+      boolean isServing,
+      Function<String, Map<String, String>> facts)
+      throws IOException {
     json.writeStartObject();
     json.writeNumberField("group", group.number());
     json.writeStringField("pool", group.pool());
@@ -52,7 +65,12 @@ public final class StatusJson {
       json.writeNumberField("lag", group.lag(replica));
       json.writeNumberField("snapshotIndex", replica.snapshotIndex());
       json.writeNumberField("dataBytes", replica.dataBytes());
-      json.writeBooleanField("catchingUp", replica.catchingUp());
+      // A node sets the flag for an unhealthy replica too, because clients must avoid both.
+      ReplicaHealth health = ReplicaHealth.read(group.number(), facts.apply(each.getKey()));
+      json.writeBooleanField("catchingUp", replica.catchingUp() && !health.isSick());
+      if (health.isSick()) {
+        json.writeStringField("unhealthy", health.text());
+      }
       json.writeEndObject();
     }
     json.writeEndArray();

@@ -87,12 +87,21 @@ final class CapacityCommand extends StoreAdminCommand {
   protected void run(OpenStore opened) throws IOException {
     Kv kv = opened.kv();
     Capacity wanted = wanted();
-    if ((wanted == null || wanted.isUnlimited()) && !kv.keyspaces().contains(name)) {
+    boolean exists = kv.keyspaces().contains(name);
+    if ((wanted == null || wanted.isUnlimited()) && !exists) {
       throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " does not exist");
     }
     if (wanted != null) {
-      confirmLoss(kv, wanted);
+      if (exists && !yes) {
+        confirmLoss(kv, wanted);
+      }
       kv.setCapacity(name, wanted);
+      if (!exists) {
+        terminal()
+            .err()
+            .println(
+                "kv: created keyspace " + name + ", which did not exist; see 'kv keyspace list'");
+      }
       printer()
           .result(
               "OK",
@@ -111,17 +120,12 @@ final class CapacityCommand extends StoreAdminCommand {
     rows.end();
   }
 
-  /** Warns if the capacity deletes entries. On a terminal, the user must then agree. */
+  /** If the capacity deletes entries, the user must agree. */
   private void confirmLoss(Kv kv, Capacity wanted) throws IOException {
     String loss = EvictionForecast.of(kv, name, wanted);
-    if (loss == null) {
-      return;
-    }
-    terminal().err().println("kv: warning: " + loss);
-    if (!yes && Terminal.isInteractive() && !Confirmation.ask(terminal(), "Set the capacity?")) {
-      throw KvException.notApplied(
-          ErrorCode.CONDITION_FAILED,
-          "the capacity is unchanged; answer yes or use --yes to proceed");
+    if (loss != null) {
+      terminal().err().println("kv: warning: " + loss);
+      Confirmation.require(terminal(), "Set the capacity?", "the capacity is unchanged");
     }
   }
 

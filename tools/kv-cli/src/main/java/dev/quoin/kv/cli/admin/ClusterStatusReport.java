@@ -293,7 +293,7 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
       json.writeEndObject();
     }
     json.writeEndArray();
-    StatusJson.write(json, status);
+    StatusJson.write(json, status, node -> reports.factsByNode().getOrDefault(node, Map.of()));
     json.writeObjectFieldStart("moves");
     for (Map.Entry<String, String> move : reports.moves().entrySet()) {
       json.writeStringField(move.getKey(), move.getValue());

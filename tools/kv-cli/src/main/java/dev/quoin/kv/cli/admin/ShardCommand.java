@@ -89,9 +89,8 @@ public final class ShardCommand {
           survivor == null
               ? "Give up the entries of group " + number + "?"
               : "Recover group " + number + " from " + survivor + "?";
-      if (!yes && !Confirmation.ask(terminal(), question)) {
-        throw KvException.notApplied(
-            ErrorCode.CONDITION_FAILED, "recovery canceled; answer yes or use --yes to proceed");
+      if (!yes) {
+        Confirmation.require(terminal(), question, "recovery canceled");
       }
       String done;
       if (survivor == null) {

@@ -1,8 +1,11 @@
 package dev.quoin.kv.cli.admin;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.NodeAdminCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.client.UpgradeStatus;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -18,7 +21,7 @@ public final class UpgradeCommand {
       name = "finish",
       description = {
         "Enable the features of the new release.",
-        "All nodes must run the new release. Afterwards, nodes with an older release cannot join."
+        "All nodes must respond, and run the new release. Afterwards, nodes with an older release cannot join."
       })
   static final class Finish extends NodeAdminCommand {
     Finish(Terminal terminal) {
@@ -27,6 +30,14 @@ public final class UpgradeCommand {
 
     @Override
     protected void run(KvClient client) throws IOException {
+      // A node that is down may be in the middle of a rollback, and could then never join again.
+      UpgradeStatus status = UpgradeStatus.of(client.admin());
+      if (!status.canFinish()) {
+        throw KvException.notApplied(
+            ErrorCode.CONDITION_FAILED,
+            "the upgrade cannot be finished: %s; start or upgrade those nodes, and wait with 'kv upgrade check --for finish --wait 5m'"
+                .formatted(String.join("; ", status.finishObstacles())));
+      }
       client.admin().finishUpgrade();
       printer().result("OK", Map.of("finished", true));
     }

@@ -49,6 +49,12 @@ final class ArchiveLag {
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       latest = backups.latest();
     }
+    if (latest.moment().isBefore(start) && latest.layout().routes().containsKey(keyspace)) {
+      throw KvException.notApplied(
+          ErrorCode.UNAVAILABLE,
+          "the backups end at %s, so they may lack the last writes to keyspace %s; try again later, or pass that time with --at"
+              .formatted(latest.moment(), keyspace));
+    }
     return latest;
   }
 

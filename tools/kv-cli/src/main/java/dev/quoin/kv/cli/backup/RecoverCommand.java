@@ -4,7 +4,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.Confirmation;
 import dev.quoin.kv.cli.command.Engines;
-import dev.quoin.kv.cli.command.ExitCodes;
 import dev.quoin.kv.cli.command.FailureReport;
 import dev.quoin.kv.cli.command.OutputFormat;
 import dev.quoin.kv.cli.command.RowPrinter;
@@ -85,9 +84,9 @@ public final class RecoverCommand extends TerminalCommand implements Callable<In
                 new MmapLogFactory(),
                 engine -> Engines.storage(engine, Map.of()).engine())) {
       report(recovery);
-      if (!yes && !Confirmation.ask(terminal(), "Create the new cluster in " + data + "?")) {
-        terminal().err().println("kv: recovery canceled; answer yes or use --yes to proceed");
-        return ExitCodes.NOT_FOUND;
+      if (!yes) {
+        Confirmation.require(
+            terminal(), "Create the new cluster in " + data + "?", "recovery canceled");
       }
       List<String> names = nodes == null ? recovery.layout().nodes() : nodes;
       NodeStorage storage = Engines.storage(recovery.layout().engine(), Map.of());

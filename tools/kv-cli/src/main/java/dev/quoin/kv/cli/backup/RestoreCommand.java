@@ -8,10 +8,10 @@ import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.backup.DroppedKeyspace;
 import dev.quoin.kv.backup.Restore;
 import dev.quoin.kv.cli.command.AdminCommand;
+import dev.quoin.kv.cli.command.Confirmation;
 import dev.quoin.kv.cli.command.DurationConverter;
 import dev.quoin.kv.cli.command.Engines;
 import dev.quoin.kv.cli.command.FailureReport;
-import dev.quoin.kv.cli.command.LoadCheckpoints;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.RouteOption;
 import dev.quoin.kv.cli.command.StoreOptions;
@@ -39,6 +39,7 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -59,6 +60,8 @@ import picocli.CommandLine.TypeConversionException;
           + " or a local store. Existing data is never overwritten."
     })
 public final class RestoreCommand extends AdminCommand {
+  private static final String NOTHING_RESTORED = "nothing was restored";
+
   @Option(
       names = "--from",
       paramLabel = "LOCATION",
@@ -103,6 +106,12 @@ public final class RestoreCommand extends AdminCommand {
           "Restore only the keys of --keyspace that now belong to this group, which was recreated empty. Needs --at.")
   @Nullable Long shard;
 
+  @Option(
+      names = "--yes",
+      description =
+          "Do not ask for confirmation, such as whether the workers of restored queues are stopped.")
+  boolean yes;
+
   @Mixin RouteOption route = new RouteOption();
 
   @Mixin StoreOptions store = new StoreOptions();
@@ -144,7 +153,7 @@ public final class RestoreCommand extends AdminCommand {
                 });
       }
       if (at == null && keyspace != null) {
-        warnIfCreatedAgain(restore, keyspace);
+        checkIfCreatedAgain(restore, keyspace);
       }
       String destination =
           keyspace == null
@@ -186,15 +195,19 @@ public final class RestoreCommand extends AdminCommand {
   }
 
   /** A stopped application archives nothing, so its backups may end before a second drop. */
-  private void warnIfCreatedAgain(Restore restore, String name) {
-    DroppedKeyspace.replacedIn(restore, name)
-        .ifPresent(
-            moment ->
-                terminal()
-                    .err()
-                    .printf(
-                        "kv: warning: keyspace %s was dropped after %s and created again; this restores only the new one, and the dropped one needs --at with that moment%n",
-                        name, moment));
+  private void checkIfCreatedAgain(Restore restore, String name) throws IOException {
+    Optional<Instant> dropped = DroppedKeyspace.replacedIn(restore, name);
+    if (dropped.isEmpty()) {
+      return;
+    }
+    terminal()
+        .err()
+        .printf(
+            "kv: warning: keyspace %s was dropped after %s and created again; this restores only the new one, and the dropped one needs --at with that moment%n",
+            name, dropped.get());
+    if (!yes && as == null) {
+      Confirmation.require(terminal(), "Restore the new keyspace?", NOTHING_RESTORED);
+    }
   }
 
   private String restoreAll(Image image, Path directory) {
@@ -236,7 +249,8 @@ public final class RestoreCommand extends AdminCommand {
   }
 
   private String restoreKeyspace(
-      Restore restore, String source, String name, RouteChanges routes, Duration timeout) {
+      Restore restore, String source, String name, RouteChanges routes, Duration timeout)
+      throws IOException {
     KeyspaceDefinition original =
         Objects.requireNonNull(restore.layout().definitions().get(restore.keyspace(source).name()));
     routes.check(List.of(source, name));
@@ -246,16 +260,27 @@ public final class RestoreCommand extends AdminCommand {
             .findFirst()
             .orElse(null);
     store.deferSyncs();
+    boolean isNewStore = store.isMissing();
     try (OpenStore opened = store.open(terminal(), false, timeout)) {
       Predicate<Bytes> keys = key -> true;
       if (shard != null && opened.kv() instanceof KvClient client) {
         keys = keysOf(shard, client.admin().map(), source);
       }
-      // No application runs on a local store that this command has open.
-      if (name.equals(source) && opened.kv() instanceof KvClient) {
-        keys = keys.and(new RestoredJobs(name, terminal().err()));
-      }
       RestoredKeyspace target = new RestoredKeyspace(opened, name, original, terminal().err());
+      if (!yes && target.warnIfEvicting()) {
+        Confirmation.require(terminal(), "Restore it nevertheless?", NOTHING_RESTORED);
+      }
+      // No application runs on a local store that this command has open.
+      if (!yes
+          && name.equals(source)
+          && opened.kv() instanceof KvClient
+          && RestoredJobs.areIn(restore, opened.kv().keyspace(name), keys)) {
+        Confirmation.require(
+            terminal(),
+            "Keyspace %s has queues or tasks, and running workers would repeat finished jobs. Are their workers stopped?"
+                .formatted(name),
+            NOTHING_RESTORED);
+      }
       target.create(rule);
       try {
         restore.into(opened.kv().keyspace(name), source, keys);
@@ -280,9 +305,10 @@ public final class RestoreCommand extends AdminCommand {
         target.limit();
       }
       target.warnAboutDifferences(rule);
-      LoadCheckpoints.discard(opened.kv(), name, terminal().err());
     }
-    return "into keyspace " + name;
+    return "into keyspace "
+        + name
+        + (isNewStore ? " of a newly created store in " + store.data : "");
   }
 
   private static Predicate<Bytes> keysOf(long group, ShardMap map, String keyspace) {

@@ -1,33 +1,37 @@
 package dev.quoin.kv.cli.backup;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.backup.Restore;
 import dev.quoin.kv.records.RecordKeys;
-import java.io.PrintStream;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
- * Accepts every key of a restore, and warns at the first one of a queue or a task, before that is
- * written. A restore replays past states, in which running workers would find finished jobs.
- * Looking for such keys in advance would read the whole backup twice. Not thread-safe.
+ * Looks for queues and tasks in a backup. A restore replays past states, in which running workers
+ * would find finished jobs.
  */
-final class RestoredJobs implements Predicate<Bytes> {
-  private final String keyspace;
-  private final PrintStream err;
-  private boolean hasWarned;
+final class RestoredJobs {
+  private RestoredJobs() {}
 
-  RestoredJobs(String keyspace, PrintStream err) {
-    this.keyspace = keyspace;
-    this.err = err;
-  }
-
-  @Override
-  public boolean test(Bytes key) {
-    if (!hasWarned && RecordKeys.isOfJob(key)) {
-      hasWarned = true;
-      err.printf(
-          "kv: warning: keyspace %s has queues or tasks; their workers must be stopped until the restore has finished, or they will repeat finished jobs%n",
-          keyspace);
-    }
-    return true;
+  /**
+   * Returns whether restoring the given keys would write a job. Reads the backup, and writes
+   * nothing.
+   */
+  static boolean areIn(Restore restore, Keyspace target, Predicate<Bytes> keys) {
+    AtomicBoolean found = new AtomicBoolean();
+    // The restore itself reports damage.
+    restore
+        .skippingDamaged(problem -> {})
+        .into(
+            target,
+            target.name(),
+            key -> {
+              if (!found.get() && RecordKeys.isOfJob(key) && keys.test(key)) {
+                found.set(true);
+              }
+              return false;
+            });
+    return found.get();
   }
 }

@@ -2,12 +2,13 @@ package dev.quoin.kv.cli.backup;
 
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.cli.command.Definitions;
+import dev.quoin.kv.cli.command.FailureReport;
+import dev.quoin.kv.cli.command.KeyspaceSize;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.StoreKeyspaces;
@@ -16,10 +17,8 @@ import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.io.PrintStream;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +51,6 @@ final class RestoredKeyspace {
 
   /**
    * Creates a missing keyspace in its original pool, or in the first pool if that does not exist.
-   * If the keyspace exists with a smaller capacity, warns before anything is evicted.
    *
    * @param rule the rule that the keyspace must have, or null for its existing or original one
    */
@@ -65,7 +63,7 @@ final class RestoredKeyspace {
             "keyspace %s exists, and its route cannot change; %s"
                 .formatted(name, ADVICE_IF_IN_USE));
       }
-      attempt("check the capacity", this::warnAboutSmallerCapacity);
+
       return;
     }
 
@@ -84,15 +82,22 @@ final class RestoredKeyspace {
     }
   }
 
-  private void warnAboutSmallerCapacity() {
-    Capacity own = Definitions.capacity(kv, name);
-    if (own.entries() < original.capacity().entries()
-        || own.bytes() < original.capacity().bytes()) {
+  /**
+   * Warns if the keyspace exists with a smaller capacity than in the backup, and returns whether
+   * so.
+   */
+  boolean warnIfEvicting() {
+    Capacity own =
+        kv.keyspaces().contains(name) ? Definitions.capacity(kv, name) : Capacity.UNLIMITED;
+    boolean isSmaller =
+        own.entries() < original.capacity().entries() || own.bytes() < original.capacity().bytes();
+    if (isSmaller) {
       warn(
           "keyspace %s has a smaller capacity (%s) than in the backup (%s), so restored entries may be evicted"
               .formatted(
                   name, EvictionLog.describe(own), EvictionLog.describe(original.capacity())));
     }
+    return isSmaller;
   }
 
   /**
@@ -101,12 +106,12 @@ final class RestoredKeyspace {
    */
   void limit() {
     if (!original.capacity().isUnlimited()) {
-      attempt(
+      restore(
           "restore the capacity (%s)".formatted(EvictionLog.describe(original.capacity())),
           this::setCapacity);
     }
     if (original.quotaBytes() != KeyspaceDefinition.NO_QUOTA) {
-      attempt("restore the quota (%s bytes)".formatted(original.quotaBytes()), this::setQuota);
+      restore("restore the quota (%s bytes)".formatted(original.quotaBytes()), this::setQuota);
     }
   }
 
@@ -123,29 +128,12 @@ final class RestoredKeyspace {
 
   /** Returns whether one shard is above its share of a capacity that holds all entries. */
   private boolean isUneven() {
-    ShardMap map = Definitions.clusterMap(kv);
-    if (map == null) {
+    if (Definitions.clusterMap(kv) == null) {
       return false;
     }
-    ShardMap.KeyspaceRoute route = map.keyspace(name);
-    int shards = map.shards(route, KeyRange.all()).size();
-    Map<Long, Long> entries = new HashMap<>();
-    Map<Long, Long> bytes = new HashMap<>();
-    new ScanIterator(kv.keyspace(name), Scan.all())
-        .forEachRemaining(
-            entry -> {
-              long group = map.shard(route, entry.key()).group();
-              entries.merge(group, 1L, Long::sum);
-              bytes.merge(group, (long) entry.key().length() + entry.value().length(), Long::sum);
-            });
-    return isUneven(entries.values(), shards, original.capacity().entries())
-        || isUneven(bytes.values(), shards, original.capacity().bytes());
-  }
-
-  private static boolean isUneven(Collection<Long> sizes, int shards, long limit) {
-    long share = (limit - 1) / shards + 1;
-    return sizes.stream().anyMatch(size -> size > share)
-        && sizes.stream().mapToLong(Long::longValue).sum() <= limit;
+    KeyspaceSize size = new KeyspaceSize(kv, name, original.capacity());
+    new ScanIterator(kv.keyspace(name), Scan.all()).forEachRemaining(size::add);
+    return size.isUneven();
   }
 
   private void setQuota() {
@@ -192,7 +180,26 @@ final class RestoredKeyspace {
     }
   }
 
-  /** Runs a step whose failure, such as a missing permission, leaves the entries intact. */
+  /**
+   * Sets a limit. It is only a warning if this user or store cannot have it, because a retry would
+   * not help.
+   */
+  private void restore(String action, Runnable step) {
+    try {
+      step.run();
+    } catch (KvException e) {
+      if (!Set.of(ErrorCode.FORBIDDEN, ErrorCode.UNSUPPORTED, ErrorCode.CONDITION_FAILED)
+          .contains(e.code())) {
+        throw new FailureReport.WithAdvice(
+            e,
+            "all entries of keyspace %s are restored, but you must %s with 'kv keyspace'"
+                .formatted(name, action));
+      }
+      warn("cannot %s of keyspace %s: %s".formatted(action, name, e.getMessage()));
+    }
+  }
+
+  /** Runs a check whose failure, such as a missing permission, leaves the entries intact. */
   private void attempt(String action, Runnable step) {
     try {
       step.run();

@@ -1,12 +1,13 @@
 package dev.quoin.kv.cli.command;
 
-import java.io.ByteArrayOutputStream;
+import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.spi.internal.Escapes;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * A stream for text shown on a terminal. Escapes control characters as in {@code \x1b}, so that
@@ -29,15 +30,8 @@ final class EscapingPrintStream extends PrintStream {
   }
 
   private static final class Escaper extends FilterOutputStream {
-    /** The UTF-8 lead byte of the C1 control characters, U+0080 to U+009F. */
-    private static final int C1_LEAD_BYTE = 0xC2;
-
-    private static final boolean IS_CRLF = System.lineSeparator().equals("\r\n");
-
-    private int lead;
-
-    /** The number of continuation bytes still expected after {@link #lead}. */
-    private int remaining;
+    private static final Pattern UNSAFE =
+        Pattern.compile("(?![\t\n]|" + System.lineSeparator() + ")" + Escapes.UNSAFE);
 
     Escaper(OutputStream out) {
       super(out);
@@ -56,32 +50,12 @@ final class EscapingPrintStream extends PrintStream {
       write(new byte[] {(byte) octet}, 0, 1);
     }
 
+    /** Each write must hold whole characters, as those of a {@link PrintStream}'s text do. */
     @Override
     public void write(byte[] bytes, int from, int length) throws IOException {
-      ByteArrayOutputStream escaped = new ByteArrayOutputStream(length + 16);
-      for (int i = from; i < from + length; i++) {
-        int octet = bytes[i] & 0xFF;
-        boolean endsLine =
-            IS_CRLF && octet == '\r' && i + 1 < from + length && bytes[i + 1] == '\n';
-        if (isText(octet) || endsLine) {
-          escaped.write(octet);
-        } else {
-          escaped.writeBytes(
-              String.format(Locale.ROOT, "\\x%02x", octet).getBytes(StandardCharsets.US_ASCII));
-        }
-      }
-      out.write(escaped.toByteArray());
-    }
-
-    private boolean isText(int octet) {
-      if (octet >= 0x80 && octet < 0xC0) {
-        boolean expected = remaining > 0 && (lead != C1_LEAD_BYTE || octet >= 0xA0);
-        remaining--;
-        return expected;
-      }
-      lead = octet;
-      remaining = octet < 0xC2 ? 0 : octet < 0xE0 ? 1 : octet < 0xF0 ? 2 : 3;
-      return octet >= 0xC2 || octet == '\n' || octet == '\t' || (octet >= 0x20 && octet < 0x7F);
+      out.write(
+          Escapes.of(UnsafeBytes.wrap(bytes, from, length), UNSAFE)
+              .getBytes(StandardCharsets.UTF_8));
     }
   }
 }

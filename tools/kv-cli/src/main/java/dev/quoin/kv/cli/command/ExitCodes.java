@@ -3,6 +3,7 @@ package dev.quoin.kv.cli.command;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import java.nio.charset.CharacterCodingException;
 
 /** The exit codes of a command that has not succeeded. Scripts depend on their values. */
 public final class ExitCodes {
@@ -28,7 +29,9 @@ public final class ExitCodes {
 
   static int of(Throwable failure) {
     if (!(failure instanceof KvException known)) {
-      return failure instanceof UsageException ? USAGE : UNAVAILABLE;
+      return failure instanceof UsageException || failure instanceof CharacterCodingException
+          ? USAGE
+          : UNAVAILABLE;
     }
     if (known.code() == ErrorCode.DAMAGED) {
       return DAMAGED;

@@ -7,6 +7,7 @@ import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.runtime.FileInUseException;
 import java.io.IOException;
 import java.net.BindException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -57,6 +58,9 @@ public final class FailureReport {
           + (refused.getReason() == null
               ? refused.getClass().getSimpleName()
               : refused.getReason());
+    }
+    if (failure instanceof CharacterCodingException) {
+      return "the input starts with a UTF-16 byte-order mark but is not valid UTF-16; save it as UTF-8";
     }
     if (failure instanceof IOException) {
       return "cannot read or write a file: " + failure.getMessage() + "; check the disk";

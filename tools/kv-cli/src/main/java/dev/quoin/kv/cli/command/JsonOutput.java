@@ -3,14 +3,10 @@ package dev.quoin.kv.cli.command;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.spi.internal.Utf8;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import org.jspecify.annotations.Nullable;
 
 /** Writes the JSON that commands print, including keys and values that may be binary. */
 public final class JsonOutput {
@@ -28,25 +24,12 @@ public final class JsonOutput {
    * Base64 as the field {@code name + "Base64"}.
    */
   public static void field(JsonGenerator json, String name, Bytes bytes) throws IOException {
-    String text = textOf(bytes);
+    String text = Utf8.decode(bytes);
     if (text != null) {
       json.writeStringField(name, text);
     } else {
       json.writeStringField(
           name + "Base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
-    }
-  }
-
-  /** Decodes {@code bytes} as UTF-8, or returns null if they are not valid UTF-8. */
-  public static @Nullable String textOf(Bytes bytes) {
-    try {
-      return StandardCharsets.UTF_8
-          .newDecoder()
-          .decode(
-              ByteBuffer.wrap(UnsafeBytes.array(bytes), UnsafeBytes.offset(bytes), bytes.length()))
-          .toString();
-    } catch (CharacterCodingException e) {
-      return null;
     }
   }
 }

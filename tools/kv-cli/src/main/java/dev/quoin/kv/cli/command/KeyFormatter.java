@@ -1,11 +1,12 @@
 package dev.quoin.kv.cli.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.internal.TupleReader;
 import dev.quoin.kv.internal.TupleReader.Kind;
+import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.spi.internal.Utf8;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.Arrays;
@@ -13,7 +14,6 @@ import java.util.HexFormat;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class KeyFormatter {
   /** Control and format characters, and all separators but the space. */
   private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}&&[^ ]]");
-
-  private static final HexFormat ESCAPES = HexFormat.of().withPrefix("\\x");
 
   private KeyFormatter() {}
 
@@ -50,8 +48,8 @@ final class KeyFormatter {
   static @Nullable String asTuple(Bytes key) {
     byte[] bytes = key.toByteArray();
     // Some ordinary text is also a valid tuple: "&" is false, and "0" with 16 more bytes a UUID.
-    String text = LosslessText.of(bytes);
-    if (LosslessText.isText(text) && text.chars().noneMatch(Character::isISOControl)) {
+    String text = Utf8.decode(key);
+    if (text != null && text.chars().noneMatch(Character::isISOControl)) {
       return null;
     }
     int start = KeyParser.tagLength(new String(bytes, ISO_8859_1));
@@ -60,8 +58,7 @@ final class KeyFormatter {
     try {
       // Binary numbers begin like a null, and text may begin like a float (" ") or a double ("!").
       Kind first = in.peek();
-      if (first == Kind.NULL
-          || (LosslessText.isText(text) && (first == Kind.FLOAT || first == Kind.DOUBLE))) {
+      if (first == Kind.NULL || (text != null && (first == Kind.FLOAT || first == Kind.DOUBLE))) {
         return null;
       }
       do {
@@ -120,23 +117,7 @@ final class KeyFormatter {
 
   /** Keeps the visible characters of UTF-8 text, but only those of ASCII in other data. */
   private static String escape(byte[] bytes) {
-    String text = LosslessText.of(bytes);
-    if (LosslessText.isText(text)) {
-      return INVISIBLE
-          .matcher(text.replace("\\", "\\\\"))
-          .replaceAll(
-              match -> Matcher.quoteReplacement(ESCAPES.formatHex(match.group().getBytes(UTF_8))));
-    }
-    StringBuilder out = new StringBuilder();
-    for (byte each : bytes) {
-      if (each == '\\') {
-        out.append("\\\\");
-      } else if (each >= ' ' && each <= '~') {
-        out.append((char) each);
-      } else {
-        out.append("\\x").append(ESCAPES.toHexDigits(each));
-      }
-    }
-    return out.toString();
+    byte[] doubled = new String(bytes, ISO_8859_1).replace("\\", "\\\\").getBytes(ISO_8859_1);
+    return Escapes.of(Bytes.copyOf(doubled), INVISIBLE);
   }
 }

@@ -159,7 +159,6 @@ final class KeyParser {
   }
 
   private UsageException malformed(String problem) {
-    return new UsageException(
-        "cannot read the key " + LosslessText.of(argument.toByteArray()) + ": " + problem);
+    return new UsageException("cannot read the key " + argument.toUtf8() + ": " + problem);
   }
 }

@@ -3,21 +3,18 @@ package dev.quoin.kv.cli.command;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
-/** Reads lines as bytes, tracking the offset and checksum of the input. Not thread-safe. */
+/** Reads lines as bytes. Not thread-safe. */
 public final class LineReader {
   /** The maximum line length: enough for the largest value, its key and quoting. */
-  private static final int MAX_LINE_BYTES = 64 << 20;
+  public static final int MAX_LINE_BYTES = 64 << 20;
 
   private final InputStream in;
-  private final CRC32C crc = new CRC32C();
   private final byte[] buffer = new byte[1 << 16];
   private int bufferPosition;
   private int bufferLimit;
   private byte[] line = new byte[1 << 12];
   private boolean terminated;
-  private long offset;
   private long lines;
 
   public LineReader(InputStream in) {
@@ -34,18 +31,8 @@ public final class LineReader {
     return terminated;
   }
 
-  /** Returns the offset of the first byte after the last line read. */
-  public long offset() {
-    return offset;
-  }
-
   public long lines() {
     return lines;
-  }
-
-  /** Returns the checksum of the bytes before {@link #offset}. */
-  public long checksum() {
-    return crc.getValue();
   }
 
   /** Reads a line and returns its length without the line feed, or -1 at the end of the input. */
@@ -54,6 +41,7 @@ public final class LineReader {
     boolean any = false;
     terminated = false;
     while (!terminated && fill()) {
+      lines += any ? 0 : 1;
       any = true;
       int end = bufferPosition;
       while (end < bufferLimit && buffer[end] != '\n') {
@@ -63,24 +51,18 @@ public final class LineReader {
       int part = end - bufferPosition;
       if (length + part > MAX_LINE_BYTES) {
         throw new UsageException(
-            "line %s is longer than %s bytes; check that each record ends with a line feed"
-                .formatted(lines + 1, MAX_LINE_BYTES));
+            "the line is longer than %s bytes; check that each record ends with a line feed"
+                .formatted(MAX_LINE_BYTES));
       }
       if (length + part > line.length) {
         line = Arrays.copyOf(line, Math.max(line.length * 2, length + part));
       }
       System.arraycopy(buffer, bufferPosition, line, length, part);
       length += part;
-      int taken = terminated ? part + 1 : part;
-      crc.update(buffer, bufferPosition, taken);
-      bufferPosition += taken;
-      offset += taken;
+
+      bufferPosition += terminated ? part + 1 : part;
     }
-    if (!any) {
-      return -1;
-    }
-    lines++;
-    return length;
+    return any ? length : -1;
   }
 
   private boolean fill() throws IOException {

@@ -6,6 +6,7 @@ import dev.quoin.kv.Change;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.internal.Escapes;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Locale;
@@ -66,7 +67,18 @@ public abstract class ResultPrinter {
           || (out instanceof EscapingPrintStream && KeyFormatter.asTuple(key) != null)) {
         out.print(KeyFormatter.format(key));
       } else {
-        raw(key);
+        field(key);
+      }
+    }
+
+    /**
+     * On a terminal, a line feed or a tab in a key or value would imitate another row or column.
+     */
+    private void field(Bytes bytes) {
+      if (out instanceof EscapingPrintStream) {
+        out.print(Escapes.of(bytes, Escapes.UNSAFE));
+      } else {
+        raw(bytes);
       }
     }
 
@@ -81,7 +93,7 @@ public abstract class ResultPrinter {
       key(entry.key());
       if (!keyOnly) {
         out.write('\t');
-        raw(entry.value());
+        field(entry.value());
       }
       out.write('\n');
     }
@@ -95,7 +107,7 @@ public abstract class ResultPrinter {
           .ifPresent(
               value -> {
                 out.write('\t');
-                raw(value);
+                field(value);
               });
       out.write('\n');
     }

@@ -7,10 +7,14 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.commons.io.output.WriterOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,8 +113,20 @@ public record Terminal(
     System.setProperty(IN_IS_TERMINAL, "true");
     System.setProperty(OUT_IS_TERMINAL, "true");
     return of(
-        new CodePageStream(buffered(FileDescriptor.out), console.charset()),
-        new CodePageStream(buffered(FileDescriptor.err), console.charset()));
+        encoded(FileDescriptor.out, console.charset()),
+        encoded(FileDescriptor.err, console.charset()));
+  }
+
+  /** Returns a stream that takes UTF-8, and writes the given encoding. */
+  private static OutputStream encoded(FileDescriptor stream, Charset encoding) {
+    try {
+      return WriterOutputStream.builder()
+          .setWriter(new OutputStreamWriter(buffered(stream), encoding))
+          .setCharset(StandardCharsets.UTF_8)
+          .get();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static OutputStream buffered(FileDescriptor stream) {

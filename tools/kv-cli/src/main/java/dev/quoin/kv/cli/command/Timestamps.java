@@ -1,11 +1,32 @@
 package dev.quoin.kv.cli.command;
 
 import java.time.Instant;
-import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
 import java.util.Locale;
 
 /** Parses timestamps as people and databases write them. */
 public final class Timestamps {
+  private static final DateTimeFormatter FORMAT =
+      new DateTimeFormatterBuilder()
+          .parseCaseInsensitive()
+          .append(DateTimeFormatter.ISO_LOCAL_DATE)
+          .appendPattern("['T'][ ]")
+          .append(DateTimeFormatter.ISO_LOCAL_TIME)
+          .appendPattern("[ ]")
+          .optionalStart()
+          .appendOffset("+HH:MM:ss", "Z")
+          .optionalEnd()
+          .optionalStart()
+          .appendOffset("+HHmm", "UTC")
+          .optionalEnd()
+          .optionalStart()
+          .appendOffset("+HH", "GMT")
+          .optionalEnd()
+          .toFormatter(Locale.ROOT)
+          .withResolverStyle(ResolverStyle.STRICT);
+
   private Timestamps() {}
 
   /**
@@ -15,16 +36,6 @@ public final class Timestamps {
    * @throws java.time.format.DateTimeParseException if it is malformed or has no offset
    */
   public static Instant parse(String text) {
-    String iso =
-        text.strip()
-            .toUpperCase(Locale.ROOT)
-            .replaceFirst(" ?(UTC|GMT|Z)$", "Z")
-            .replaceFirst("(:[\\d.]+) ?([+-]\\d\\d):?(\\d\\d)$", "$1$2:$3")
-            .replaceFirst("(:[\\d.]+) ?([+-]\\d\\d)$", "$1$2:00")
-            .replace(' ', 'T');
-    // Only Instant accepts leap seconds and 24:00:00, and only OffsetDateTime omitted seconds.
-    return iso.matches(".*T\\d\\d:\\d\\d:.*")
-        ? Instant.parse(iso)
-        : OffsetDateTime.parse(iso).toInstant();
+    return FORMAT.parse(text.strip(), Instant::from);
   }
 }

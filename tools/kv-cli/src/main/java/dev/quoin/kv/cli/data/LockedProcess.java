@@ -42,6 +42,11 @@ final class LockedProcess implements AutoCloseable {
   int run(List<String> command, Lease lease, Hold hold) throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
     builder.environment().put("KV_LOCK_TOKEN", Long.toString(hold.token()));
+    // The launcher script has replaced this variable.
+    String locale = System.getProperty("quoin.kv.locale");
+    if (locale != null) {
+      builder.environment().compute("LC_ALL", (name, own) -> locale.isEmpty() ? null : locale);
+    }
     Process started;
     try {
       started = builder.start();

@@ -3,6 +3,7 @@ package dev.quoin.kv.cli.logging;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.server.config.LoggingConfig.Component;
+import dev.quoin.kv.spi.internal.Escapes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -14,8 +15,6 @@ import java.util.Objects;
 import java.util.logging.Formatter;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,9 +23,6 @@ final class LineFormat extends Formatter {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
-
-  /** Control characters, line separators, and those that reverse the direction of text. */
-  private static final Pattern UNSAFE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
   private static final JsonFactory JSON = new JsonFactory();
   private static final int LAST_PRINTABLE_ASCII = '~';
@@ -56,19 +52,8 @@ final class LineFormat extends Formatter {
     return Stream.concat(
             Stream.of(message),
             stackTrace(record).lines().map(line -> "| " + line.replace("\t", "  ")))
-        .map(line -> escape(prefix + line))
+        .map(line -> Escapes.of(prefix + line))
         .collect(Collectors.joining(System.lineSeparator()));
-  }
-
-  private static String escape(String text) {
-    return UNSAFE
-        .matcher(text)
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(
-                    found.group().equals("\n")
-                        ? "\\n"
-                        : "\\u%04x".formatted(found.group().codePointAt(0))));
   }
 
   private static String json(LogRecord record, String logger, String message) {

@@ -15,10 +15,6 @@ import org.jspecify.annotations.Nullable;
 record Columns(int count, int key, int value, Set<Integer> ignored) {
   static final Columns DEFAULT = new Columns(2, 0, 1, Set.of());
 
-  private static final int MAX_NAME_BYTES = 32;
-  private static final Set<String> COMMON_NAMES =
-      Set.of("key", "keys", "value", "values", "id", "name");
-
   /** Returns the columns of a row that names "key" and "value" once each, or else null. */
   static @Nullable Columns ofHeader(List<Bytes> row) {
     int key = -1;
@@ -32,27 +28,16 @@ record Columns(int count, int key, int value, Set<Integer> ignored) {
         value = i;
       } else if (name.equals("key") || name.equals("value")) {
         return null;
-      } else if (!name.isEmpty()) {
+      } else if (!name.isBlank()) {
         ignored.add(i);
       }
     }
     return key < 0 || value < 0 ? null : new Columns(row.size(), key, value, ignored);
   }
 
-  /** Returns whether both fields of a record are common column names. */
-  static boolean resemblesHeader(FileRecord record) {
-    return COMMON_NAMES.contains(name(record.key())) && COMMON_NAMES.contains(name(record.value()));
-  }
-
-  private static String name(Bytes field) {
-    return field.length() > MAX_NAME_BYTES
-        ? "?"
-        : field
-            .toUtf8()
-            .replace('\u00A0', ' ')
-            .replace('\uFEFF', ' ')
-            .strip()
-            .toLowerCase(Locale.ROOT);
+  /** Returns a field in lower case, without the invisible characters that pasting leaves. */
+  static String name(Bytes field) {
+    return field.toUtf8().replaceAll("[\u00A0\uFEFF]", "").toLowerCase(Locale.ROOT);
   }
 
   FileRecord record(List<Bytes> row) {

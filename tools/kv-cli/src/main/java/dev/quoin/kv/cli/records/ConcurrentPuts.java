@@ -24,10 +24,9 @@ final class ConcurrentPuts implements LoadTarget {
   }
 
   @Override
-  public CompletableFuture<List<Version>> write(List<FileRecord> records) {
-    List<CompletableFuture<Version>> puts = records.stream().map(this::write).toList();
-    return CompletableFuture.allOf(puts.toArray(CompletableFuture[]::new))
-        .thenApply(all -> puts.stream().map(CompletableFuture::join).toList());
+  public CompletableFuture<?> write(List<FileRecord> records) {
+    return CompletableFuture.allOf(
+        records.stream().map(this::write).toArray(CompletableFuture[]::new));
   }
 
   private CompletableFuture<Version> write(FileRecord record) {

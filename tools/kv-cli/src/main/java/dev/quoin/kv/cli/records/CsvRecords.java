@@ -1,82 +1,105 @@
 package dev.quoin.kv.cli.records;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.quoin.kv.Bytes;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import dev.quoin.kv.cli.command.LineReader;
+import dev.quoin.kv.cli.command.UsageException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
+import java.util.Iterator;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Consumer;
+import org.apache.commons.csv.CSVException;
+import org.apache.commons.csv.CSVParser;
+import org.apache.commons.csv.CSVRecord;
+import org.apache.commons.io.input.ProxyReader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Parses the records of a CSV file. Excel's {@code sep=} line, the header, or else the first
- * unquoted comma or semicolon determines the separator. An optional header determines the {@link
- * Columns}. Spaces around a field are data, unless the header has them too. Not thread-safe.
- */
-final class CsvRecords {
-  static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=([,;|:\t])\"?\r?");
+/** Reads the records of a CSV file. */
+final class CsvRecords extends RecordReader {
+  private final CsvLayout layout;
+  private final boolean isDump;
+  private final CSVParser parser;
+  private final Iterator<CSVRecord> rows;
+  private final HeaderPlace header = new HeaderPlace();
+  private long line;
+  private long rowBytes;
 
-  private final List<String> skipped;
-  private CsvRows rows;
-  private int linesToSkip;
-  private boolean isFirstRow = true;
-  private Columns columns = Columns.DEFAULT;
-
-  CsvRecords(CsvPreamble preamble) {
-    this.skipped = new ArrayList<>(preamble.warnings());
-    this.rows = new CsvRows(preamble.separator());
-    this.linesToSkip = preamble.lines();
+  CsvRecords(InputStream in, boolean isFormatChosen, Consumer<String> warnings) throws IOException {
+    super(isFormatChosen, warnings);
+    byte[] start = in.readNBytes(CsvLayout.MAX_HEAD_BYTES);
+    String head = new String(start, ISO_8859_1);
+    this.layout = CsvLayout.of(head);
+    this.isDump = head.lines().findFirst().orElse("").equals(CsvCells.DUMP_HEADER);
+    InputStream whole = new SequenceInputStream(new ByteArrayInputStream(start), in);
+    this.parser = layout.format().parse(new BoundedRows(whole));
+    this.rows = parser.iterator();
+    layout.warnings().forEach(warnings);
   }
 
-  /**
-   * Returns whether the last line ended inside quotes, so that the record continues on the next.
-   */
-  boolean isOpen() {
-    return rows.isOpen();
+  @Override
+  long line() {
+    return line;
   }
 
-  /** Returns a warning for each row and column that is not loaded. */
-  List<String> skipped() {
-    return List.copyOf(skipped);
-  }
-
-  /** Parses a line without its line feed. Returns the record that the line completes, or null. */
-  @Nullable FileRecord add(byte[] line, int length) {
-    if (linesToSkip > 0) {
-      linesToSkip--;
-      return null;
-    }
-    if (isFirstRow) {
-      return addFirst(line, length);
-    }
-    List<Bytes> row = rows.add(line, length);
-    return row == null ? null : columns.record(row);
-  }
-
-  private @Nullable FileRecord addFirst(byte[] line, int length) {
-    if (!rows.isOpen() && rows.separator() == CsvRows.UNKNOWN_SEPARATOR) {
-      Matcher declared =
-          SEPARATOR_LINE.matcher(new String(line, 0, length, StandardCharsets.ISO_8859_1));
-      if (declared.matches()) {
-        rows = new CsvRows(declared.group(1).charAt(0));
-        return null;
+  @Override
+  @Nullable FileRecord parseNext() throws IOException {
+    for (CSVRecord row = nextRow(); row != null; row = nextRow()) {
+      if (row.getRecordNumber() > layout.skippedRows() && !CsvCells.isBlank(row)) {
+        return record(CsvCells.of(row));
       }
     }
-    List<Bytes> row = rows.addPossibleHeader(line, length);
-    if (row == null) {
-      return null;
-    }
-    isFirstRow = false;
-    Columns header = Columns.ofHeader(row);
-    if (header == null) {
-      return columns.record(row);
-    }
-    columns = header;
-    for (int column : header.ignored()) {
-      skipped.add(
-          "ignored column %s, \"%s\"; only the columns key and value are loaded"
-              .formatted(column + 1, row.get(column).toUtf8()));
-    }
     return null;
+  }
+
+  private @Nullable CSVRecord nextRow() throws IOException {
+    line = parser.getCurrentLineNumber() + 1;
+    rowBytes = 0;
+    try {
+      return rows.hasNext() ? rows.next() : null;
+    } catch (UncheckedIOException e) {
+      if (e.getCause() instanceof CSVException) {
+        throw new UsageException("unclosed quote, or text after a closing one");
+      }
+      throw e.getCause();
+    }
+  }
+
+  private FileRecord record(List<Bytes> row) {
+    FileRecord record = layout.columns().record(row);
+    for (int column : layout.columns().ignored()) {
+      JsonRecords.rejectIfExpiry(layout.header().get(column).toUtf8(), row.get(column).toUtf8());
+    }
+    if (layout.header().isEmpty() && header.isTakenBy(record)) {
+      doubt(RecordFormat.CSV, "the line looks like a header", "name the columns key and value");
+    }
+    if (!record.isText()) {
+      doubt(RecordFormat.CSV, "the line is not valid UTF-8", "save the file in UTF-8");
+    }
+    return isDump
+        ? new FileRecord(CsvCells.unguard(record.key()), CsvCells.unguard(record.value()))
+        : record;
+  }
+
+  /** After a stray quote, the parser would take the rest of the file into one field. */
+  private final class BoundedRows extends ProxyReader {
+    BoundedRows(InputStream in) {
+      super(new InputStreamReader(in, ISO_8859_1));
+    }
+
+    @Override
+    protected void afterRead(int count) {
+      rowBytes += count;
+      if (rowBytes > LineReader.MAX_LINE_BYTES) {
+        throw new UsageException(
+            "the row is longer than %s bytes; look for an unclosed quote"
+                .formatted(LineReader.MAX_LINE_BYTES));
+      }
+    }
   }
 }

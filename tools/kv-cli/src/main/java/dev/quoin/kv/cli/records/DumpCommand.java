@@ -1,21 +1,24 @@
 package dev.quoin.kv.cli.records;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.Page;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.cli.command.FailureReport;
 import dev.quoin.kv.cli.command.KeyCommand;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.Progress;
 import dev.quoin.kv.cli.command.RangeOptions;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.core.StoreKeyspaces;
+import dev.quoin.kv.spi.internal.SnapshotView;
+import dev.quoin.kv.spi.internal.StatusFacts;
 import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.Response.Lifetime;
-import dev.quoin.kv.spi.runtime.BoundedExecutor;
-import dev.quoin.kv.spi.runtime.Platform;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,12 +30,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,11 +41,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kv dump FILE}: exports entries. A regular file is replaced atomically. */
-@Command(name = "dump", description = "Export entries to a file in key order.")
+@Command(name = "dump", description = "Export the entries of one instant to a file, in key order.")
 public final class DumpCommand extends KeyCommand {
   private static final Path STANDARD_OUTPUT = Path.of("-");
   private static final Duration SNAPSHOT_LIFETIME = Duration.ofHours(1);
-  private static final int SNAPSHOT_LOOKUPS = 32;
+  private static final Set<ErrorCode> SNAPSHOT_FAILURES =
+      Set.of(
+          ErrorCode.HISTORY_GONE, ErrorCode.NO_SPACE, ErrorCode.OVERLOADED, ErrorCode.UNSUPPORTED);
   private static final int OUT_BUFFER_BYTES = 1 << 18;
 
   @Parameters(
@@ -60,14 +63,20 @@ public final class DumpCommand extends KeyCommand {
       names = "--format",
       paramLabel = "FORMAT",
       description =
-          "File format: tsv, csv or json (default: json for .json, .jsonl and .ndjson files,"
-              + " otherwise tsv).")
+          "File format: tsv, csv or json (default: chosen by file extension, otherwise tsv). Only json keeps expiry times, so without this option the other formats stop at an entry that expires.")
   @Nullable RecordFormat recordFormat;
 
   @Option(
       names = "--snapshot",
-      description = "Export one consistent state, even during writes. Must finish within an hour.")
+      description =
+          "Export the state of one instant, within an hour. This is the default, except in an eventual pool.")
   boolean snapshot;
+
+  @Option(
+      names = "--no-snapshot",
+      description =
+          "Export each page as it is when it is read, so a transaction may be in the file in part.")
+  boolean noSnapshot;
 
   @Mixin RangeOptions keys = new RangeOptions();
 
@@ -81,6 +90,9 @@ public final class DumpCommand extends KeyCommand {
   @Override
   protected void check() throws IOException {
     range = keys.range(this);
+    if (snapshot && noSnapshot) {
+      throw new UsageException("--snapshot and --no-snapshot cannot be used together");
+    }
     if (Files.isDirectory(file)) {
       throw new UsageException(file + " is a directory, not a file");
     }
@@ -91,36 +103,17 @@ public final class DumpCommand extends KeyCommand {
   }
 
   @Override
+  protected OpenStore open() {
+    return store.open(terminal(), true, timeout());
+  }
+
+  @Override
   protected int run(OpenStore opened, Keyspace keyspace) throws IOException {
-    long records = dump(opened, keyspace);
-    if (recordFormat == null && RecordFormat.isNamedCsv(file)) {
-      warn(file + " is tab-separated; to write commas, use --format csv");
-    }
-    if (records == 0) {
-      warnIfAbsent(opened.kv(), keyspace.name());
-    }
+    dump(opened, keyspace);
     return 0;
   }
 
-  /** A keyspace that does not exist reads as empty, which would hide a mistyped name. */
-  private void warnIfAbsent(Kv kv, String name) {
-    try {
-      Set<String> existing = kv.keyspaces();
-      boolean isNewStore = existing.isEmpty() && name.equals(Kv.DEFAULT_KEYSPACE);
-      if (!existing.contains(name) && !isNewStore) {
-        warn("keyspace " + name + " does not exist, so the dump is empty; see 'kv keyspace list'");
-      }
-    } catch (KvException e) {
-      warn("the dump is empty; cannot check that keyspace " + name + " exists: " + e.getMessage());
-    }
-  }
-
-  private void warn(String message) {
-    terminal().err().println("kv: warning: " + message);
-  }
-
-  /** Writes the file, and returns the number of records. */
-  private long dump(OpenStore opened, Keyspace keyspace) throws IOException {
+  private void dump(OpenStore opened, Keyspace keyspace) throws IOException {
     RecordFormat chosen = recordFormat != null ? recordFormat : RecordFormat.of(file);
     Progress progress = new Progress(terminal(), "dumped", 0);
     if (file.equals(STANDARD_OUTPUT)) {
@@ -128,7 +121,7 @@ public final class DumpCommand extends KeyCommand {
       if (!terminal().isOutputBroken()) {
         progress.end(records);
       }
-      return records;
+      return;
     }
     // Replace the target of a symbolic link rather than the link itself.
     Path target = Files.isSymbolicLink(file) ? file.toRealPath() : file;
@@ -139,7 +132,7 @@ public final class DumpCommand extends KeyCommand {
         records = copy(opened, keyspace, out, chosen, progress);
       }
       progress.end(records);
-      return records;
+      return;
     }
     Path partial = target.resolveSibling(target.getFileName() + ".partial");
     try {
@@ -148,87 +141,89 @@ public final class DumpCommand extends KeyCommand {
           OutputStream out =
               new BufferedOutputStream(Channels.newOutputStream(channel), OUT_BUFFER_BYTES)) {
         records = copy(opened, keyspace, out, chosen, progress);
+
         out.flush();
         channel.force(true);
       }
       Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
       progress.end(records);
-      return records;
     } finally {
       Files.deleteIfExists(partial);
     }
   }
 
-  /**
-   * Returns lookups that are concurrent for a remote store, and synchronous for an embedded store,
-   * where asynchronous calls would be slower.
-   */
-  private DumpReader.Lookups lookups(Keyspace keyspace) {
-    if (keyspace instanceof RemoteKeyspace remote) {
-      // Keyspace.expiry cannot tell an absent entry from one that never expires.
-      return new DumpReader.Lookups(
-          key ->
-              remote
-                  .send(new Request.GetExpiry(keyspace.name(), key, ReadOptions.DEFAULT), timeout())
-                  .thenApply(Lifetime.class::cast),
-          keyspace.async()::get,
-          /* hasWriters= */ true);
-    }
-    return new DumpReader.Lookups(
-        key -> CompletableFuture.completedFuture(withoutWriters(keyspace.expiry(key))),
-        key -> CompletableFuture.completedFuture(keyspace.get(key)),
-        /* hasWriters= */ false);
-  }
-
-  /** Without writers, an entry that has expired stays absent, so the reader's next scan notices. */
-  private static Lifetime withoutWriters(Optional<Instant> expiry) {
-    return new Lifetime(true, expiry.map(Instant::toEpochMilli).orElse(0L));
-  }
-
   private long copy(
       OpenStore opened, Keyspace keyspace, OutputStream out, RecordFormat chosen, Progress progress)
       throws IOException {
-    boolean hasExpiries = chosen == RecordFormat.JSON;
-    if (!snapshot) {
-      var expiries = hasExpiries ? lookups(keyspace) : null;
-      return copy(new DumpReader(keyspace::scan, range, expiries), out, chosen, progress);
+    long records = copyEntries(opened, keyspace, out, chosen, progress);
+    // A keyspace that does not exist reads as empty, and its dump would replace a good one.
+    if (records == 0 && !opened.kv().keyspaces().contains(keyspace.name())) {
+      throw KvException.notApplied(
+          ErrorCode.NOT_FOUND,
+          "keyspace " + keyspace.name() + " does not exist; see 'kv keyspace list'");
     }
-    String name = keyspace.name();
-    Executor lookups =
-        opened.embedded() == null
-            ? new BoundedExecutor(Platform.system().scheduler()::execute, SNAPSHOT_LOOKUPS)
-            : Runnable::run;
+    return records;
+  }
+
+  private long copyEntries(
+      OpenStore opened, Keyspace keyspace, OutputStream out, RecordFormat chosen, Progress progress)
+      throws IOException {
+    if (!(keyspace instanceof RemoteKeyspace remote)) {
+      // No other process can write to a local store that this one has open.
+      return copy(
+          reader(keyspace::scan, scan -> StoreKeyspaces.scanWithExpiries(keyspace, scan)),
+          out,
+          chosen,
+          progress);
+    }
+    if (noSnapshot) {
+      return copy(reader(remote, read -> read), out, chosen, progress);
+    }
     try {
       return opened
           .kv()
           .read(
-              Set.of(name),
+              Set.of(keyspace.name()),
               SNAPSHOT_LIFETIME,
               view -> {
-                DumpReader.Lookups expiries =
-                    new DumpReader.Lookups(
-                        key ->
-                            CompletableFuture.supplyAsync(
-                                () -> withoutWriters(view.expiry(name, key)), lookups),
-                        key -> CompletableFuture.supplyAsync(() -> view.get(name, key), lookups),
-                        /* hasWriters= */ false);
-                DumpReader dumped =
-                    new DumpReader(
-                        scan -> view.scan(name, scan), range, hasExpiries ? expiries : null);
                 try {
-                  return copy(dumped, out, chosen, progress);
+                  return copy(reader(remote, ((SnapshotView) view)::inView), out, chosen, progress);
                 } catch (IOException e) {
                   throw new UncheckedIOException(e);
                 }
               });
     } catch (UncheckedIOException e) {
       throw e.getCause();
+    } catch (KvException e) {
+      if (!snapshot && e.isUnsupportedOperation() && isEventual((KvClient) opened.kv())) {
+        return copy(reader(remote, read -> read), out, chosen, progress);
+      }
+      throw SNAPSHOT_FAILURES.contains(e.code())
+          ? new FailureReport.WithAdvice(
+              e, "pass --no-snapshot if the entries need not be those of one instant")
+          : e;
     }
+  }
+
+  private boolean isEventual(KvClient client) {
+    return new StatusFacts(client.describe())
+        .isEventual(client.admin().map().keyspace(keyspace).pool());
+  }
+
+  private DumpReader reader(RemoteKeyspace remote, UnaryOperator<Request> scope) {
+    RemotePages pages =
+        new RemotePages(keyspace, read -> remote.send(scope.apply(read), timeout()));
+    return reader(pages::plain, pages::withExpiries);
+  }
+
+  private DumpReader reader(Function<Scan, Page> plain, Function<Scan, Page> withExpiries) {
+    boolean needsExpiries = recordFormat == null || recordFormat == RecordFormat.JSON;
+    return new DumpReader(plain, needsExpiries ? withExpiries : null, range);
   }
 
   private long copy(DumpReader dumped, OutputStream out, RecordFormat chosen, Progress progress)
       throws IOException {
-    RecordWriter writer = new RecordWriter(out, chosen, RecordFormat.isNamedCsv(file));
+    RecordWriter writer = new RecordWriter(out, chosen, recordFormat != null);
     long records = 0;
     for (List<FileRecord> page = dumped.next(); page != null; page = dumped.next()) {
       for (FileRecord record : page) {

@@ -2,6 +2,7 @@ package dev.quoin.kv.cli.records;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
+import dev.quoin.kv.spi.internal.Utf8;
 
 /** A record that is loaded or dumped. Its expiry is a point in time or {@link Expiry#NEVER}. */
 record FileRecord(Bytes key, Bytes value, Expiry expiry) {
@@ -11,5 +12,10 @@ record FileRecord(Bytes key, Bytes value, Expiry expiry) {
 
   boolean expires() {
     return !expiry.equals(Expiry.NEVER);
+  }
+
+  /** Returns whether the key and the value are valid UTF-8. */
+  boolean isText() {
+    return Utf8.isValid(key) && Utf8.isValid(value);
   }
 }

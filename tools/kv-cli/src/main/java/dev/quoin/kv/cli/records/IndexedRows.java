@@ -1,71 +1,88 @@
 package dev.quoin.kv.cli.records;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.command.FailureReport;
+import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.records.RecordKeys;
-import java.util.LinkedHashSet;
+import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
- * Notices that a load writes the rows of a table without their index entries. Not thread-safe.
+ * Keeps a load from writing the rows of a table without their index entries. Not thread-safe.
  *
- * <p>A dump of a whole table has its list of indexes after the rows, and the entries too, so
- * loading one causes no warning.
+ * <p>A dump of a whole table has those entries and the table's list of indexes, but only after the
+ * rows. So the input is read ahead once it has a row of a table that has indexes in the store.
  */
 final class IndexedRows {
-  /** Bounds the memory, and the reads at the end, for a file with the rows of many tenants. */
-  private static final int MAX_TABLES = 1_000;
+  private final Keyspace keyspace;
+  private final LoadInput input;
 
-  /** The keys of the lists of the tables whose rows the file has had without their list. */
-  private final Set<Bytes> missingLists = new LinkedHashSet<>();
+  /** The keys of the lists of indexes that are known to be in the input. */
+  private final Set<Bytes> listsOfInput = new HashSet<>();
 
-  private final Set<Bytes> loadedLists = new LinkedHashSet<>();
+  /** The lists that the previous chunk needed, so that a large table costs one read. */
+  private Set<Bytes> justChecked = Set.of();
 
-  void add(Bytes key) {
-    Bytes list = RecordKeys.listKeyOf(key);
-    if (list == null) {
+  private boolean hasLookedAhead;
+
+  IndexedRows(Keyspace keyspace, LoadInput input) {
+    this.keyspace = keyspace;
+    this.input = input;
+  }
+
+  /** Notes a record of the input. */
+  void see(FileRecord record) {
+    if (record.key().equals(RecordKeys.listKeyOf(record.key()))) {
+      listsOfInput.add(record.key());
+    }
+  }
+
+  /** Throws if the records that the input has just returned must not be written. */
+  void check(List<FileRecord> records) throws IOException {
+    Set<Bytes> lists = new HashSet<>();
+    for (FileRecord record : records) {
+      Bytes list = RecordKeys.listKeyOf(record.key());
+      if (list != null) {
+        (list.equals(record.key()) ? listsOfInput : lists).add(list);
+      }
+    }
+    List<Bytes> unknown =
+        lists.stream()
+            .filter(list -> !listsOfInput.contains(list) && !justChecked.contains(list))
+            .toList();
+    justChecked = lists;
+    if (unknown.isEmpty()) {
       return;
     }
-    if (list.equals(key)) {
-      missingLists.remove(list);
-      addIfRoom(loadedLists, list);
-    } else if (!loadedLists.contains(list)) {
-      addIfRoom(missingLists, list);
-    }
-  }
-
-  private static void addIfRoom(Set<Bytes> lists, Bytes list) {
-    if (lists.size() < MAX_TABLES) {
-      lists.add(list);
-    }
-  }
-
-  /** Returns the warning about the first table that has indexes, once all keys were added. */
-  Optional<String> warning(Keyspace keyspace) {
-    if (missingLists.isEmpty()) {
-      return Optional.empty();
-    }
     try {
-      return keyspace.getAll(List.copyOf(missingLists)).values().stream()
-          .filter(RecordKeys::hasIndex)
-          .findFirst()
-          .map(list -> warning(list.key()));
+      for (Entry list : keyspace.getAll(unknown).values()) {
+        if (RecordKeys.hasIndex(list) && !isInInput(List.of(list.key()))) {
+          throw new UsageException(
+              "the file has rows of %s without their index entries, so lookups would miss them; write them with the table's putAll, or load a dump of the whole record store"
+                  .formatted(RecordKeys.describeTable(list.key())));
+        }
+      }
     } catch (KvException e) {
-      // The load has succeeded. Its user may have a grant for the rows alone.
-      return e.code() == ErrorCode.FORBIDDEN
-          ? Optional.empty()
-          : Optional.of(
-              "cannot check whether the loaded rows belong to a table with indexes: "
-                  + e.getMessage());
+      if (e.code() != ErrorCode.FORBIDDEN) {
+        throw e;
+      } else if (!isInInput(unknown)) {
+        throw new FailureReport.WithAdvice(
+            e, "to load the rows of a table, the user must be able to read whether it has indexes");
+      }
     }
   }
 
-  private static String warning(Bytes listKey) {
-    return "the file has rows of %s, but not its index entries, so lookups may miss those rows; raise the version of each index to build it again, and in future copy rows through a Table"
-        .formatted(RecordKeys.describeTable(listKey));
+  private boolean isInInput(List<Bytes> lists) throws IOException {
+    if (!hasLookedAhead) {
+      hasLookedAhead = true;
+      input.lookAhead(this::see);
+    }
+    return listsOfInput.containsAll(lists);
   }
 }

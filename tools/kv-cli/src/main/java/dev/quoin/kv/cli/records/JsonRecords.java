@@ -7,15 +7,19 @@ import com.fasterxml.jackson.core.JsonToken;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.UnsafeBytes;
-import dev.quoin.kv.cli.command.JsonOutput;
 import dev.quoin.kv.cli.command.Timestamps;
 import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.spi.internal.Utf8;
 import java.io.IOException;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.format.DateTimeParseException;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,15 +32,22 @@ final class JsonRecords {
 
   private static final JsonFactory FACTORY = new JsonFactory();
 
+  /** Finds names such as ttl, PTTL, ttlSeconds, Expiry and expires_at. */
+  private static final Pattern EXPIRY_NAME = Pattern.compile("(?i)(^|[ _-])(p?ttl|expir)");
+
+  /** How exports say that an entry does not expire. */
+  private static final Set<String> NO_EXPIRY = Set.of("", "null", "false", "0", "-1");
+
   private JsonRecords() {}
 
   /** Parses one line, or throws {@link UsageException} if it is not a valid record. */
-  static FileRecord parse(byte[] line) {
+  static FileRecord parse(Bytes line) {
     Bytes key = null;
     Bytes value = null;
     Expiry expiry = null;
+    Map<String, String> unknown = new HashMap<>();
     // Decode the line first, because Jackson accepts some invalid UTF-8 sequences.
-    String text = JsonOutput.textOf(Bytes.copyOf(line));
+    String text = Utf8.decode(line);
     if (text == null) {
       throw new UsageException("not valid UTF-8; use keyBase64 or valueBase64 for binary data");
     }
@@ -51,7 +62,10 @@ final class JsonRecords {
           case "keyBase64" -> key = checkUnset(name, key, base64(json, token));
           case "valueBase64" -> value = checkUnset(name, value, base64(json, token));
           case EXPIRES -> expiry = checkUnset(name, expiry, moment(json, token));
-          default -> json.skipChildren();
+          default -> {
+            unknown.put(name, json.getText());
+            json.skipChildren();
+          }
         }
       }
       expect(json.currentToken() == JsonToken.END_OBJECT, "a complete JSON object");
@@ -67,7 +81,22 @@ final class JsonRecords {
               + (key == null ? "key" : "value")
               + "\" (expected: {\"key\":…,\"value\":…})");
     }
+    if (expiry == null) {
+      unknown.forEach(JsonRecords::rejectIfExpiry);
+    }
     return new FileRecord(key, value, expiry == null ? Expiry.NEVER : expiry);
+  }
+
+  /**
+   * Rejects a field or column that seems to hold an expiry, because ignoring it would keep the
+   * entry for ever.
+   */
+  static void rejectIfExpiry(String name, String text) {
+    if (EXPIRY_NAME.matcher(name).find() && !NO_EXPIRY.contains(text)) {
+      throw new UsageException(
+          "\"%s\" is not loaded, so the entry would never expire; give the time in the field expires of a JSON line, or remove it"
+              .formatted(name));
+    }
   }
 
   private static Bytes text(JsonParser json, JsonToken token) throws IOException {

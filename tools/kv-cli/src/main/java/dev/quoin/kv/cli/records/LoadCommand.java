@@ -17,17 +17,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * {@code kv load FILE}: imports records in file order, reports how many were acknowledged, and
- * resumes after an interruption.
- */
+/** {@code kv load FILE}: imports records in file order, and reports how many were acknowledged. */
 @Command(
     name = "load",
     description = {
       "Import records from a file.",
       "Prints 'acknowledged N' every second and at the end, meaning that the first N records are"
-          + " stored with the configured durability. To resume an interrupted load, run the same"
-          + " command again."
+          + " stored with the configured durability."
     })
 public final class LoadCommand extends StoreCommand {
   private static final Path STANDARD_INPUT = Path.of("-");
@@ -46,9 +42,11 @@ public final class LoadCommand extends StoreCommand {
   @Nullable RecordFormat recordFormat;
 
   @Option(
-      names = "--restart",
-      description = "Start at the first record instead of resuming an interrupted load.")
-  boolean restart;
+      names = "--skip",
+      paramLabel = "N",
+      description =
+          "Skip the first N records. To continue an interrupted load of the same file, pass its last 'acknowledged N'.")
+  long skip;
 
   LoadCommand(Terminal terminal) {
     super(terminal);
@@ -62,6 +60,9 @@ public final class LoadCommand extends StoreCommand {
 
   @Override
   protected void check() throws IOException {
+    if (skip < 0) {
+      throw new UsageException("--skip: " + skip + " (expected: >= 0)");
+    }
     if (!file.equals(STANDARD_INPUT) && !Files.exists(file)) {
       throw new NoSuchFileException(file.toString());
     }
@@ -79,82 +80,18 @@ public final class LoadCommand extends StoreCommand {
         opened.embedded() != null
             ? LoadTarget.embedded(keyspace)
             : new ConcurrentPuts(keyspace.async());
-    IndexedRows rows = new IndexedRows();
-    load(opened, keyspace, target.observedBy(rows::add));
-    rows.warning(keyspace).ifPresent(new HintPrinter(terminal())::warn);
-    return 0;
-  }
-
-  private void load(OpenStore opened, Keyspace keyspace, LoadTarget target) throws IOException {
     RecordFormat chosen = recordFormat != null ? recordFormat : RecordFormat.ofExisting(file);
-    if (file.equals(STANDARD_INPUT)) {
-      copy(opened, new RecordReader(terminal().in(), chosen), target, null, 0);
-      return;
+    boolean isStandardInput = file.equals(STANDARD_INPUT);
+    Path regular = !isStandardInput && Files.isRegularFile(file) ? file : null;
+    try (InputStream in = isStandardInput ? terminal().in() : Files.newInputStream(file);
+        LoadInput input =
+            new LoadInput(
+                in, regular, chosen, recordFormat != null, new HintPrinter(terminal())::warn)) {
+      Progress progress =
+          new Progress(
+              terminal(), "acknowledged", input.size(), () -> store.syncIfDeferred(opened));
+      new RecordLoader(input, new IndexedRows(keyspace, input), target, progress).run(skip);
     }
-    if (!Files.isRegularFile(file)) {
-      // A pipe cannot be read twice, so the load cannot be resumed.
-      try (InputStream in = Files.newInputStream(file)) {
-        copy(opened, new RecordReader(in, chosen), target, null, 0);
-      }
-      return;
-    }
-    LoadCheckpoint checkpoint = LoadCheckpoint.of(opened.kv(), keyspace.name(), file);
-    if (checkpoint == null) {
-      terminal()
-          .err()
-          .println(
-              "this load cannot be resumed if it is interrupted; saving its progress requires a"
-                  + " role that grants read,write,admin:_load");
-    }
-    LoadCheckpoint.Saved saved = restart || checkpoint == null ? null : checkpoint.read();
-    if (saved != null) {
-      LoadCheckpoint.Position position = saved.position();
-      LoadCheckpoint.Loaded loaded = saved.check(opened.kv(), keyspace.name());
-      try (InputStream in = Files.newInputStream(file)) {
-        RecordReader reader = new RecordReader(in, chosen);
-        if (loaded != LoadCheckpoint.Loaded.GONE
-            && reader.skip(position.offset())
-            && reader.checksum() == position.checksum()) {
-          terminal().err().println("resuming after record " + position.records());
-          if (loaded == LoadCheckpoint.Loaded.UNKNOWN) {
-            new HintPrinter(terminal())
-                .warn(
-                    "cannot check that the earlier records are still stored; if the keyspace has"
-                        + " been dropped since, load the file again with --restart");
-          }
-          copy(opened, reader, target, checkpoint, position.records());
-          return;
-        }
-      }
-      String why =
-          loaded == LoadCheckpoint.Loaded.GONE
-              ? "records of the interrupted load have been deleted or have expired"
-              : "the file has changed since the interrupted load";
-      terminal().err().println(why + "; loading from the start");
-    }
-    try (InputStream in = Files.newInputStream(file)) {
-      copy(opened, new RecordReader(in, chosen), target, checkpoint, 0);
-    }
-  }
-
-  private void copy(
-      OpenStore opened,
-      RecordReader reader,
-      LoadTarget target,
-      @Nullable LoadCheckpoint checkpoint,
-      long before)
-      throws IOException {
-    long bytes = checkpoint == null ? 0 : Files.size(file);
-    Progress progress =
-        new Progress(terminal(), "acknowledged", bytes, () -> store.syncIfDeferred(opened));
-    HintPrinter printer = new HintPrinter(terminal());
-    try {
-      new RecordLoader(reader, target, checkpoint, progress, before).run();
-    } finally {
-      reader.skipped().forEach(printer::warn);
-    }
-    if (!reader.warning().isEmpty()) {
-      printer.hint(reader.warning());
-    }
+    return 0;
   }
 }

@@ -1,13 +1,9 @@
 package dev.quoin.kv.cli.records;
 
 import dev.quoin.kv.Batch;
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.Version;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /** The destination of a load. Not thread-safe. */
 interface LoadTarget {
@@ -15,29 +11,12 @@ interface LoadTarget {
    * Starts writing records. If a key occurs more than once, within a call or across calls, the last
    * value wins.
    *
-   * @return the version of each record, once the store has acknowledged all of them
+   * @return a future that completes once the store has acknowledged all of them
    */
-  CompletableFuture<List<Version>> write(List<FileRecord> records);
+  CompletableFuture<?> write(List<FileRecord> records);
 
   /** Returns how many writes may be in flight while the next records are read. */
   int maxInFlight();
-
-  /** Returns a target that passes each key to an observer, and then writes to this one. */
-  default LoadTarget observedBy(Consumer<Bytes> observer) {
-    LoadTarget target = this;
-    return new LoadTarget() {
-      @Override
-      public CompletableFuture<List<Version>> write(List<FileRecord> records) {
-        records.forEach(record -> observer.accept(record.key()));
-        return target.write(records);
-      }
-
-      @Override
-      public int maxInFlight() {
-        return target.maxInFlight();
-      }
-    };
-  }
 
   /**
    * Returns a target for an embedded store. It writes each list of records as one atomic batch, or
@@ -47,14 +26,13 @@ interface LoadTarget {
     LoadTarget puts = new ConcurrentPuts(keyspace.async());
     return new LoadTarget() {
       @Override
-      public CompletableFuture<List<Version>> write(List<FileRecord> records) {
+      public CompletableFuture<?> write(List<FileRecord> records) {
         if (records.stream().anyMatch(FileRecord::expires)) {
           return puts.write(records);
         }
         Batch.Builder batch = Batch.builder();
         records.forEach(record -> batch.put(record.key(), record.value()));
-        return CompletableFuture.completedFuture(
-            Collections.nCopies(records.size(), keyspace.batch(batch.build())));
+        return CompletableFuture.completedFuture(keyspace.batch(batch.build()));
       }
 
       @Override

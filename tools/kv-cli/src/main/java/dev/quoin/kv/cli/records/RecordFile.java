@@ -33,7 +33,7 @@ public final class RecordFile {
             ? RecordFormat.ofExisting(file)
             : RecordFormat.valueOf(format.toUpperCase(Locale.ROOT));
     try (InputStream in = Files.newInputStream(file)) {
-      RecordReader reader = new RecordReader(in, chosen);
+      RecordReader reader = RecordReader.of(in, chosen, format != null, warnings);
       for (FileRecord record = reader.next(); record != null; record = reader.next()) {
         try {
           if (!records.test(record.key(), record.value())) {
@@ -42,10 +42,6 @@ public final class RecordFile {
         } catch (UsageException e) {
           throw reader.withLineNumber(e);
         }
-      }
-      reader.skipped().forEach(warnings);
-      if (!reader.warning().isEmpty()) {
-        warnings.accept(reader.warning());
       }
     }
   }

@@ -11,6 +11,7 @@ import dev.quoin.kv.records.DeadLetter;
 import dev.quoin.kv.records.QueueWriter;
 import dev.quoin.kv.records.QueuedJob;
 import dev.quoin.kv.records.WorkQueue;
+import dev.quoin.kv.spi.internal.Escapes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -96,7 +97,7 @@ abstract class DeadLetterChange extends RecordStoreCommand {
       throw KvException.notApplied(
           ErrorCode.CONDITION_FAILED,
           "queue %s has no dead letter %s; 'kv queue dead %s' lists them"
-              .formatted(name, Printable.text(id), name));
+              .formatted(name, Escapes.of(id), name));
     }
     return changed;
   }
@@ -138,7 +139,7 @@ abstract class DeadLetterChange extends RecordStoreCommand {
       if (all && !yes && !ids.isEmpty()) {
         confirm(
             "Delete all %s dead letters of queue %s in record store %s of keyspace %s?"
-                .formatted(ids.size(), name, Printable.text(found.storeName()), found.keyspace()));
+                .formatted(ids.size(), name, Escapes.of(found.storeName()), found.keyspace()));
       }
       // Alone, delete would also take a job that has been retried since. Retry takes no such job.
       long count =

@@ -5,6 +5,7 @@ import dev.quoin.kv.Codec;
 import dev.quoin.kv.records.RecordStore;
 import dev.quoin.kv.records.Table;
 import dev.quoin.kv.records.WorkQueue;
+import dev.quoin.kv.spi.internal.Escapes;
 
 /** A queue or a table, and where it is stored. The commands read its values as bytes. */
 record Found(String keyspace, String storeName, RecordStore store, String name) {
@@ -18,6 +19,6 @@ record Found(String keyspace, String storeName, RecordStore store, String name) 
 
   /** Returns the options that select its record store. */
   String options() {
-    return "--keyspace " + keyspace + " --store " + Printable.text(storeName);
+    return "--keyspace " + keyspace + " --store " + Escapes.of(storeName);
   }
 }

@@ -1,38 +1,37 @@
 package dev.quoin.kv.cli.recordstore;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.cli.command.JsonOutput;
+import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.spi.internal.Utf8;
 import java.util.Base64;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Makes stored text safe to print. Users of an application often choose a job's contents. */
 final class Printable {
   private static final String BASE64 = "base64:";
-  private static final Pattern ESCAPE = Pattern.compile("\\\\x([0189][0-9a-f]|7f)");
+
+  private static final Pattern ESCAPES = Pattern.compile("(\\\\x[0-9a-f]{2})++");
 
   private Printable() {}
 
-  /** Escapes control characters, including line ends and tabs, as in {@code \x1b}. */
-  static String text(String stored) {
-    StringBuilder text = new StringBuilder();
-    for (int i = 0; i < stored.length(); i++) {
-      char next = stored.charAt(i);
-      text.append(Character.isISOControl(next) ? "\\x%02x".formatted((int) next) : next);
-    }
-    return text.toString();
-  }
-
-  /** Reverses {@link #text}. */
+  /** Reverses {@link Escapes#of(String)}. */
   static String unescape(String printed) {
-    return ESCAPE
+    return ESCAPES
         .matcher(printed)
-        .replaceAll(escape -> Character.toString(Integer.parseInt(escape.group(1), 16)));
+        .replaceAll(
+            escapes ->
+                Matcher.quoteReplacement(
+                    new String(HexFormat.of().withPrefix("\\x").parseHex(escapes.group()), UTF_8)));
   }
 
   /** Returns bytes as text, or null unless they are UTF-8 without control characters. */
   static @Nullable String plain(Bytes bytes) {
-    String text = JsonOutput.textOf(bytes);
+    String text = Utf8.decode(bytes);
     return text == null || text.chars().anyMatch(Character::isISOControl) ? null : text;
   }
 

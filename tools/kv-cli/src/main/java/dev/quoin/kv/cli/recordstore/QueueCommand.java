@@ -10,6 +10,7 @@ import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.records.DeadLetter;
 import dev.quoin.kv.records.QueueStatus;
 import dev.quoin.kv.records.WorkQueue;
+import dev.quoin.kv.spi.internal.Escapes;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,7 +88,7 @@ public final class QueueCommand {
         } else if (format == OutputFormat.TABLE) {
           rows.add(
               found.keyspace(),
-              Printable.text(found.storeName()),
+              Escapes.of(found.storeName()),
               found.name(),
               count(status.due()),
               seconds,
@@ -95,7 +96,7 @@ public final class QueueCommand {
         } else {
           printLine(
               found.keyspace(),
-              Printable.text(found.storeName()),
+              Escapes.of(found.storeName()),
               found.name(),
               count(status.due()) + " due",
               "oldest " + seconds + " s",
@@ -173,10 +174,10 @@ public final class QueueCommand {
       Bytes payload = letter.payload().orElse(Bytes.EMPTY);
       if (format != OutputFormat.JSON) {
         rows.add(
-            Printable.text(letter.id()),
+            Escapes.of(letter.id()),
             letter.time(),
             letter.attempts(),
-            Printable.text(letter.error()),
+            Escapes.of(letter.error()),
             Printable.payload(payload));
         return;
       }

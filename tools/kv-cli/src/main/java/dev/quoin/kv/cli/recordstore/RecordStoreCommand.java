@@ -1,7 +1,5 @@
 package dev.quoin.kv.cli.recordstore;
 
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.Confirmation;
 import dev.quoin.kv.cli.command.StoreAdminCommand;
 import dev.quoin.kv.cli.command.Terminal;
@@ -16,12 +14,9 @@ abstract class RecordStoreCommand extends StoreAdminCommand {
     super(terminal);
   }
 
-  /** Throws unless the user agrees. The end of the input means no. */
+  /** Throws unless the user agrees to a deletion. */
   final void confirm(String question) throws IOException {
-    if (!Confirmation.ask(terminal(), question)) {
-      throw KvException.notApplied(
-          ErrorCode.CONDITION_FAILED, "nothing was deleted; answer yes or use --yes to proceed");
-    }
+    Confirmation.require(terminal(), question, "nothing was deleted");
   }
 
   /** Prints a line of the simple format, whose values carry their own labels. */

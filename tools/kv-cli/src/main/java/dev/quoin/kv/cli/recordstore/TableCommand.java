@@ -7,6 +7,7 @@ import dev.quoin.kv.cli.command.OutputFormat;
 import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.records.IndexStatus;
+import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.io.IOException;
@@ -58,7 +59,7 @@ public final class TableCommand {
     final void print(RowPrinter rows, Found found, List<IndexStatus> indexes) throws IOException {
       String keyspace = found.keyspace();
       String storeName =
-          format == OutputFormat.JSON ? found.storeName() : Printable.text(found.storeName());
+          format == OutputFormat.JSON ? found.storeName() : Escapes.of(found.storeName());
       if (indexes.isEmpty() && format == OutputFormat.SIMPLE) {
         printLine(keyspace, storeName, found.name(), "no indexes");
       } else if (indexes.isEmpty() && format == OutputFormat.JSON) {
@@ -210,7 +211,7 @@ public final class TableCommand {
     protected void run(OpenStore opened) throws IOException {
       Found found = finder.one(opened.kv(), Finder.Kind.TABLE, name);
       String subject =
-          "version %s of index %s of table %s".formatted(version, Printable.text(index), name);
+          "version %s of index %s of table %s".formatted(version, Escapes.of(index), name);
       if (found.table().indexes().stream()
           .noneMatch(each -> each.name().equals(index) && each.version() == version)) {
         throw KvException.notApplied(
@@ -218,7 +219,7 @@ public final class TableCommand {
             "there is no " + subject + "; 'kv table list' shows the indexes");
       }
       if (!yes) {
-        confirm("Drop " + subject + " in record store " + Printable.text(found.storeName()) + "?");
+        confirm("Drop " + subject + " in record store " + Escapes.of(found.storeName()) + "?");
       }
       found.table().dropIndex(index, version);
       printer().result("OK", Map.of("dropped", index, "version", version));

@@ -5,6 +5,7 @@ import dev.quoin.kv.cli.command.ResultPrinter;
 import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.records.TaskStatus;
+import dev.quoin.kv.spi.internal.Escapes;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -43,7 +44,7 @@ final class TaskRows {
       } else if (format == OutputFormat.TABLE) {
         table.add(
             task.keyspace(),
-            Printable.text(task.storeName()),
+            Escapes.of(task.storeName()),
             task.name(),
             status.occurrence(),
             Objects.toString(status.nextRun(), "-"),
@@ -54,7 +55,7 @@ final class TaskRows {
             String.join(
                 "\t",
                 task.keyspace(),
-                Printable.text(task.storeName()),
+                Escapes.of(task.storeName()),
                 task.name(),
                 "task for " + status.occurrence(),
                 running == null

@@ -1,11 +1,11 @@
 package dev.quoin.kv.cli.shell;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.cli.command.LineReader;
-import dev.quoin.kv.cli.command.LosslessText;
 import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.spi.internal.Utf8;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,16 @@ public interface ShellInput extends AutoCloseable {
 
       private @Nullable String line() throws IOException {
         int length = lines.next();
-        return length < 0 ? null : LosslessText.of(Arrays.copyOf(lines.line(), length));
+        if (length < 0) {
+          return null;
+        }
+        String text = Utf8.decode(Bytes.copyOf(lines.line(), 0, length));
+        if (text == null) {
+          throw new UsageException(
+              "line %s is not valid UTF-8; write a binary key with --readable"
+                  .formatted(lines.lines()));
+        }
+        return text;
       }
 
       @Override

@@ -211,6 +211,24 @@ class ClusterStatusTest {
   }
 
   @Test
+  void jsonCallsADamagedReplicaDamaged() throws IOException {
+    reportAllHealthy();
+    answers.put(
+        "n3",
+        Optional.of(
+            List.of(
+                new ReplicaStatus(
+                    1, "default", Role.FOLLOWER, "n1", 2, 100, 100, 100, 40, 0, true))));
+    assertThat(print(OutputFormat.JSON, false))
+        .contains("\"catchingUp\":true")
+        .doesNotContain("unhealthy");
+
+    views.add("n3", Map.of("replica_health_1", "damaged"));
+    assertThat(print(OutputFormat.JSON, false))
+        .contains("\"catchingUp\":false,\"unhealthy\":\"damaged\"");
+  }
+
+  @Test
   void upgradeAwaitsItsFinishOnceAllNodesSupportAHigherLevel() {
     views.add("n1", Map.of("feature_level", "21", "cluster_feature_level", "20"));
     views.add("n2", Map.of("feature_level", "20", "cluster_feature_level", "20"));

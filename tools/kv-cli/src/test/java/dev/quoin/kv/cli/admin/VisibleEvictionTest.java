@@ -12,6 +12,8 @@ import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -44,15 +46,40 @@ final class VisibleEvictionTest {
   }
 
   @Test
-  void scriptIsWarnedOnlyIfEntriesWillBeDeleted() {
+  void scriptNeedsYesOnlyIfEntriesWillBeDeleted() throws IOException {
     load(local());
     assertThat(kv.succeed("keyspace", "capacity", "default", "--bytes", 1000, local()).err())
         .isEmpty();
 
-    Answer answer = kv.succeed("keyspace", "capacity", "default", "--bytes", 40, local());
-    assertThat(answer.out()).isEqualTo("OK\n");
-    assertThat(answer.err()).contains("holds 100 entries", "deletes about 96");
+    // A script may leave its standard input open.
+    try (PipedOutputStream script = new PipedOutputStream()) {
+      kv.withInput(new PipedInputStream(script));
+      Answer answer = kv.run("keyspace", "capacity", "default", "--bytes", 40, local());
+      assertThat(answer.code()).isEqualTo(1);
+      assertThat(answer.err()).contains("holds 100 entries", "deletes about 96", "--yes");
+    }
+    assertThat(kv.succeed("count", local()).out()).isEqualTo("100\n");
+
+    kv.succeed("keyspace", "capacity", "default", "--bytes", 40, "--yes", local());
     assertThat(kv.succeed("count", local()).out()).isEqualTo("4\n");
+  }
+
+  @Test
+  void capacityThatALargeKeyspaceFitsNeedsNoAnswer() {
+    kv.withInput(
+        IntStream.range(0, 120_000).mapToObj(i -> i + "\t1\n").collect(Collectors.joining()));
+    kv.succeed("load", "-", local());
+    assertThat(kv.succeed("keyspace", "capacity", "default", "--entries", 120_000, local()).err())
+        .isEmpty();
+    assertThat(kv.run("keyspace", "capacity", "default", "--entries", 119_999, local()).code())
+        .isEqualTo(1);
+  }
+
+  @Test
+  void capacitySaysThatItHasCreatedAKeyspace() {
+    load(local());
+    assertThat(kv.succeed("keyspace", "capacity", "defualt", "--entries", 5, local()).err())
+        .contains("created keyspace defualt");
   }
 
   @ParameterizedTest
@@ -101,7 +128,7 @@ final class VisibleEvictionTest {
       Object[] store = {"--endpoints", node.endpoints().get("main")};
       Awaits.until(() -> kv.run("count", store).code() == 0);
       load(store);
-      kv.succeed("keyspace", "capacity", "default", "--entries", 4, store);
+      kv.succeed("keyspace", "capacity", "default", "--entries", 4, "--yes", store);
       Awaits.until(() -> "96".equals(node.facts().get("evictions_default")));
 
       assertThat(info(node)).contains("evicted_keys:96", "capacity_default:4 entries");

@@ -309,7 +309,8 @@ final class ClusterBackupTest {
     Answer declined =
         kv.withInput("no\n").run("recover", "--from", old.resolve("n1"), "--data", fresh);
     assertThat(declined.code()).isOne();
-    assertThat(declined.out()).contains("1 of 3", "writes after 20", "(yes/no)");
+    assertThat(declined.out()).contains("1 of 3", "writes after 20");
+    assertThat(declined.err()).contains("(yes/no)");
     assertThat(fresh).doesNotExist();
 
     kv.withInput("yes\r\n");
@@ -390,7 +391,10 @@ final class ClusterBackupTest {
           " --at "
               + drops.substring(drops.indexOf(hint) + hint.length(), drops.lastIndexOf('Z') + 1);
 
-      assertThat(restore.apply("--keyspace shop" + at).err()).containsOnlyOnce("workers");
+      assertThat(restore.apply("--keyspace shop" + at).err())
+          .contains("workers", "nothing was restored");
+      assertThat(nodes.client.keyspaces()).doesNotContain("shop");
+      assertThat(restore.apply("--yes --keyspace shop" + at).code()).isZero();
       assertThat(mails.counts().waiting()).isEqualTo(1);
       assertThat(restore.apply("--keyspace books").err()).doesNotContain(hint);
       for (String quiet :

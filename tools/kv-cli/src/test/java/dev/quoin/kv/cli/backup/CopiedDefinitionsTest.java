@@ -86,14 +86,27 @@ final class CopiedDefinitionsTest {
   }
 
   @Test
-  void restoreIntoASmallerCapacityWarnsAndKeepsThatCapacity() {
+  void restoreIntoASmallerCapacityNeedsYesAndKeepsThatCapacity() {
     fillAndBackUp(local("store"));
     kv.succeed("put", "a", "1", local("other"));
     kv.succeed("keyspace", "capacity", "pages", "--entries", 2, local("other"));
 
-    assertThat(restore("--keyspace", "pages", local("other")))
-        .contains("smaller capacity (2 entries)");
+    assertThat(
+            kv.run("restore", "--from", path("backups"), "--keyspace", "pages", local("other"))
+                .err())
+        .contains("smaller capacity (2 entries)", "nothing was restored");
+    restore("--keyspace", "pages", "--yes", local("other"));
     assertThat(definitions(local("other"))).contains("\t2\tnone");
+  }
+
+  @Test
+  void restoreOfAKeyspaceSaysThatItHasCreatedAStore() {
+    fillAndBackUp(local("store"));
+    Object[] restore = {
+      "restore", "--from", path("backups"), "--keyspace", "pages", local("stroe")
+    };
+    assertThat(kv.succeed(restore).out()).contains("newly created store in " + path("stroe"));
+    assertThat(kv.succeed(restore, "--as", "again").out()).doesNotContain("created");
   }
 
   private void defineAndBackUp(LocalNodes nodes, int replicas) {

@@ -4,8 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.Version;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import org.junit.jupiter.api.Test;
 
 class EscapingPrintStreamTest {
@@ -27,7 +32,7 @@ class EscapingPrintStreamTest {
     // The 8-bit form of ESC [, first as a character and then as a raw byte.
     screen.print("\u009b");
     screen.write(0x9B);
-    assertThat(shown.toString(ISO_8859_1)).isEqualTo("\u00c2\\x9b\\x9b");
+    assertThat(shown.toString(ISO_8859_1)).isEqualTo("\\xc2\\x9b\\x9b");
   }
 
   @Test
@@ -36,5 +41,16 @@ class EscapingPrintStreamTest {
         new Terminal(InputStream.nullInputStream(), screen, screen, false, /* outHasColor= */ true);
     terminal.alarm("\u001b[0m!");
     assertThat(shown.toString(UTF_8)).isEqualTo("\u001b[31m\\x1b[0m!\u001b[0m");
+  }
+
+  @Test
+  void entryCannotImitateAnotherRowOnATerminalAndStaysRawInAPipe() throws IOException {
+    Entry entry = new Entry(Bytes.utf8("a\tb"), Bytes.utf8("1\nadmin\té\u202e"), new Version(1, 0));
+    ResultPrinter.of(OutputFormat.SIMPLE, screen).entry(entry, false);
+    assertThat(shown.toString(UTF_8)).isEqualTo("a\\x09b\t1\\x0aadmin\\x09é\\xe2\\x80\\xae\n");
+
+    shown.reset();
+    ResultPrinter.of(OutputFormat.SIMPLE, new PrintStream(shown, true, UTF_8)).entry(entry, false);
+    assertThat(shown.toString(UTF_8)).isEqualTo("a\tb\t1\nadmin\té\u202e\n");
   }
 }

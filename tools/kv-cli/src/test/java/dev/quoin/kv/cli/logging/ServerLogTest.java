@@ -55,7 +55,7 @@ final class ServerLogTest {
     List<String> lines = format(false);
 
     assertThat(lines.get(0))
-        .matches(PREFIX + "rejected user ann\\\\n2030\\P{Cc}*")
+        .matches(PREFIX + "rejected user ann\\\\x0a2030\\P{Cc}*")
         .contains("WARN  security");
     assertThat(lines.subList(1, lines.size()))
         .anyMatch(line -> line.endsWith("the cause"))

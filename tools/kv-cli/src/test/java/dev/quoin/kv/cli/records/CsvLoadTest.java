@@ -8,6 +8,8 @@ import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,32 +124,36 @@ class CsvLoadTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"key\tvalue\nz\t1\n", "a\t\nkey\tvalue\n"})
-  void dumpToACsvFileKeepsEntriesThatResembleAHeader(String records) {
-    Path source = directory.resolve("source");
-    Path file = directory.resolve("dump.csv");
-    kv.withInput(records).succeed("load", "-", "--data", source);
-    kv.succeed("dump", file, "--data", source);
-    kv.succeed("load", file, "--data", data());
-    assertThat(entries()).isEqualTo(records);
+  @ValueSource(strings = {"\nkey\tvalue\nz\t1\n", "a\tSmith, \"Al\"\n"})
+  void tsvThatAnEarlierReleaseHasDumpedToACsvFileIsLoaded(String records) throws IOException {
+    assertThat(load(records).code()).isZero();
+    assertThat(entries()).isEqualTo(records.stripLeading());
   }
 
   @Test
-  void resumedLoadSkipsTheSameTitleAndColumn() throws IOException {
-    StringBuilder text = new StringBuilder("Prices;;\norigin;value;key\n");
-    for (int i = 0; i < 20_000; i++) {
-      text.append("India;").append(i).append(";tea-").append(i).append('\n');
-    }
-    assertThat(load(text + "broken\n").err()).contains("line 20003");
-    assertThat(load(text.toString()).err())
-        .contains("resuming after record", "acknowledged 20000", "\"Prices\"", "\"origin\"");
-    assertThat(entries()).hasLineCount(20_000).contains("tea-19999\t19999\n");
+  void skipCountsRecordsAndNotTitles() throws IOException {
+    String text = "Prices;;\norigin;value;key\nIndia;3;tea\nPeru;4;coffee\n";
+    assertThat(load(text, "--skip", 3).err()).contains("at most the file's 2 records");
+    assertThat(load(text, "--skip", 1).err()).contains("acknowledged 2");
+    assertThat(entries()).isEqualTo("coffee\t4\n");
+  }
+
+  @Test
+  void loadAfterAFailedOneStoresItsWholeFile() throws IOException {
+    String rows =
+        IntStream.range(0, 20_000).mapToObj(i -> i + ",new\n").collect(Collectors.joining());
+    assertThat(load(rows + "broken\n").err()).contains("line 20001");
+    load(rows.replace("new", "old"));
+    assertThat(load(rows).code()).isZero();
+    assertThat(entries()).hasLineCount(20_000).doesNotContain("old");
+    assertThat(kv.succeed("keyspace", "list", "-w", "simple", "--data", data()).out())
+        .isEqualTo("default\n");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"\r", "\n", "\r\n"})
   void quotedLineBreaksAreKeptWithEveryLineEnding(String end) throws IOException {
-    String beyondTheHead = "x".repeat(CsvPreamble.MAX_HEAD_BYTES);
+    String beyondTheHead = "x".repeat(CsvLayout.MAX_HEAD_BYTES);
     String text =
         String.join(end, "a,\"1\"\"\n2\r3\r\n4\"", "b,5\" nail", "c," + beyondTheHead, "d,6", "");
     assertThat(load(text).code()).isZero();
@@ -156,8 +162,7 @@ class CsvLoadTest {
   }
 
   @Test
-  void carriageReturnIsDataInAFileWithLineFeeds() throws IOException {
-    assertThat(load("a,1\r2\nb,3\n").code()).isZero();
-    assertThat(entries()).isEqualTo("a\t1\r2\nb\t3\n");
+  void carriageReturnOutsideQuotesEndsARow() throws IOException {
+    assertThat(load("a,1\r2\nb,3\n").err()).contains("line 2: found 1 CSV fields");
   }
 }

@@ -3,11 +3,14 @@ package dev.quoin.kv.cli.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.cli.CommandLineFixture;
+import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DumpCommandTest {
   @TempDir Path directory;
@@ -24,15 +27,31 @@ class DumpCommandTest {
   }
 
   @Test
-  void dumpToACsvFileWritesTabsAndWarns() {
+  void csvFileHasNoFormulasAndKeepsPlainNumbers() {
+    List<String> values = List.of("=1+1", "@SUM(1)", "-1+1", "'=1", "-5", "+1.5e3", "'tis");
+    for (int i = 0; i < values.size(); i++) {
+      kv.succeed("put", "--keyspace", "cells", store(), "--", i, values.get(i));
+    }
     Path file = directory.resolve("out.csv");
+    kv.succeed("dump", file, "--keyspace", "cells", store());
 
-    assertThat(kv.succeed("dump", file, store()).err())
-        .contains("warning", "tab-separated", "--format csv");
+    assertThat(file)
+        .content()
+        .isEqualTo("key,value\n0,'=1+1\n1,'@SUM(1)\n2,'-1+1\n3,''=1\n4,-5\n5,+1.5e3\n6,'tis\n");
+  }
 
-    assertThat(file).content().isEqualTo("user:1\tSmith, Alice\n");
-    assertThat(kv.succeed("dump", file, "--format", "tsv", store()).err())
-        .doesNotContain("warning");
+  @ParameterizedTest
+  @ValueSource(strings = {"tsv", "csv"})
+  void entryThatExpiresStopsTheDumpUnlessTheUserHasChosenTheFormat(String format) {
+    kv.succeed("put", "token", "ann", "--ttl", "1h", store());
+    Path file = directory.resolve("out." + format);
+    Answer refused = kv.run("dump", file, store());
+    assertThat(refused.code()).isEqualTo(2);
+    assertThat(refused.err()).contains("key token", "expires", "--format json");
+    assertThat(file).doesNotExist();
+
+    kv.succeed("dump", file, "--format", format, store());
+    assertThat(file).content().contains("token");
   }
 
   @Test
@@ -78,11 +97,16 @@ class DumpCommandTest {
   }
 
   @Test
-  void dumpOfAKeyspaceThatDoesNotExistWarns() {
-    assertThat(kv.succeed("dump", "--keyspace", "usres", store()).err())
-        .contains("warning: keyspace usres does not exist");
-    assertThat(kv.succeed("dump", "--keyspace", "usres", "--snapshot", store()).err())
-        .contains("warning: keyspace usres does not exist");
-    assertThat(kv.succeed("dump", "--prefix", "none", store()).err()).doesNotContain("warning");
+  void dumpOfADroppedKeyspaceFailsAndKeepsTheFile() {
+    Path file = directory.resolve("out.jsonl");
+    kv.succeed("dump", file, store());
+    kv.succeed("del", "user:1", store());
+    assertThat(kv.succeed("dump", store()).out()).isEmpty();
+    kv.succeed("keyspace", "drop", "default", store());
+
+    Answer answer = kv.run("dump", file, store());
+    assertThat(answer.code()).isEqualTo(2);
+    assertThat(answer.err()).contains("keyspace default does not exist");
+    assertThat(file).content().contains("Alice");
   }
 }

@@ -10,24 +10,30 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Lease;
 import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.cli.TestNodes;
+import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.StoreKeyspaces;
 import dev.quoin.kv.records.Index;
 import dev.quoin.kv.records.RecordStore;
 import dev.quoin.kv.records.Table;
-import dev.quoin.kv.spi.message.Response.Lifetime;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.config.NodeSettings;
+import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
+import dev.quoin.kv.spi.message.Feature;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,53 +62,47 @@ class DumpReaderTest {
   }
 
   @Test
-  void dumpedRecordsIncludeTheirExpiry() {
-    assertThat(read(keyspace.async()::expiry))
-        .containsExactly(
-            new FileRecord(utf8("a"), utf8("1"), LATER),
-            new FileRecord(utf8("b"), utf8("2")),
-            new FileRecord(utf8("c"), utf8("3")));
-    assertThat(read(null)).noneMatch(FileRecord::expires).hasSize(3);
-  }
-
-  /** A deleted entry has no expiry, so a later load would make it permanent. */
-  @Test
-  void dumpOmitsAnEntryThatIsDeletedBetweenTheScanAndItsTtlLookup() {
-    List<FileRecord> records =
-        read(
-            key -> {
-              keyspace.delete(utf8("b"));
-              return keyspace.async().expiry(key);
-            });
-    assertThat(records).extracting(FileRecord::key).containsExactly(utf8("a"), utf8("c"));
+  void dumpedRecordsIncludeTheirExpiryOrTheEndOfTheirLease() {
+    try (Lease lease = store.lease(Duration.ofHours(1))) {
+      lease.put("default", utf8("d"), utf8("4"));
+      assertThat(
+              new DumpReader(
+                      keyspace::scan,
+                      scan -> StoreKeyspaces.scanWithExpiries(keyspace, scan),
+                      KeyRange.all())
+                  .next())
+          .containsExactly(
+              new FileRecord(utf8("a"), utf8("1"), LATER),
+              new FileRecord(utf8("b"), utf8("2")),
+              new FileRecord(utf8("c"), utf8("3")),
+              new FileRecord(
+                  utf8("d"), utf8("4"), Expiry.at(keyspace.expiry(utf8("d")).orElseThrow())));
+    }
   }
 
   @Test
-  void dumpExportsAllEntriesWithoutTtlsWhenTheStoreDoesNotSupportTtlLookups() {
-    for (int i = 0; i < 3; i++) {
-      keyspace.put(utf8("large" + i), utf8("v".repeat(1_000_000)));
+  void expiriesAreLookedUpInAClusterWhoseUpgradeIsNotFinished() {
+    NodeSettings anyPort =
+        NodeSettings.parse("quoin.listeners.main.endpoint = \"localhost:0\"", "test", Map.of());
+    try (Node node = Node.builder().store(store).settings(anyPort).start();
+        KvClient client = TestNodes.client(node)) {
+      RemotePages pages =
+          new RemotePages(
+              "default",
+              request -> {
+                if (Feature.SCANNED_EXPIRIES.isNeededBy(request)) {
+                  throw KvException.notApplied(ErrorCode.UNSUPPORTED, "finish the upgrade");
+                }
+                if (request instanceof Request.GetExpiry) {
+                  keyspace.delete(utf8("b"));
+                }
+                return ((RemoteKeyspace) client.keyspace("default"))
+                    .send(request, Duration.ofMinutes(1));
+              });
+      assertThat(new DumpReader(pages::plain, pages::withExpiries, KeyRange.all()).next())
+          .containsExactly(
+              new FileRecord(utf8("a"), utf8("1"), LATER), new FileRecord(utf8("c"), utf8("3")));
     }
-    AtomicInteger lookups = new AtomicInteger();
-    List<FileRecord> records =
-        read(
-            key -> {
-              lookups.incrementAndGet();
-              return CompletableFuture.failedFuture(
-                  KvException.notApplied(ErrorCode.UNSUPPORTED, "unknown operation"));
-            });
-    assertThat(records).noneMatch(FileRecord::expires).hasSize(6);
-    assertThat(lookups).hasValueLessThan(6);
-  }
-
-  private List<FileRecord> read(
-      @Nullable Function<Bytes, CompletableFuture<Optional<Instant>>> expiry) {
-    DumpReader dumped =
-        new DumpReader(keyspace::scan, KeyRange.all(), expiry == null ? null : lookups(expiry));
-    List<FileRecord> records = new ArrayList<>();
-    for (List<FileRecord> page = dumped.next(); page != null; page = dumped.next()) {
-      records.addAll(page);
-    }
-    return records;
   }
 
   @Test
@@ -116,7 +116,7 @@ class DumpReaderTest {
           }
         };
     appendFour.run();
-    DumpReader dumped = new DumpReader(keyspace::scan, KeyRange.all(), null);
+    DumpReader dumped = new DumpReader(keyspace::scan, null, KeyRange.all());
     List<FileRecord> records = new ArrayList<>();
 
     for (List<FileRecord> page = dumped.next(); page != null; page = dumped.next()) {
@@ -134,7 +134,7 @@ class DumpReaderTest {
     Table<Long, String> rows =
         RecordStore.of(store, "shop").table("rows", Long.class, Codec.utf8(), byState);
     LongStream.range(0, 12).forEach(id -> rows.put(id, "a".repeat(300_000)));
-    DumpReader dumped = new DumpReader(store.keyspace("shop")::scan, KeyRange.all(), null);
+    DumpReader dumped = new DumpReader(store.keyspace("shop")::scan, null, KeyRange.all());
     char state = 'a';
 
     for (List<FileRecord> page = dumped.next(); page != null; page = dumped.next()) {
@@ -151,62 +151,5 @@ class DumpReaderTest {
                 .all()
                 .stream())
         .hasSize(12);
-  }
-
-  private DumpReader.Lookups lookups(Function<Bytes, CompletableFuture<Optional<Instant>>> expiry) {
-    return new DumpReader.Lookups(
-        key ->
-            expiry
-                .apply(key)
-                .thenApply(
-                    end ->
-                        new Lifetime(
-                            keyspace.get(key).isPresent(),
-                            end.map(Instant::toEpochMilli).orElse(0L))),
-        keyspace.async()::get,
-        true);
-  }
-
-  @Test
-  void entryThatIsRefilledAfterEachLookupFoundNoneIsNotDumpedAsPermanent() {
-    Function<Bytes, CompletableFuture<Lifetime>> refilling =
-        key -> {
-          keyspace.put(key, utf8("refilled"), PutOptions.ALWAYS.expires(LATER));
-          return CompletableFuture.completedFuture(Lifetime.NOTHING);
-        };
-    DumpReader.Lookups lookups = new DumpReader.Lookups(refilling, keyspace.async()::get, true);
-
-    assertThat(new DumpReader(keyspace::scan, KeyRange.all(), lookups).next()).isEmpty();
-  }
-
-  @Test
-  void valueIsNotDumpedWithTheExpiryOfTheOneThatReplacedIt() {
-    List<FileRecord> records =
-        read(
-            key -> {
-              if (keyspace.expiry(key).isPresent()) {
-                keyspace.put(key, utf8("permanent"));
-              }
-              return keyspace.async().expiry(key);
-            });
-
-    assertThat(records).contains(new FileRecord(utf8("a"), utf8("permanent")));
-  }
-
-  @Test
-  void entriesThatNeverStopChangingAreDumpedWithOrWithoutTheirExpiry() {
-    AtomicInteger lookups = new AtomicInteger();
-    List<FileRecord> records =
-        read(
-            key -> {
-              lookups.incrementAndGet();
-              keyspace.increment(key, 1);
-              return CompletableFuture.completedFuture(keyspace.expiry(key));
-            });
-
-    assertThat(records)
-        .extracting(FileRecord::expiry)
-        .containsExactly(LATER, Expiry.NEVER, Expiry.NEVER);
-    assertThat(lookups).hasValue(6);
   }
 }

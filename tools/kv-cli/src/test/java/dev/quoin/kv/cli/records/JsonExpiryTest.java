@@ -1,9 +1,9 @@
 package dev.quoin.kv.cli.records;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import java.time.Instant;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JsonExpiryTest {
   private static FileRecord parse(String time) {
     return JsonRecords.parse(
-        "{\"key\":\"a\",\"value\":\"1\",\"expires\":\"%s\"}".formatted(time).getBytes(UTF_8));
+        Bytes.utf8("{\"key\":\"a\",\"value\":\"1\",\"expires\":\"%s\"}".formatted(time)));
   }
 
   @ParameterizedTest
@@ -22,6 +22,7 @@ class JsonExpiryTest {
         "2031-03-04T12:00:00Z",
         "2031-03-04 12:00:00Z",
         "2031-03-04 12:00Z",
+        "2031-03-04 12:00:00 GMT",
         "2031-03-04 12:00:00.000 UTC",
         "2031-03-04 14:00:00+02",
         "2031-03-04 06:30:00 -0530",
@@ -32,7 +33,13 @@ class JsonExpiryTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"2031-03-04 12:00:00", "2031-03-04", "04/03/2031 12:00:00Z"})
+  @ValueSource(
+      strings = {
+        "2031-03-04 12:00:00",
+        "2031-03-04",
+        "2031-02-30T12:00:00Z",
+        "04/03/2031 12:00:00Z"
+      })
   void ambiguousTimeIsRejected(String time) {
     assertThatThrownBy(() -> parse(time)).hasMessageContaining("a timestamp with a time zone");
   }

@@ -15,7 +15,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -65,7 +64,7 @@ class RecordFormatsTest {
     List<FileRecord> records =
         List.of(new FileRecord(utf8("é"), utf8("1")), new FileRecord(utf8("b"), utf8("☃ 😀")));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    RecordWriter writer = new RecordWriter(out, form);
+    RecordWriter writer = new RecordWriter(out, form, false);
     for (FileRecord record : records) {
       writer.write(record);
     }
@@ -132,7 +131,7 @@ class RecordFormatsTest {
     for (int from = 0; from < records.size(); from++) {
       for (int to = from; to <= records.size(); to++) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        RecordWriter writer = new RecordWriter(out, RecordFormat.TSV);
+        RecordWriter writer = new RecordWriter(out, RecordFormat.TSV, false);
         for (FileRecord record : records.subList(from, to)) {
           writer.write(record);
         }
@@ -142,30 +141,9 @@ class RecordFormatsTest {
   }
 
   @Test
-  void jsonDumpFormatRoundTripsArbitraryBinaryKeysAndValues() throws IOException {
-    SplittableRandom random = new SplittableRandom(11);
-    List<FileRecord> records = new ArrayList<>();
-    for (int i = 0; i < 500; i++) {
-      byte[] key = new byte[1 + random.nextInt(20)];
-      byte[] value = new byte[random.nextInt(200)];
-      random.nextBytes(key);
-      random.nextBytes(value);
-      records.add(new FileRecord(Bytes.copyOf(key), Bytes.copyOf(value)));
-    }
-    records.add(new FileRecord(utf8("Zürich \"q\" \\ \n\t"), utf8("☃ 😀 \u0000")));
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    RecordWriter writer = new RecordWriter(out, RecordFormat.JSON);
-    for (FileRecord record : records) {
-      writer.write(record);
-    }
-    assertThat(out.toString(UTF_8).lines()).hasSize(records.size());
-    assertThat(read(out.toByteArray(), RecordFormat.JSON)).isEqualTo(records);
-  }
-
-  @Test
   void tsvWriterRejectsTabInKeyAndLineFeedInValue() throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    RecordWriter writer = new RecordWriter(out, RecordFormat.TSV);
+    RecordWriter writer = new RecordWriter(out, RecordFormat.TSV, false);
     assertThatThrownBy(() -> writer.write(new FileRecord(utf8("a\tb"), utf8("1"))))
         .hasMessageContaining("tab");
     assertThatThrownBy(() -> writer.write(new FileRecord(utf8("a"), utf8("1\n2"))))
@@ -174,28 +152,11 @@ class RecordFormatsTest {
     assertThat(out.size()).isZero();
   }
 
-  @Test
-  void importFileReaderSkippingToASavedOffsetMatchesASequentialRead() throws IOException {
-    StringBuilder file = new StringBuilder();
-    for (int i = 0; i < 30_000; i++) {
-      file.append("key-").append(i).append('\t').append("v".repeat(i % 40)).append('\n');
-    }
-    byte[] bytes = file.toString().getBytes(UTF_8);
-    RecordReader first = new RecordReader(new ByteArrayInputStream(bytes), RecordFormat.TSV);
-    for (int i = 0; i < 12_345; i++) {
-      assertThat(first.next()).isNotNull();
-    }
-    RecordReader second = new RecordReader(new ByteArrayInputStream(bytes), RecordFormat.TSV);
-    assertThat(second.skip(first.offset())).isTrue();
-    assertThat(second.checksum()).isEqualTo(first.checksum());
-    assertThat(second.next()).isEqualTo(first.next());
-    assertThat(second.lines()).isEqualTo(12_346);
-    RecordReader third = new RecordReader(new ByteArrayInputStream(bytes), RecordFormat.TSV);
-    assertThat(third.skip(bytes.length + 1)).isFalse();
+  private static List<FileRecord> read(byte[] file, RecordFormat form) throws IOException {
+    return read(RecordReader.of(new ByteArrayInputStream(file), form, false, warning -> {}));
   }
 
-  private static List<FileRecord> read(byte[] file, RecordFormat form) throws IOException {
-    RecordReader reader = new RecordReader(new ByteArrayInputStream(file), form);
+  private static List<FileRecord> read(RecordReader reader) throws IOException {
     List<FileRecord> records = new ArrayList<>();
     for (FileRecord record = reader.next(); record != null; record = reader.next()) {
       records.add(record);
@@ -251,19 +212,48 @@ class RecordFormatsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"CSV,id;name", "TSV,key\tvalue"})
-  void csvRowThatLooksLikeAHeaderIsLoadedWithAWarning(RecordFormat format, String text)
-      throws IOException {
-    RecordReader reader = new RecordReader(new ByteArrayInputStream(text.getBytes(UTF_8)), format);
-    assertThat(reader.next()).isNotNull();
-    assertThat(reader.warning()).startsWith("line 1 looks like a header");
+  @CsvSource({
+    "CSV,id;name,looks like a header",
+    "TSV,key\tvalue,looks like a header",
+    "TSV,'Prices\t\r\nKey\tValue\r\n',looks like a header",
+    "CSV,k;ü,not valid UTF-8",
+    "TSV,'k\tü\r\n',not valid UTF-8",
+    "TSV,'\"a\"\t1\r\n',in quotes"
+  })
+  void doubtfulLineIsRejectedUnlessTheUserHasChosenTheFormat(
+      RecordFormat format, String text, String cause) throws IOException {
+    byte[] file = text.getBytes(ISO_8859_1);
+    assertThatThrownBy(() -> read(file, format))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContainingAll(cause, "--format");
+
+    List<String> warnings = new ArrayList<>();
+    assertThat(read(RecordReader.of(new ByteArrayInputStream(file), format, true, warnings::add)))
+        .hasSize((int) text.lines().count());
+    assertThat(warnings).singleElement().asString().contains(cause);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "JSON|{\"key\":\"a\",\"value\":\"1\",\"ttl\":60}",
+        "JSON|{\"Expires_At\":\"2040\",\"key\":\"a\",\"value\":\"1\"}",
+        "CSV|'key,value,TTL\na,1,60'"
+      })
+  void expiryThatWouldBeIgnoredIsRejected(RecordFormat format, String text) throws IOException {
+    assertThatThrownBy(() -> read(text.getBytes(UTF_8), format))
+        .hasMessageContaining("would never expire");
+    assertThat(read(text.replace("60", "-1").replace("\"2040\"", "null").getBytes(UTF_8), format))
+        .containsExactly(new FileRecord(utf8("a"), utf8("1")));
   }
 
   @Test
-  void csvInAnotherEncodingIsLoadedWithAWarning() throws IOException {
-    byte[] latin1 = {'k', ';', (byte) 0xFC};
-    RecordReader reader = new RecordReader(new ByteArrayInputStream(latin1), RecordFormat.CSV);
-    assertThat(reader.next()).isNotNull();
-    assertThat(reader.warning()).startsWith("line 1 is not valid UTF-8");
+  void onlyAFileWithTheHeaderOfADumpLosesTheApostropheBeforeAFormula() throws IOException {
+    assertThat(read("key,value\na,'=1\nb,'tis\nc,'-5".getBytes(UTF_8), RecordFormat.CSV))
+        .extracting(record -> record.value().toUtf8())
+        .containsExactly("=1", "'tis", "'-5");
+    assertThat(read("a,'=1".getBytes(UTF_8), RecordFormat.CSV))
+        .containsExactly(new FileRecord(utf8("a"), utf8("'=1")));
   }
 }

@@ -1,17 +1,21 @@
-package dev.quoin.kv.http;
+package dev.quoin.kv.spi.internal;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
 import java.util.Arrays;
 
 /** Percent-encoding of arbitrary bytes in URIs. */
-final class PercentEncoding {
+public final class PercentEncoding {
   private static final String PLAIN = "-._~";
 
   private PercentEncoding() {}
 
-  /** Decodes a path segment or a query value. Only in a query does + stand for a space. */
-  static Bytes decode(String text, boolean isQuery) {
+  /**
+   * Decodes a path segment or a query value. Only in a query does + stand for a space.
+   *
+   * @throws IllegalArgumentException if an escape is malformed
+   */
+  public static Bytes decode(String text, boolean isQuery) {
     byte[] bytes = new byte[text.length()];
     int length = 0;
     for (int i = 0; i < text.length(); i++) {
@@ -20,7 +24,7 @@ final class PercentEncoding {
         int high = i + 2 < text.length() ? Character.digit(text.charAt(i + 1), 16) : -1;
         int low = high < 0 ? -1 : Character.digit(text.charAt(i + 2), 16);
         if (low < 0) {
-          throw HttpException.badRequest(
+          throw new IllegalArgumentException(
               "% must be followed by two hexadecimal digits; write a literal % as %25");
         }
         bytes[length++] = (byte) (high << 4 | low);
@@ -32,7 +36,8 @@ final class PercentEncoding {
     return UnsafeBytes.wrap(length == bytes.length ? bytes : Arrays.copyOf(bytes, length));
   }
 
-  static String encode(Bytes bytes) {
+  /** Escapes all but the unreserved characters of RFC 3986. */
+  public static String encode(Bytes bytes) {
     StringBuilder text = new StringBuilder(bytes.length() + 16);
     for (int i = 0; i < bytes.length(); i++) {
       int b = bytes.byteAt(i) & 0xFF;
