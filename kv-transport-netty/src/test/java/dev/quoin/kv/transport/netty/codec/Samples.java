@@ -99,7 +99,17 @@ final class Samples {
         "welcome-counter-checks",
         new Welcome(
             0, Hello.VERSION, 2 * Feature.COUNTER_CHECKS.bit() - 1, 20 << 20, "cluster-7", "", ""));
-    all.put("welcome-validated-reads", Welcome.of(20 << 20, "cluster-7"));
+    all.put(
+        "welcome-validated-reads",
+        new Welcome(
+            0,
+            Hello.VERSION,
+            2 * Feature.VALIDATED_READS.bit() - 1,
+            20 << 20,
+            "cluster-7",
+            "",
+            ""));
+    all.put("welcome-scanned-expiries", Welcome.of(20 << 20, "cluster-7"));
     all.put(
         "welcome-refusal",
         Welcome.refusal(KvException.notApplied(ErrorCode.OVERLOADED, "too many connections")));

@@ -104,10 +104,9 @@ final class QueueCommandTest {
     assertThat(first.err()).contains("--limit 0");
     assertThat(succeed("queue dead mails --store acme --limit 0").lines()).hasSize(150);
 
-    assertFails("queue delete mails --store acme --all", 1, "--yes");
+    assertFails("queue delete mails --store acme --all", 1, "all 150 dead letters");
     kv.withInput("yes\n");
-    assertThat(succeed("queue delete mails --store acme --all"))
-        .contains("all 150 dead letters", "150 deleted");
+    assertThat(succeed("queue delete mails --store acme --all")).isEqualTo("150 deleted\n");
     assertThat(succeed("queue retry mails --all -w json")).isEqualTo("{\"retried\":70}\n");
     assertThat(succeed("queue delete mails --all --yes")).isEqualTo("0 deleted\n");
     assertThat(succeed("queue list")).matches("shops\tzeta\tmails\t70 due\t.*\t0 dead\n");
