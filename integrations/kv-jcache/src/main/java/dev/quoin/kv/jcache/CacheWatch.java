@@ -2,7 +2,7 @@ package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Change;
 import dev.quoin.kv.Watch;
-import dev.quoin.kv.spi.internal.Printable;
+import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -166,7 +166,7 @@ final class CacheWatch {
       failed(source);
       Resources.LOG.log(
           Level.WARNING,
-          "The listeners of cache " + Printable.of(cache) + " may miss changes by other processes",
+          "The listeners of cache " + Escapes.of(cache) + " may miss changes by other processes",
           failure);
     }
 

@@ -2,7 +2,7 @@ package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Change;
-import dev.quoin.kv.spi.internal.Printable;
+import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -147,7 +147,7 @@ final class Listeners<K, V> implements AutoCloseable {
 
   private void warn(Throwable failure) {
     Resources.LOG.log(
-        Level.WARNING, "A listener of cache " + Printable.of(cache.getName()) + " failed", failure);
+        Level.WARNING, "A listener of cache " + Escapes.of(cache.getName()) + " failed", failure);
   }
 
   /** Returns the listener's method for a type of event, or null if it has none. */

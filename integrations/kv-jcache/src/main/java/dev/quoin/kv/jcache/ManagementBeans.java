@@ -1,6 +1,6 @@
 package dev.quoin.kv.jcache;
 
-import dev.quoin.kv.spi.internal.Printable;
+import dev.quoin.kv.spi.internal.Escapes;
 import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.Set;
@@ -61,7 +61,7 @@ final class ManagementBeans {
       }
     } catch (JMException e) {
       throw new CacheException(
-          "Cannot update the MBeans of cache " + Printable.of(cache.getName()), e);
+          "Cannot update the MBeans of cache " + Escapes.of(cache.getName()), e);
     }
   }
 

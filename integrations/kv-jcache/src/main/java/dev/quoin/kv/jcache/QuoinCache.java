@@ -3,7 +3,7 @@ package dev.quoin.kv.jcache;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.jcache.Mutations.Mode;
-import dev.quoin.kv.spi.internal.Printable;
+import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.lease.SharedLease;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.lang.System.Logger.Level;
@@ -120,7 +120,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   /** Checks that the cache is open and that no argument is null. */
   private void check(Object... arguments) {
     if (isClosed()) {
-      throw new IllegalStateException("Cache " + Printable.of(name) + " is closed");
+      throw new IllegalStateException("Cache " + Escapes.of(name) + " is closed");
     }
     for (Object argument : arguments) {
       Objects.requireNonNull(argument, "an argument of the cache operation is null");
@@ -220,7 +220,7 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
       }
     } catch (RuntimeException e) {
       if (listener == null) {
-        Resources.LOG.log(Level.WARNING, "Cannot load entries of cache " + Printable.of(name), e);
+        Resources.LOG.log(Level.WARNING, "Cannot load entries of cache " + Escapes.of(name), e);
       } else {
         listener.onException(e);
       }

@@ -7,7 +7,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.opener.Capacities;
 import dev.quoin.kv.opener.CapacityRestorer;
 import dev.quoin.kv.spi.codec.SerializationCodec;
-import dev.quoin.kv.spi.internal.Printable;
+import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.internal.call.Upkeep;
 import dev.quoin.kv.spi.lease.SharedLease;
 import dev.quoin.kv.spi.runtime.BackgroundTask;
@@ -123,7 +123,7 @@ public final class QuoinCacheManager implements CacheManager {
       String name, C configuration) {
     Objects.requireNonNull(configuration, "configuration");
     if (find(name) != null) {
-      throw new CacheException("A cache named " + Printable.of(name) + " already exists");
+      throw new CacheException("A cache named " + Escapes.of(name) + " already exists");
     } else if (!configuration.isStoreByValue()) {
       throw new UnsupportedOperationException("Quoin stores caches by value, not by reference");
     }
@@ -188,7 +188,7 @@ public final class QuoinCacheManager implements CacheManager {
     if (cache != null && !cache.types().equals(requested)) {
       throw new ClassCastException(
           "Cache %s has the types %s, not %s"
-              .formatted(Printable.of(name), cache.types(), requested));
+              .formatted(Escapes.of(name), cache.types(), requested));
     }
     return getCache(name);
   }

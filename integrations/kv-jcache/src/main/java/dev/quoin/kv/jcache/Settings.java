@@ -4,7 +4,7 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.spi.codec.SerializationCodec;
 import dev.quoin.kv.spi.internal.ByteOrderMark;
-import dev.quoin.kv.spi.internal.Printable;
+import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.internal.Units;
 import java.io.IOException;
 import java.io.InputStream;
@@ -93,7 +93,7 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
         if (name.startsWith("quoin.") && !name.startsWith(ENGINE_PREFIX) && !known.contains(name)) {
           Resources.LOG.log(
               System.Logger.Level.WARNING,
-              "Ignoring the unknown setting " + Printable.of(name) + "; the settings are " + known);
+              "Ignoring the unknown setting " + Escapes.of(name) + "; the settings are " + known);
         }
       }
     }

@@ -20,7 +20,7 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.codec.ObjectKeys;
 import dev.quoin.kv.spi.codec.SerializationCodec;
 import dev.quoin.kv.spi.internal.Edits;
-import dev.quoin.kv.spi.internal.Printable;
+import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.internal.cache.PlatformKeyspace;
 import dev.quoin.kv.spi.internal.call.Upkeep;
 import dev.quoin.kv.spi.internal.retry.ConflictWarning;
@@ -159,7 +159,7 @@ final class StoredEntries<K, V> {
     this.clock =
         (keyspace instanceof PlatformKeyspace own ? own.platform() : Platform.system()).clock();
     this.refreshes = new RecentRefreshes(clock);
-    this.name = Printable.of(name);
+    this.name = Escapes.of(name);
     this.codec = codec;
     this.values = values;
     this.holdsState = holdsState;
@@ -176,7 +176,7 @@ final class StoredEntries<K, V> {
     try {
       return call.get();
     } catch (KvException e) {
-      throw new CacheException(Printable.of(e.getMessage()), e);
+      throw new CacheException(Escapes.of(String.valueOf(e.getMessage())), e);
     }
   }
 
@@ -315,7 +315,7 @@ final class StoredEntries<K, V> {
           "Cache "
               + name
               + " ignores entries that were written with other classes: "
-              + Printable.of(cause));
+              + Escapes.of(String.valueOf(cause)));
     }
     return isOutdated;
   }

@@ -613,7 +613,7 @@ final class SharedCacheTest {
               cache.close();
               cache.clear();
             })) {
-      assertThatThrownBy(call::run).message().contains("u001bb").doesNotContainPattern("\\p{Cc}");
+      assertThatThrownBy(call::run).message().contains("x1bb").doesNotContainPattern("\\p{Cc}");
     }
   }
 

@@ -392,7 +392,7 @@ final class CacheConfigurationTest {
               assertThat(warnings(cache.getClass(), () -> cache.put("k", new Plain("Emma"))))
                   .singleElement()
                   .asString()
-                  .contains("u000ab")
+                  .contains("x0ab")
                   .doesNotContain("\n");
             });
   }

@@ -8,8 +8,8 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.boot.cache.CacheEntries.Found;
 import dev.quoin.kv.spi.codec.ObjectKeys;
+import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.internal.Futures;
-import dev.quoin.kv.spi.internal.Printable;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -394,7 +394,7 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
 
     @Override
     public String getMessage() {
-      return Printable.of(super.getMessage());
+      return Escapes.of(String.valueOf(super.getMessage()));
     }
   }
 }

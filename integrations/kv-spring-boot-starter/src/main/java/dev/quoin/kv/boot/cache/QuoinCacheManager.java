@@ -3,7 +3,7 @@ package dev.quoin.kv.boot.cache;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.spi.internal.Printable;
+import dev.quoin.kv.spi.internal.Escapes;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -104,7 +104,7 @@ public final class QuoinCacheManager implements CacheManager, DisposableBean {
           .log(
               System.Logger.Level.WARNING,
               "The store has missed changes to the caches "
-                  + Printable.of(stale)
+                  + Escapes.of(String.valueOf(stale))
                   + ", which may return stale values until those expire. Clear them to prevent that.");
     }
   }

@@ -1,6 +1,6 @@
 package dev.quoin.kv.boot.cache;
 
-import dev.quoin.kv.spi.internal.Printable;
+import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -19,7 +19,7 @@ final class SuppressedFailures {
   private final Map<String, Long> warnedNanos = new ConcurrentHashMap<>();
 
   SuppressedFailures(String cache) {
-    this.cache = Printable.of(cache);
+    this.cache = Escapes.of(cache);
   }
 
   long count() {
@@ -33,7 +33,9 @@ final class SuppressedFailures {
     Long last = warnedNanos.putIfAbsent(effect, now);
     if (last == null
         || (now - last >= WARNING_INTERVAL_NANOS && warnedNanos.replace(effect, last, now))) {
-      LOG.log(Level.WARNING, "Cache " + cache + " " + effect + ": " + Printable.of(cause));
+      LOG.log(
+          Level.WARNING,
+          "Cache " + cache + " " + effect + ": " + Escapes.of(String.valueOf(cause)));
     }
     LOG.log(Level.DEBUG, () -> "Cache " + cache + " " + effect, cause);
   }

@@ -3,7 +3,7 @@ package dev.quoin.kv.boot.session;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.Printable;
+import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -125,7 +125,7 @@ public final class QuoinSession implements Session {
       }
       LOG.log(
           Level.WARNING,
-          "Cannot store the session attribute " + Printable.of(name + ": " + e.getMessage()));
+          "Cannot store the session attribute " + Escapes.of(name + ": " + e.getMessage()));
       return null;
     }
   }
@@ -167,7 +167,7 @@ public final class QuoinSession implements Session {
         LOG.log(
             Level.WARNING,
             "Cannot decode the session attribute "
-                + Printable.of(name + ", so it counts as absent: " + e));
+                + Escapes.of(name + ", so it counts as absent: " + e));
         decoded.put(name, null);
       }
     }

@@ -167,7 +167,7 @@ final class QuoinCacheTest {
                           throw new IOException();
                         }))
         .message()
-        .contains("u000ab")
+        .contains("x0ab")
         .doesNotContain("\n");
   }
 

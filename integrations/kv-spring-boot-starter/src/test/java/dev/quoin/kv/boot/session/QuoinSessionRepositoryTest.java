@@ -165,7 +165,7 @@ final class QuoinSessionRepositoryTest {
     } finally {
       log.setFilter(null);
     }
-    assertThat(warnings).singleElement().asString().contains("u000ab").doesNotContain("\n");
+    assertThat(warnings).singleElement().asString().contains("x0ab").doesNotContain("\n");
   }
 
   @Test
