@@ -143,6 +143,7 @@
     <prometheus.version>1.10.0</prometheus.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
+    <selenium.version>4.53.0</selenium.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <commons-io.version>2.22.0</commons-io.version>
     <jline.version>4.7.0</jline.version>

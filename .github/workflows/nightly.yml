@@ -32,10 +32,10 @@ jobs:
         with:
           # The tests build earlier releases from the history.
           fetch-depth: 0
-      - if: matrix.stage == 'coverage'
+      - if: matrix.stage == 'coverage' || matrix.stage == 'integration'
         uses: mamba-org/setup-micromamba@v2
       - if: matrix.stage == 'integration'
-        run: .ci/install nginx haproxy redis-server && mvn -B verify -Pintegration
+        run: .ci/install nginx haproxy redis-server chromium chromedriver firefox-esr geckodriver && mvn -B verify -Pintegration
       - if: matrix.stage != 'integration'
         run: .ci/campaigns ${{ matrix.stage }}
       - if: failure()

@@ -56,7 +56,9 @@ final class ConsolePages {
           "dom.js",
           "entry.js",
           "keys.js",
+          "list.js",
           "notation.js",
+          "stored.js",
           "value.js",
           "views.css"
         }) {

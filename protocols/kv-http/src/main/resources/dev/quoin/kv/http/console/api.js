@@ -1,41 +1,87 @@
-/** The HTTP client for the node that served this page. */
+/** The HTTP client for the node that served this page, and the user whom it speaks for. */
+import {fromText} from './bytes.js';
 
-const STORAGE_KEY = 'quoin.authorization';
+const STORAGE_KEY = 'quoin.login';
 const TIMEOUT_MILLIS = 10_000;
 
-/** An RFC 9457 problem response. The status is 0 if the node could not be reached. */
+/** An RFC 9457 problem response. The status is 0 if no usable response arrived. */
 export class ApiError extends Error {
   constructor(status, problem) {
     super(problem.detail ?? `status ${status}`);
     this.status = status;
-    this.code = problem.code;
     this.outcome = problem.outcome;
+  }
+
+  /** Whether a write that failed in this way may have been applied. A proxy reports no outcome. */
+  get isInDoubt() {
+    return this.outcome === undefined
+      ? this.status === 0 || this.status >= 500
+      : this.outcome !== 'NOT_APPLIED';
+  }
+}
+
+/** Runs reads of which only the latest matters. */
+export class Latest {
+  #current = null;
+
+  get isInFlight() {
+    return this.#current !== null;
+  }
+
+  /** Passes the result of `read` to `show`, or its failure to `fail`, unless it has been superseded. */
+  async run(read, show, fail) {
+    const request = this.#current = {};
+    const finish = await read().then((result) => () => show(result), (failure) => () => fail(failure));
+    if (this.#current === request) {
+      this.#current = null;
+      finish();
+    }
+  }
+
+  /** Discards the response of the read in flight. */
+  cancel() {
+    this.#current = null;
   }
 }
 
 let onUnauthorized = () => {};
 
-/** Registers the callback that runs when the node requires authentication. */
+/** Registers the callback that runs when the node requires a sign-in. It gets the reason if one has ended. */
 export function onSignIn(task) {
   onUnauthorized = task;
 }
 
-export const isSignedIn = () => sessionStorage.getItem(STORAGE_KEY) !== null;
+const login = () => JSON.parse(sessionStorage.getItem(STORAGE_KEY));
+
+/** Identifies the user who is signed in, whatever the credentials. Returns null if there is none. */
+export const user = () => login()?.user ?? null;
 
 export function signOut() {
   sessionStorage.removeItem(STORAGE_KEY);
 }
 
-/** Checks the credentials with the node and stores them for later requests. */
-export async function signIn(name, password, token) {
-  const bytes = new TextEncoder().encode(`${name}:${password}`);
-  const header = token ? `Bearer ${token}` : `Basic ${btoa(String.fromCharCode(...bytes))}`;
-  await send('GET', '/v1/keyspaces', {authorization: header});
-  sessionStorage.setItem(STORAGE_KEY, header);
+export async function signInWithPassword(name, password) {
+  const header = `Basic ${btoa(String.fromCharCode(...fromText(`${name}:${password}`)))}`;
+  await check(header);
+  sessionStorage.setItem(STORAGE_KEY, JSON.stringify({header, user: JSON.stringify([name])}));
 }
+
+export async function signInWithToken(token) {
+  if (!/^[\w-]+\.[\w-]+\.[\w-]+$/.test(token)) {
+    throw new Error('This is not a token. Paste all of it, and nothing else.');
+  }
+  const header = `Bearer ${token}`;
+  await check(header);
+  // The node has verified the claims.
+  const {iss, sub} = JSON.parse(atob(token.split('.')[1].replaceAll('-', '+').replaceAll('_', '/')));
+  sessionStorage.setItem(STORAGE_KEY, JSON.stringify({header, user: JSON.stringify([iss, sub])}));
+}
+
+const check = (authorization) => send('GET', '/v1/keyspaces', {authorization});
 
 async function send(method, path, headers, body) {
   let response;
+  let bytes;
   try {
     response = await fetch(path.replace(/^\//, ''), {
       method,
@@ -46,29 +92,37 @@ async function send(method, path, headers, body) {
       credentials: 'omit',
       signal: AbortSignal.timeout(TIMEOUT_MILLIS),
     });
+    bytes = new Uint8Array(await response.arrayBuffer());
   } catch {
     throw new ApiError(0, {detail: 'The node is not responding.'});
   }
   if (!response.ok) {
     const hasProblem = method !== 'HEAD'
       && response.headers.get('content-type')?.startsWith('application/problem+json');
-    throw new ApiError(response.status, hasProblem ? await response.json() : {});
+    throw new ApiError(response.status, hasProblem ? parse(bytes) : {});
   }
-  return response;
+  return {headers: response.headers, bytes};
 }
 
+const parse = (bytes) => JSON.parse(new TextDecoder().decode(bytes));
+
+/** Returns the headers and the body of a response. One that belongs to an earlier sign-in is discarded. */
 export async function callApi(method, path, headers = {}, body = undefined) {
-  const stored = sessionStorage.getItem(STORAGE_KEY);
-  try {
-    return await send(method, path, stored ? {...headers, authorization: stored} : headers, body);
-  } catch (failure) {
-    if (failure.status === 401) {
-      onUnauthorized();
-    }
-    throw failure;
+  const authorization = login()?.header;
+  const [{value, reason}] = await Promise.allSettled([
+    send(method, path, authorization ? {...headers, authorization} : headers, body)]);
+  if (authorization !== login()?.header && reason?.status !== 401) {
+    throw new ApiError(0, {detail: 'The sign-in ended during the request.'});
   }
+  if (reason?.status === 401 && authorization === login()?.header) {
+    onUnauthorized(authorization ? reason.message : null);
+  }
+  if (reason) {
+    throw reason;
+  }
+  return value;
 }
 
 export async function get(path) {
-  return (await callApi('GET', path)).json();
+  return parse((await callApi('GET', path)).bytes);
 }

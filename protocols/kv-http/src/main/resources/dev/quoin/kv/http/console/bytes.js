@@ -20,19 +20,22 @@ export function toText(bytes) {
 
 export const fromText = (text) => ENCODER.encode(text);
 
-const hex = (byte) => byte.toString(16).padStart(2, '0');
+export const areEqual = (one, other) => one.length === other.length && one.every((byte, at) => byte === other[at]);
+
+const DIGITS = Array.from({length: 256}, (_, byte) => byte.toString(16).padStart(2, '0'));
+const hex = (byte) => DIGITS[byte];
 
 /** Control characters and bidirectional formatting characters, which are shown escaped. */
 const INVISIBLE = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
 
-/** Returns bytes as display text. Invalid UTF-8 is shown with escapes such as \xff. */
-export function shown(bytes) {
-  const text = toText(bytes);
+/** Returns the first characters of bytes as display text. Invalid UTF-8 is shown with escapes such as \xff. */
+export function shown(bytes, length) {
+  const text = toText(bytes)?.slice(0, length) ?? null;
   return text !== null
     ? text.replace(INVISIBLE, (char) => JSON.stringify(char).length > 3
       ? JSON.stringify(char).slice(1, -1)
       : `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`)
-    : Array.from(bytes, (byte) =>
+    : Array.from(bytes.subarray(0, length), (byte) =>
       byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : `\\x${hex(byte)}`).join('');
 }
 
@@ -49,41 +52,41 @@ export function fromPath(path) {
     part.length === 1 ? part.charCodeAt(0) : parseInt(part.slice(1), 16));
 }
 
-const BYTES_PER_LINE = 16;
+/** A browser takes seconds to lay out a million words, so larger values get longer words and lines. */
+const MAX_SPACED_BYTES = 64 << 10;
 
 export function toHex(bytes) {
-  const lines = [];
-  for (let i = 0; i < bytes.length; i += BYTES_PER_LINE) {
-    lines.push(Array.from(bytes.subarray(i, i + BYTES_PER_LINE), hex).join(' '));
-  }
-  return lines.join('\n');
+  const [wordBytes, lineBytes] = bytes.length > MAX_SPACED_BYTES ? [4, 32] : [1, 16];
+  let text = '';
+  bytes.forEach((byte, at) => {
+    text += (at === 0 || at % wordBytes > 0 ? '' : at % lineBytes === 0 ? '\n' : ' ') + hex(byte);
+  });
+  return text;
 }
 
 export function fromHex(text) {
   const digits = text.replace(/\s+/g, '');
-  if (!/^([0-9a-f]{2})*$/i.test(digits)) {
+  if (digits.length % 2 === 1 || /[^0-9a-f]/i.test(digits)) {
     throw new Error('Invalid hexadecimal value. Use two digits per byte.');
   }
   return Uint8Array.from(digits.match(/../g) ?? [], (pair) => parseInt(pair, 16));
 }
 
-/** Pretty-prints JSON without changing how numbers and strings are written. */
+/** Deeper levels are not indented further, so that the output grows only with the input. */
+const MAX_INDENTED_DEPTH = 32;
+
+/** Pretty-prints valid JSON without changing how numbers and strings are written. */
 export function indented(json) {
-  JSON.parse(json);
-  const tokens = json.match(/"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g);
   let depth = 0;
-  let out = '';
-  tokens.forEach((token, i) => {
-    const line = () => `\n${'  '.repeat(depth)}`;
+  const line = () => `\n${'  '.repeat(Math.min(depth, MAX_INDENTED_DEPTH))}`;
+  return json.match(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:"]+/g).map((token) => {
     if (token === '{' || token === '[') {
       depth++;
-      out += token + (/[\]}]/.test(tokens[i + 1]) ? '' : line());
+      return token + line();
     } else if (token === '}' || token === ']') {
       depth--;
-      out += (/[[{]$/.test(out) && /^[[{]$/.test(tokens[i - 1]) ? '' : line()) + token;
-    } else {
-      out += token === ',' ? token + line() : token === ':' ? ': ' : token;
+      return line() + token;
     }
-  });
-  return out;
+    return token === ',' ? token + line() : token === ':' ? ': ' : token;
+  }).join('');
 }

@@ -28,9 +28,50 @@ const charts = [
 ];
 byId('charts').append(...charts.map((chart) => chart.element));
 
-/** Fetches and displays the cluster overview. */
-export async function refresh() {
-  const cluster = await get('/v1/cluster?timeout=5s');
+/** The overview on the screen, or null. */
+let shown = null;
+
+export const read = () => get('/v1/cluster?timeout=5s');
+
+/** Names the node that serves this page. */
+export const servingNode = () => shown ? `Node ${shown.answeredBy} at ${location.host}` : `The node at ${location.host}`;
+
+/** Takes all data off the page. */
+export function clear() {
+  shown = null;
+  byId('overview').hidden = true;
+  byId('cluster-title').textContent = 'Cluster';
+  charts.forEach((chart) => chart.show([]));
+  ['summary', 'alarms', 'notes', 'nodes', 'shards', 'slowest'].forEach((id) => byId(id).replaceChildren());
+}
+
+export function showRefusal() {
+  clear();
+  byId('summary').append('Nodes and shards need the grant admin:*. Your entries are under ',
+    el('a', {href: '#keys'}, 'Keys'), '.');
+}
+
+/** Marks the node that serves this page as unreachable. Nothing new is known of the others. */
+export function showSilence() {
+  if (shown === null) {
+    return;
+  }
+  const silent = shown.answeredBy;
+  show({
+    ...shown,
+    nodes: shown.nodes.map((node) => node.node !== silent ? node
+      : {...node, answers: false, failure: 'It serves this page, and does not respond.', traffic: null}),
+    groups: shown.groups.map((group) => ({
+      ...group,
+      leader: group.leader === silent ? null : group.leader,
+      replicas: group.replicas.filter((its) => its.node !== silent),
+    })),
+  });
+}
+
+export function show(cluster) {
+  shown = cluster;
+  byId('overview').hidden = false;
   const points = cluster.traffic.map((point) => ({...point, at: Date.parse(point.time)}));
   charts.forEach((chart) => chart.show(points));
   summary(cluster);
@@ -168,7 +209,7 @@ function replica(group, node) {
   const [kind, text] = !its
     ? (!group.members.includes(node.node) ? ['none', '']
       : node.answers ? ['bad', 'missing'] : ['bad', '?'])
-    : its.unhealthy ? ['bad', its.unhealthy] : its.catchingUp ? ['late', 'copying']
+    : its.unhealthy || its.catchingUp ? [its.unhealthy ? 'bad' : 'late', its.unhealthy ?? 'copying']
       : its.role === 'leader' && group.leader === node.node ? ['leads', 'leads']
         : its.lag === 0 ? ['follows', 'follows']
           : [its.lag < HIGH_LAG ? 'follows' : 'late', `${count(its.lag)} behind`];

@@ -48,6 +48,22 @@ export function replace(parent, ...children) {
   }
 }
 
+/** Asks before something that cannot be undone, and returns whether the user has agreed. */
+export function confirm(question, verb) {
+  return new Promise((resolve) => {
+    const dialog = el('dialog', {onclose: () => {
+      dialog.remove();
+      resolve(dialog.returnValue === verb);
+    }},
+    el('p', {}, question),
+    el('p', {class: 'row'},
+      el('button', {type: 'button', class: 'danger', onclick: () => dialog.close(verb)}, verb),
+      el('button', {type: 'button', autofocus: true, onclick: () => dialog.close()}, 'Cancel')));
+    document.body.append(dialog);
+    dialog.showModal();
+  });
+}
+
 const COMPACT = new Intl.NumberFormat('en', {notation: 'compact', maximumSignificantDigits: 3});
 
 /** Formats a number with three significant digits, such as 12.3K. */

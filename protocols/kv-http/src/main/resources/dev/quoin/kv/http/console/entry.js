@@ -1,235 +1,295 @@
-import {callApi} from './api.js';
-import {fromText, toPath} from './bytes.js';
-import {byId, bytes as size, el, duration} from './dom.js';
+import {Latest} from './api.js';
+import {areEqual, fromText} from './bytes.js';
+import {bytes as size, confirm, duration, el} from './dom.js';
 import {shownKey} from './notation.js';
+import {deleteEntry, isAddressable, putEntry, readEntry} from './stored.js';
 import {ValueField} from './value.js';
 
 /** The largest value that the editor displays. */
 const MAX_VALUE_BYTES = 1 << 20;
 
-/** On narrow screens the editor replaces the list, so the focus must move to the editor. */
-const NARROW = matchMedia('(max-width: 900px)');
+const UNADDRESSABLE = "Browsers cannot request this key. Use 'kv get', 'kv put' or 'kv del' instead.";
+const RECREATE = 'Saving creates it again, and it then never expires unless you enter a time.';
 
-const panel = byId('entry');
-let current = null;
+const note = (text) => ({text, isBad: false, actions: []});
+const problem = (text, ...actions) => ({text, isBad: true, actions});
 
-/** The editor for an existing or new entry. */
-class Editor {
+/**
+ * The editor of one entry, or of a new one. Its fields below are its whole state, and `render`
+ * derives the page from them. Only the user, and a read that no edit has overtaken, change its text.
+ */
+export class Editor {
+  /** The entry as last read or written, null if it is absent, or undefined until it has been read. */
+  #stored;
+
+  /** Counts the user's edits. The text is unsaved while this differs from #savedEdits. */
+  #edits = 0;
+  #savedEdits = 0;
+
+  /** The write in flight, such as 'Saving…', or null. There is at most one, and no read beside it. */
+  #writing = null;
+  #reads = new Latest();
+
+  /** The values of this editor's writes that may or may not have been applied. */
+  #inDoubt = [];
+
+  #notice = null;
+  #timer = 0;
+
   /**
-   * @param keyspace the name of the keyspace
-   * @param key the key, or null for a new entry
-   * @param changed called after the entry is written, is deleted or expires
+   * @param key the key, or null for a new entry until it is saved
+   * @param listener its `changed` runs after each change of state, and `written` after one in the store
    */
-  constructor(keyspace, key, changed) {
+  constructor(keyspace, key, listener) {
     this.keyspace = keyspace;
     this.key = key;
-    this.changed = changed;
-    this.tag = null;
-    this.expiresAt = null;
-    this.value = new ValueField((text) => this.showMessage(text, true));
+    this.listener = listener;
+    this.#stored = key === null ? null : undefined;
+    this.value = new ValueField((text) => this.#report(problem(text)));
+    this.title = el('h2', {tabindex: -1});
+    this.name = el('input', {name: 'key', required: true, autocapitalize: 'none', spellcheck: 'false'});
+    this.nameLabel = el('label', {}, 'Key ', this.name);
     this.facts = el('p', {class: 'hint facts'});
     this.left = el('p', {class: 'left', role: 'timer'});
+    this.ttl = el('input', {name: 'ttl', list: 'times', pattern: 'never|[0-9]+(ms|s|m|h|d)',
+      title: 'never, or a duration such as 90s, 5m, 12h or 7d'});
+    this.save = el('button', {type: 'submit', class: 'main'}, 'Save');
+    this.discard = el('button', {type: 'button', onclick: () => this.#discard()}, 'Discard changes');
+    this.remove = el('button', {type: 'button', onclick: () => this.#delete()}, 'Delete');
     this.message = el('div', {class: 'message', role: 'alert'});
-    this.name = el('input', {name: 'key', required: true, autocapitalize: 'none', spellcheck: 'false'});
-    this.ttl = el('input', {name: 'ttl', list: 'times', placeholder: key ? 'unchanged' : 'never',
-      pattern: 'never|[0-9]+(ms|s|m|h|d)', title: 'never, or a duration such as 90s, 5m, 12h or 7d'});
-    this.remove = el('button', {type: 'button', onclick: () => this.askToDelete()}, 'Delete');
-    this.form = el('form', {onsubmit: (event) => this.submit(event)},
-      el('a', {class: 'back', href: `#keys/${encodeURIComponent(keyspace)}`, onclick: close}, 'All keys'),
-      el('h2', {tabindex: -1}, key ? shownKey(key) : 'New entry'),
-      key ? null : el('label', {}, 'Key ', this.name),
-      this.facts, this.left, this.value.element,
-      el('p', {class: 'row'},
-        el('label', {}, 'Expires after ', this.ttl),
-        el('button', {type: 'submit', class: 'main'}, 'Save'), key ? this.remove : null),
-      el('datalist', {id: 'times'}, ['never', '30s', '5m', '1h', '7d'].map((time) =>
-        el('option', {value: time}))),
+    this.element = el('form', {onsubmit: (event) => this.#submit(event), oninput: (event) => this.#edited(event)},
+      el('a', {class: 'back', href: `#keys/${encodeURIComponent(keyspace)}`}, 'All keys'),
+      this.title, key ? null : this.nameLabel, this.facts, this.left, this.value.element,
+      el('p', {class: 'row'}, el('label', {}, 'Expires after ', this.ttl), this.save, this.remove, this.discard),
+      el('datalist', {id: 'times'}, ['never', '30s', '5m', '1h', '7d'].map((time) => el('option', {value: time}))),
       this.message);
-    panel.replaceChildren(this.form);
-    if (NARROW.matches) {
-      this.form.querySelector('h2').focus();
+    this.#render();
+  }
+
+  get #isEdited() {
+    return this.#edits !== this.#savedEdits;
+  }
+
+  get isUnsaved() {
+    return this.#isEdited || this.#writing !== null;
+  }
+
+  focus() {
+    (this.key === null ? this.name : this.title).focus();
+  }
+
+  #report(notice) {
+    this.#notice = notice;
+    this.#render();
+    this.listener.changed();
+  }
+
+  #render() {
+    const stored = this.#stored;
+    const isEditable = stored !== undefined && !(stored?.bytes.length > MAX_VALUE_BYTES);
+    const isIdle = this.#writing === null;
+    this.title.textContent = this.key ? shownKey(this.key) : 'New entry';
+    this.facts.textContent = stored ? `${size(stored.bytes.length)} · version ${stored.tag.replaceAll('"', '')}` : '';
+    this.name.readOnly = !isIdle;
+    this.value.element.hidden = !isEditable;
+    this.ttl.disabled = !isEditable;
+    this.ttl.placeholder = stored === null ? 'never' : 'unchanged';
+    this.save.disabled = !isEditable;
+    // Unlike a disabled button, this one keeps the focus.
+    this.save.setAttribute('aria-disabled', String(!isIdle));
+    this.remove.hidden = this.key === null;
+    this.remove.disabled = !stored || !isIdle;
+    this.discard.hidden = !this.#isEdited || !isIdle;
+    this.#renderNotice(isIdle ? this.#notice : note(this.#writing));
+    this.#renderExpiry();
+  }
+
+  #renderNotice(notice) {
+    // A screen reader would repeat the same alert for every keystroke.
+    if (notice !== this.shownNotice) {
+      this.shownNotice = notice;
+      this.message.classList.toggle('bad', notice?.isBad ?? false);
+      this.message.replaceChildren(...notice === null ? [] : [el('p', {}, notice.text),
+        ...notice.actions.map(([name, task]) => el('button', {type: 'button', onclick: task}, name))]);
     }
   }
 
-  get path() {
-    return `/v1/keyspaces/${encodeURIComponent(this.keyspace)}/entries/${toPath(this.key)}`;
-  }
-
-  showMessage(text, isBad, ...buttons) {
-    this.message.replaceChildren(el('p', {}, text), ...buttons.map(([name, task]) =>
-      el('button', {type: 'button', onclick: task}, name)));
-    this.message.classList.toggle('bad', isBad);
-  }
-
-  async load() {
-    if (/^\.\.?$/.test(toPath(this.key))) {
-      this.showMessage("Browsers cannot request this key. Use 'kv get' instead.", true);
-      return;
-    }
-    try {
-      const response = await callApi('GET', this.path);
-      const bytes = new Uint8Array(await response.arrayBuffer());
-      this.showMetadata(response, bytes, response.headers.get('etag'));
-      this.form.querySelector('[type=submit]').disabled = bytes.length > MAX_VALUE_BYTES;
-      if (bytes.length > MAX_VALUE_BYTES) {
-        this.showMessage(`This value is too large to display (${size(bytes.length)}). Use 'kv get'.`, false);
-      } else {
-        this.value.set(bytes);
-      }
-    } catch (failure) {
-      this.showMissing(failure, 'This entry does not exist. Save to create it.');
-    }
-  }
-
-  /** Shows the entry's size, version and expiry, and keeps its ETag for conditional writes. */
-  showMetadata(response, bytes, tag) {
-    this.tag = tag;
-    const expires = response.headers.get('quoin-expires');
-    // Correct for the difference between the node's clock and the browser's.
-    const ahead = Date.parse(response.headers.get('date')) - Date.now();
-    this.expiresAt = expires === null ? null : Date.parse(expires) - ahead;
-    this.facts.textContent = `${size(bytes.length)} · version ${tag.replaceAll('"', '')}`;
-    this.tick();
-  }
-
-  showMissing(failure, text) {
-    if (failure.status !== 404) {
-      this.showMessage(failure.message, true);
-      return;
-    }
-    this.tag = null;
-    this.expiresAt = null;
-    this.facts.textContent = '';
-    this.left.textContent = '';
-    this.remove.disabled = true;
-    this.showMessage(text, false);
-  }
-
-  /** Updates the expiry countdown and, at zero, checks whether the entry has expired. */
-  async tick() {
-    clearTimeout(this.timer);
-    if (this.expiresAt === null || current !== this) {
-      this.left.textContent = '';
-      return;
-    }
-    const seconds = (this.expiresAt - Date.now()) / 1000;
-    this.left.textContent = `expires in ${duration(Math.ceil(seconds))}`;
-    if (seconds <= 0) {
-      try {
-        await callApi('HEAD', this.path);
-      } catch (failure) {
-        if (failure.status === 404) {
-          this.showMissing(failure, 'This entry has expired. Save to recreate it.');
-          this.changed();
-          return;
+  /** Counts down while the editor is on the page, and then asks whether the entry has expired. */
+  #renderExpiry() {
+    clearTimeout(this.#timer);
+    const expiresAt = this.#stored?.expiresAt ?? null;
+    const seconds = (expiresAt - Date.now()) / 1000;
+    this.left.textContent = expiresAt === null ? '' : `expires in ${duration(Math.ceil(seconds))}`;
+    if (expiresAt !== null) {
+      this.#timer = setTimeout(() => {
+        if (this.element.isConnected) {
+          this.#renderExpiry();
+          if (seconds <= 0 && this.#writing === null && !this.#reads.isInFlight) {
+            this.#checkExpiry();
+          }
         }
-      }
+      }, seconds > 0 ? 250 : 1000);
     }
-    this.timer = setTimeout(() => this.tick(), seconds > 0 ? 250 : 1000);
   }
 
-  async submit(event) {
-    event.preventDefault();
-    let bytes;
-    try {
-      bytes = this.value.read();
-    } catch (error) {
-      this.showMessage(error.message, true);
-      return;
-    }
-    if (this.key === null) {
-      this.key = fromText(this.name.value);
-      if (await this.save(bytes)) {
-        location.hash = `#keys/${encodeURIComponent(this.keyspace)}/${toPath(this.key)}`;
-      } else {
-        this.key = null;
+  #checkExpiry() {
+    this.#reads.run(() => readEntry(this.keyspace, this.key, 'HEAD'), (found) => {
+      this.#stored = found && {...this.#stored, expiresAt: found.expiresAt};
+      if (found === null) {
+        this.#report(note(`This entry has expired. ${RECREATE}`));
+        this.listener.written();
       }
+    }, () => this.#renderExpiry());
+  }
+
+  #edited(event) {
+    if (event.target.type !== 'radio') {
+      this.#edits++;
+      this.#reads.cancel();
+      // What a failed save has reported still holds.
+      this.#report(this.#notice?.isBad || this.#stored === null ? this.#notice : null);
+    }
+  }
+
+  /** Reads the entry again, unless that would replace unsaved text. */
+  refresh() {
+    if (this.key === null || this.isUnsaved) {
+      this.#render();
+    } else if (!isAddressable(this.key)) {
+      this.#notice = problem(UNADDRESSABLE);
+      this.#render();
     } else {
-      await this.save(bytes);
+      this.#read();
     }
   }
 
-  /** Saves the value unless the entry has changed since it was loaded; returns whether it saved. */
-  async save(bytes) {
-    const condition = this.tag === null ? {'if-none-match': '*'} : {'if-match': this.tag};
-    const ttl = this.ttl.value || (this.tag === null ? 'never' : 'keep');
-    let written;
-    try {
-      written = await callApi('PUT', `${this.path}?ttl=${ttl}`, condition, bytes);
-    } catch (failure) {
-      if (failure.status === 412) {
-        this.conflict(bytes);
-      } else {
-        this.showMessage(failure.message, true);
-      }
-      return false;
-    }
-    this.ttl.value = '';
-    this.remove.disabled = false;
-    this.value.set(bytes);
-    this.showMessage('Saved.', false);
-    this.changed();
-    try {
-      this.showMetadata(await callApi('HEAD', this.path), bytes, written.headers.get('etag'));
-    } catch (failure) {
-      this.showMissing(failure, 'Saved, but the entry has since expired or been deleted.');
-    }
-    return true;
+  #read() {
+    this.#notice = this.#stored === undefined ? note('Loading…') : null;
+    this.#render();
+    this.#reads.run(() => readEntry(this.keyspace, this.key), (found) => {
+      const isTooLarge = found?.bytes.length > MAX_VALUE_BYTES;
+      this.#stored = found;
+      this.#inDoubt = [];
+      this.#savedEdits = this.#edits;
+      this.ttl.value = '';
+      this.value.set(found === null || isTooLarge ? new Uint8Array() : found.bytes);
+      this.#report(found === null ? note('This entry does not exist. Save to create it.')
+        : isTooLarge ? note("This value is too large to display. Use 'kv get'.") : null);
+    }, (failure) => this.#report(problem(failure.message, ['Retry', () => this.#read()])));
   }
 
-  conflict(bytes) {
-    if (this.key !== null && this.name.isConnected) {
-      this.showMessage('An entry with this key already exists.', true);
+  #discard() {
+    if (this.key !== null) {
+      this.#read();
       return;
     }
-    this.showMessage('Another client has changed this entry. Your changes were not saved.', true,
-      ['Reload', () => show(this.keyspace, this.key, this.changed)],
-      ['Overwrite', async () => {
-        try {
-          this.tag = (await callApi('HEAD', this.path)).headers.get('etag');
-        } catch (failure) {
-          this.showMissing(failure, '');
-        }
-        await this.save(bytes);
-      }]);
+    this.name.value = '';
+    this.ttl.value = '';
+    this.value.set(new Uint8Array());
+    this.#savedEdits = this.#edits;
+    this.#report(null);
   }
 
-  askToDelete() {
-    const dialog = el('dialog', {onclose: () => dialog.remove()},
-      el('p', {}, `Delete ${shownKey(this.key)}? This cannot be undone.`),
-      el('p', {class: 'row'},
-        el('button', {type: 'button', class: 'danger', onclick: () => {
-          dialog.close();
-          this.delete();
-        }}, 'Delete'),
-        el('button', {type: 'button', autofocus: true, onclick: () => dialog.close()}, 'Cancel')));
-    document.body.append(dialog);
-    dialog.showModal();
+  /** Runs a write, and shows the notice that it returns. */
+  async #write(progress, participle, task) {
+    if (this.#writing !== null) {
+      return;
+    }
+    this.#reads.cancel();
+    this.#writing = progress;
+    this.#report(null);
+    const notice = await task().catch((failure) => problem(
+      failure.isInDoubt ? `The entry may or may not have been ${participle}. Try again. ${failure.message}`
+        : failure.status === 401 ? `The entry was not ${participle}, because your sign-in had ended.`
+          : failure.message));
+    this.#writing = null;
+    this.#report(notice);
+    this.listener.written();
   }
 
-  async delete() {
-    try {
-      await callApi('DELETE', this.path, {'if-match': this.tag});
-      this.showMissing({status: 404}, 'Deleted. Save to recreate it.');
-      this.changed();
-    } catch (failure) {
-      if (failure.status === 412) {
-        this.showMessage('Another client has changed this entry. It was not deleted.', true,
-          ['Reload', () => show(this.keyspace, this.key, this.changed)]);
-      } else {
-        this.showMissing(failure, 'This entry no longer exists.');
+  #submit(event) {
+    event.preventDefault();
+    this.#save({});
+  }
+
+  /** Saves what is on the screen now. The options are the user's answers to earlier notices. */
+  #save({overwrites = false, allowsInvalidJson = false}) {
+    this.#write('Saving…', 'saved', async () => {
+      const key = this.key ?? fromText(this.name.value);
+      const draft = {key, bytes: this.value.read(), ttl: this.ttl.value, edits: this.#edits};
+      const fault = allowsInvalidJson ? null : this.value.jsonFault(draft.bytes);
+      if (!this.element.reportValidity() || !isAddressable(key)) {
+        return isAddressable(key) ? null : problem(UNADDRESSABLE);
+      } else if (fault !== null) {
+        return problem(`The value is no longer valid JSON: ${fault}`,
+          ['Save anyway', () => this.#save({overwrites, allowsInvalidJson: true})]);
       }
+      let tag = await this.#put(draft, this.#stored);
+      if (tag === null) {
+        const found = await readEntry(this.keyspace, key);
+        const isOwn = found !== null && this.#inDoubt.some((write) =>
+          areEqual(write.key, key) && areEqual(write.bytes, found.bytes));
+        tag = isOwn || (overwrites && found !== null) ? await this.#put(draft, found) : null;
+        if (tag === null) {
+          return this.#conflict(found, () => this.#save({overwrites: true, allowsInvalidJson}));
+        }
+      }
+      return this.#saved(draft, tag);
+    });
+  }
+
+  async #put(draft, expected) {
+    try {
+      const ttl = draft.ttl || (expected === null ? 'never' : 'keep');
+      return await putEntry(this.keyspace, draft.key, expected, draft.bytes, ttl);
+    } catch (failure) {
+      if (failure.isInDoubt) {
+        this.#inDoubt.push(draft);
+      }
+      throw failure;
     }
   }
-}
 
-/** Shows an entry, or a form for a new one if there is no key. */
-export function show(keyspace, key, changed) {
-  current = new Editor(keyspace, key, changed);
-  return key === null ? current.name.focus() : current.load();
-}
+  #conflict(found, overwrite) {
+    if (found === null) {
+      this.#stored = null;
+      return problem(`Your changes were not saved, because the entry has expired or been deleted. ${RECREATE}`);
+    }
+    return this.key === null
+      ? problem('An entry with this key already exists.')
+      : problem('Another client has changed this entry. Your changes were not saved.',
+        ['Reload', () => this.#read()], ['Overwrite', overwrite]);
+  }
 
-export function close() {
-  current = null;
-  panel.replaceChildren(el('p', {class: 'hint'}, 'Select a key to see its value.'));
+  async #saved({key, bytes, ttl, edits}, tag) {
+    this.key = key;
+    this.nameLabel.remove();
+    this.#inDoubt = [];
+    this.#savedEdits = edits;
+    this.#stored = {bytes, tag, expiresAt: ttl ? null : this.#stored?.expiresAt ?? null};
+    this.value.saved(bytes);
+    if (this.ttl.value === ttl) {
+      this.ttl.value = '';
+    }
+    // The write has succeeded even if its expiry cannot be read.
+    const found = await readEntry(this.keyspace, key, 'HEAD').catch(() => this.#stored);
+    this.#stored = found && {...this.#stored, expiresAt: found.expiresAt};
+    return note(found === null ? `The entry was saved, but has since expired or been deleted. ${RECREATE}`
+      : this.#isEdited ? 'What you have typed since you chose Save is not saved yet.' : 'Saved.');
+  }
+
+  async #delete() {
+    const expected = this.#stored;
+    if (!await confirm(`Delete ${shownKey(this.key)}? This cannot be undone.`, 'Delete')) {
+      return;
+    }
+    this.#write('Deleting…', 'deleted', async () => {
+      const isDeleted = await deleteEntry(this.keyspace, this.key, expected);
+      if (!isDeleted && await readEntry(this.keyspace, this.key, 'HEAD') !== null) {
+        return problem('Another client has changed this entry. It was not deleted.', ['Reload', () => this.#read()]);
+      }
+      this.#stored = null;
+      return note(`${isDeleted ? 'Deleted.' : 'This entry no longer exists.'} ${RECREATE}`);
+    });
+  }
 }

@@ -1,107 +1,98 @@
-import {get} from './api.js';
-import {fromJson, fromPath, shown, toPath} from './bytes.js';
-import {byId, bytes as size, el, markCurrent, table} from './dom.js';
-import {close, show} from './entry.js';
-import {prefixQuery, shownKey} from './notation.js';
+/** The Keys view: a list, and the editors of the entry that is open and of those that are unsaved. */
+import {fromPath, toPath} from './bytes.js';
+import {byId, el, replace} from './dom.js';
+import {Editor} from './entry.js';
+import * as list from './list.js';
+import {shownKey} from './notation.js';
 
-const PAGE = 50;
-const PREVIEW = 120;
-const TYPING_MILLIS = 200;
+/** Stands for the key of a new entry in an address. No encoded key has this character. */
+const NEW = '+';
 
-const {keyspace: choice, prefix} = byId('filter').elements;
+/** On narrow screens the editor replaces the list, so the focus must move to the editor. */
+const NARROW = matchMedia('(max-width: 900px)');
 
-/** The URLs of the visited pages; the last one is displayed. */
-let pages = [];
-let keyspace = '';
-let opened = '';
-let typing = 0;
+const panel = byId('entry');
 
-const path = (name) => `/v1/keyspaces/${encodeURIComponent(name)}/entries`;
-const link = (name, key) => `#keys/${encodeURIComponent(name)}/${key}`;
+/** The editor on the screen, and every other one that has unsaved text or a write in flight. */
+const editors = new Set();
+let current = null;
 
-/** Shows a keyspace, and opens an entry if the URL also contains a key. */
-export async function open(name, key) {
-  opened = key ?? '';
-  if (key) {
-    show(decodeURIComponent(name), fromPath(key), list);
-  } else {
-    close();
-  }
-  try {
-    const {keyspaces} = await get('/v1/keyspaces');
-    const wanted = name ? decodeURIComponent(name) : keyspace || keyspaces[0] || 'default';
-    const all = new Set([...keyspaces, wanted]);
-    choice.replaceChildren(...Array.from(all, (each) => el('option', {}, each)));
-    choice.value = wanted;
-    if (wanted !== keyspace || pages.length === 0) {
-      keyspace = wanted;
-      await first();
+const addressOf = ({keyspace, key}) => list.link(keyspace, key === null ? NEW : toPath(key));
+
+/** Shows a keyspace, and opens an entry if the address also has a key. */
+export function open(name, key) {
+  const keyspace = name ? decodeURIComponent(name) : null;
+  display(key ? editorOf(keyspace, key === NEW ? null : fromPath(key)) : null);
+  list.open(keyspace);
+}
+
+function editorOf(keyspace, key) {
+  const address = addressOf({keyspace, key});
+  const found = Array.from(editors).find((each) => addressOf(each) === address);
+  const editor = found ?? new Editor(keyspace, key, {changed, written});
+  editors.add(editor);
+  editor.refresh();
+  return editor;
+}
+
+function display(editor) {
+  current = editor;
+  const content = editor?.element ?? el('p', {class: 'hint'}, 'Select a key to see its value.');
+  if (!content.isConnected) {
+    panel.replaceChildren(content);
+    if (editor !== null && (NARROW.matches || editor.key === null)) {
+      editor.focus();
     }
-    byId('new-entry').disabled = false;
-    mark();
-  } catch (failure) {
-    byId('entries').replaceChildren(el('p', {class: 'message bad'}, failure.message));
   }
+  changed();
 }
 
-function first() {
-  pages = [`${path(keyspace)}?limit=${PAGE}&${prefixQuery(prefix.value)}`];
-  return list();
-}
-
-/** Loads and displays the current page. */
-async function list() {
-  const entries = byId('entries');
-  const wanted = pages.at(-1);
-  try {
-    const page = await get(wanted);
-    if (wanted !== pages.at(-1)) {
-      return;
+/** Brings the rest of the view in line with the editors. */
+function changed() {
+  for (const editor of editors) {
+    if (editor !== current && !editor.isUnsaved) {
+      editors.delete(editor);
     }
-    entries.replaceChildren(page.entries.length === 0
-      ? el('p', {class: 'hint'}, 'No matching keys.')
-      : table(['key', 'value', 'size'], page.entries.map(row)));
-    byId('page').textContent = pages.length > 1 || page.next ? `page ${pages.length}` : '';
-    byId('previous').disabled = pages.length === 1;
-    byId('next').disabled = !page.next;
-    byId('next').onclick = () => {
-      pages.push(page.next);
-      list();
-    };
-    mark();
-  } catch (failure) {
-    entries.replaceChildren(el('p', {class: 'message bad'}, failure.message));
+  }
+  // A new entry gets its own address once it is saved.
+  if (current?.key && location.hash === list.link(current.keyspace, NEW)) {
+    history.replaceState(null, '', addressOf(current));
+  }
+  list.mark(current && addressOf(current));
+  const others = Array.from(editors).filter((editor) => editor !== current && !byId('keys-view').hidden);
+  replace(byId('unsaved'), others.map((editor) => el('li', {}, 'Not saved: ',
+    el('a', {href: addressOf(editor), class: 'key'}, editor.key ? shownKey(editor.key) : 'a new entry'),
+    ` in ${editor.keyspace}`)));
+}
+
+function written() {
+  if (!byId('keys-view').hidden) {
+    list.refresh();
   }
 }
 
-function row(entry) {
-  const key = fromJson(entry.key);
-  const value = fromJson(entry.value);
-  return [
-    el('a', {href: link(keyspace, toPath(key)), class: 'key'}, shownKey(key) || '(empty)'),
-    el('span', {class: 'preview'}, shown(value).slice(0, PREVIEW)),
-    size(value.length),
-  ];
+/** Reads the list and the open entry again. Unsaved text stays. */
+export function refresh() {
+  current?.refresh();
+  list.refresh();
 }
 
-function mark() {
-  byId('entries').querySelectorAll('a').forEach((each) =>
-    markCurrent(each, each.hash === link(keyspace, opened)));
+export const hasUnsaved = () => Array.from(editors).some((editor) => editor.isUnsaved);
+
+/** Takes all data off the page, but remembers the unsaved text and the place in the list. */
+export function clear() {
+  display(null);
+  byId('unsaved').replaceChildren();
+  list.clear();
 }
 
-byId('filter').addEventListener('submit', (event) => {
-  event.preventDefault();
-  first();
+/** Drops what {@link clear} remembers. */
+export function forget() {
+  editors.clear();
+  list.forget();
+}
+
+byId('refresh').addEventListener('click', refresh);
+byId('new-entry').addEventListener('click', () => {
+  location.hash = list.link(byId('filter').elements.keyspace.value, NEW);
 });
-prefix.addEventListener('input', () => {
-  clearTimeout(typing);
-  typing = setTimeout(first, TYPING_MILLIS);
-});
-choice.addEventListener('change', () => {
-  location.hash = `#keys/${encodeURIComponent(choice.value)}`;
-});
-byId('previous').addEventListener('click', () => {
-  pages.pop();
-  list();
-});
-byId('new-entry').addEventListener('click', () => show(keyspace, null, list));

@@ -143,6 +143,19 @@ export function prefixQuery(input) {
   return tuple ? `from=${path}&to=${path}%FF` : `prefix=${path}`;
 }
 
+/** Returns the queries for a prefix that a user has typed. One such as (1 can mean a tuple or text. */
+export function prefixQueries(input) {
+  const raw = toRaw(fromText(input));
+  const tuple = encodeTuple(raw);
+  const text = `prefix=${toPath(fromRaw(unescaped(raw)))}`;
+  if (tuple === null) {
+    return [text];
+  }
+  // A tuple without components has no bytes. Those that begin with a string or an integer stand in.
+  const tag = toPath(fromRaw(tuple));
+  return [tuple === unescaped(raw.match(TAG)[0]) ? `from=${tag}%01&to=${tag}%1D` : prefixQuery(input), text];
+}
+
 function unescaped(raw) {
   return raw.replace(/\\(?:x([0-9a-fA-F]{2})|([\\"]))/g, (all, digits, char) => char ?? toRaw(fromHex(digits)));
 }

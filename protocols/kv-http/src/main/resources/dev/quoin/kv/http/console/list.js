@@ -1,0 +1,162 @@
+/** The list of a keyspace's entries, one page at a time. */
+import {get, Latest, user} from './api.js';
+import {fromJson, shown, toPath} from './bytes.js';
+import {byId, bytes as size, el, markCurrent, replace, table} from './dom.js';
+import {prefixQueries, shownKey} from './notation.js';
+
+const PAGE = 50;
+const PREVIEW = 120;
+const TYPING_MILLIS = 200;
+const STORAGE_KEY = 'quoin.place';
+
+/** The keyspaces that Quoin keeps for itself, which are no place to start. */
+const INTERNAL = /^(_|quoin\.|locks$)/;
+
+const {keyspace: choice, prefix} = byId('filter').elements;
+const reads = new Latest();
+
+/**
+ * What the list shows, or is about to: `{user, keyspace, prefix, pages}`. A page is the paths of the
+ * scans that remain at its start. `pages` has those up to the current one, except the first.
+ */
+let place = JSON.parse(sessionStorage.getItem(STORAGE_KEY));
+
+/** The page after the one on the screen. It is empty at the end, and until that one has arrived. */
+let nextPage = [];
+
+let markedAddress = null;
+let typing = 0;
+
+export const link = (keyspace, key) => `#keys/${encodeURIComponent(keyspace)}${key ? `/${key}` : ''}`;
+
+/** Shows a keyspace where the user left it. Without a name, it is the last or the first one. */
+export function open(keyspace) {
+  const last = place?.user === user() ? place : {user: user(), keyspace: null, prefix: '', pages: []};
+  prefix.value = typing === 0 ? last.prefix : prefix.value;
+  moveTo(keyspace === null || keyspace === last.keyspace ? last : {...last, keyspace, pages: []});
+}
+
+/** Replaces the rows at once if they are those of another keyspace, because their links would mislead. */
+function moveTo(next) {
+  if (next.keyspace !== place?.keyspace) {
+    byId('entries').replaceChildren();
+    byId('new-entry').disabled = true;
+  }
+  place = next;
+  sessionStorage.setItem(STORAGE_KEY, JSON.stringify(place));
+  refresh();
+}
+
+/** Reads the current page again. */
+export function refresh() {
+  nextPage = [];
+  byId('entries').setAttribute('aria-busy', 'true');
+  reads.run(() => read(place), show, (failure) => show({failure}));
+}
+
+async function read(wanted) {
+  const {keyspaces} = await get('/v1/keyspaces');
+  const keyspace = wanted.keyspace ?? keyspaces.find((name) => !INTERNAL.test(name)) ?? 'default';
+  const scans = wanted.pages.at(-1) ?? prefixQueries(wanted.prefix).map((query) =>
+    `/v1/keyspaces/${encodeURIComponent(keyspace)}/entries?limit=${PAGE}&${query}`);
+  return {keyspaces, keyspace, ...await scan(scans).catch((failure) => ({failure}))};
+}
+
+/** Reads a page from the first scans, and returns it with the scans that remain. */
+async function scan([path, ...others]) {
+  const page = await get(path);
+  if (page.next || others.length === 0) {
+    return {entries: page.entries, rest: page.next ? [page.next, ...others] : []};
+  }
+  // A grant may cover only the first of the ranges.
+  const more = await scan(others).catch((failure) =>
+    failure.status === 403 ? {entries: [], rest: []} : Promise.reject(failure));
+  return {entries: [...page.entries, ...more.entries], rest: more.rest};
+}
+
+function show({keyspaces, keyspace, entries, rest = [], failure}) {
+  if (keyspaces !== undefined) {
+    place = {...place, keyspace};
+    replace(choice, Array.from(new Set([...keyspaces, keyspace]), (name) => el('option', {}, name)));
+    choice.value = keyspace;
+    byId('new-entry').disabled = false;
+  }
+  nextPage = rest;
+  byId('entries').removeAttribute('aria-busy');
+  replace(byId('entries'), failure ? problem(failure)
+    : entries.length === 0 ? el('p', {class: 'hint'}, 'No matching keys.')
+      : table(['key', 'value', 'size'], entries.map(row)));
+  byId('page').textContent = place.pages.length + rest.length > 0 ? `page ${place.pages.length + 1}` : '';
+  byId('previous').disabled = place.pages.length === 0;
+  byId('next').disabled = rest.length === 0;
+}
+
+function problem(failure) {
+  return el('p', {class: 'message bad'}, failure.message,
+    failure.status === 403 ? '. If your grant covers a prefix, type it under "Key prefix".' : null);
+}
+
+function row(entry) {
+  const key = fromJson(entry.key);
+  const value = fromJson(entry.value);
+  const href = link(place.keyspace, toPath(key));
+  return [
+    el('a', {href, class: 'key', 'aria-current': href === markedAddress && 'true'}, shownKey(key)),
+    el('span', {class: 'preview'}, shown(value, PREVIEW)),
+    size(value.length),
+  ];
+}
+
+/** Highlights the row of the entry that is open. */
+export function mark(address) {
+  markedAddress = address;
+  byId('entries').querySelectorAll('a').forEach((each) => markCurrent(each, each.hash === address));
+}
+
+/** Takes all data off the page. */
+export function clear() {
+  reads.cancel();
+  stopTyping();
+  [byId('entries'), byId('page'), choice].forEach((element) => element.replaceChildren());
+  ['previous', 'next', 'new-entry'].forEach((id) => {
+    byId(id).disabled = true;
+  });
+  prefix.value = '';
+}
+
+export function forget() {
+  place = null;
+  sessionStorage.removeItem(STORAGE_KEY);
+}
+
+function stopTyping() {
+  clearTimeout(typing);
+  typing = 0;
+}
+
+function filter() {
+  stopTyping();
+  moveTo({...place, prefix: prefix.value, pages: []});
+}
+
+/** Ignores a click while a page is on its way, because it was meant for the page on the screen. */
+function turnTo(pages) {
+  if (!reads.isInFlight) {
+    moveTo({...place, pages});
+    scrollTo(0, 0);
+  }
+}
+
+byId('filter').addEventListener('submit', (event) => {
+  event.preventDefault();
+  filter();
+});
+prefix.addEventListener('input', () => {
+  stopTyping();
+  typing = setTimeout(filter, TYPING_MILLIS);
+});
+choice.addEventListener('change', () => {
+  location.hash = link(choice.value);
+});
+byId('previous').addEventListener('click', () => turnTo(place.pages.slice(0, -1)));
+byId('next').addEventListener('click', () => turnTo([...place.pages, nextPage]));

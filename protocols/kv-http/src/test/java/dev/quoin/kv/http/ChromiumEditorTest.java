@@ -1,0 +1,3 @@
+package dev.quoin.kv.http;
+
+final class ChromiumEditorTest extends ConsoleEditorSuite {}

@@ -1,0 +1,110 @@
+package dev.quoin.kv.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.tck.Awaits;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the console's list of entries. */
+final class ConsoleListTest extends ConsoleFixture {
+  @BeforeAll
+  void fill() throws Exception {
+    node.send("PUT", "/v1/keyspaces/_load/entries/checkpoint", "1");
+    for (int i = 100; i < 300; i++) {
+      put("row" + i, "1");
+    }
+  }
+
+  private void awaitPage(int number, String firstKey) throws Exception {
+    browser.awaitText("#page", "page " + number);
+    browser.awaitQuiet();
+    assertThat(browser.text("#page")).isEqualTo("page " + number);
+    assertThat(browser.text("#entries a")).isEqualTo(firstKey);
+  }
+
+  @Test
+  void doubleClickTurnsOnePageAndShowsItsTop() throws Exception {
+    open("#keys");
+    awaitPage(1, "row100");
+
+    browser.doubleClick("Next");
+    awaitPage(2, "row150");
+    assertThat(browser.eval("scrollY")).isEqualTo(0L);
+    assertThat(browser.text("#entry")).contains("Select a key");
+
+    browser.hold("entries");
+    browser.click("Next");
+    browser.click("Next");
+    browser.release(false);
+    awaitPage(3, "row200");
+
+    browser.doubleClick("Previous");
+    awaitPage(2, "row150");
+  }
+
+  @Test
+  void reloadKeepsThePrefixAndThePage() throws Exception {
+    open("#keys/default");
+    browser.fill("[name=prefix]", "row2");
+    browser.awaitText("#entries a", "row200");
+    browser.click("Next");
+    awaitPage(2, "row250");
+
+    browser.reload();
+
+    awaitPage(2, "row250");
+    assertThat(browser.eval("document.querySelector('[name=prefix]').value")).isEqualTo("row2");
+    browser.click("Previous");
+    awaitPage(1, "row200");
+  }
+
+  @Test
+  void listIsReadAgainAfterAnotherViewAndOnRequest() throws Exception {
+    node.send("PUT", "/v1/keyspaces/fresh/entries/one", "1");
+    open("#keys/fresh");
+    browser.awaitText("#entries", "one");
+    node.send("PUT", "/v1/keyspaces/fresh/entries/two", "1");
+    browser.click("Cluster");
+    browser.awaitText("#summary", "Standalone");
+    browser.click("Keys");
+    browser.awaitText("#entries", "two");
+
+    node.send("PUT", "/v1/keyspaces/fresh/entries/three", "1");
+    browser.click("Refresh");
+    browser.awaitText("#entries", "three");
+  }
+
+  @Test
+  void lateResponseForAnEarlierPrefixIsDiscarded() throws Exception {
+    open("#keys/default");
+    browser.hold("prefix=row1$");
+    browser.fill("[name=prefix]", "row1");
+    browser.awaitHeld();
+    browser.fill("[name=prefix]", "row29");
+    browser.awaitText("#entries a", "row290");
+
+    browser.release(false);
+
+    browser.awaitQuiet();
+    assertThat(browser.text("#entries a")).isEqualTo("row290");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"(", "(1"})
+  void prefixThatMayBeATupleOrTextFindsBoth(String prefix) throws Exception {
+    for (String key : List.of("(1)%20first", "%15%01", "plain")) {
+      node.send("PUT", "/v1/keyspaces/mixed/entries/" + key, "1");
+    }
+    open("#keys/mixed");
+    browser.awaitText("#entries", "plain");
+
+    browser.fill("[name=prefix]", prefix);
+
+    Awaits.until(() -> !browser.text("#entries").contains("plain"));
+    assertThat(browser.text("#entries")).contains("(1)", "\\x281) first");
+  }
+}

@@ -1,0 +1,165 @@
+package dev.quoin.kv.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.server.access.Accounts;
+import dev.quoin.kv.server.access.Grant;
+import dev.quoin.kv.tck.Awaits;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.jwk.RsaJsonWebKey;
+import org.jose4j.jwk.RsaJwkGenerator;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.NumericDate;
+import org.junit.jupiter.api.Test;
+
+/** Tests the console with users, and with the tokens of an identity provider. */
+final class ConsoleSignInTest extends ConsoleFixture {
+  /** A node accepts a token for this long after its end. */
+  private static final int SKEW_SECONDS = 30;
+
+  private static final String[] ROOT = {
+    "Authorization", "Basic " + Base64.getEncoder().encodeToString("root:secret".getBytes(UTF_8))
+  };
+  private static final String FORM_MESSAGE = "#sign-in-view .message";
+
+  private RsaJsonWebKey provider;
+
+  @Override
+  WebNode startNode(Path directory) throws Exception {
+    try (Kv kv = EmbeddedKv.open(directory.resolve("data"))) {
+      Accounts accounts = new Accounts(kv);
+      accounts.putRole("clerk", List.of(Grant.parse("read,write:salaries")));
+      accounts.putRole("guest", List.of(Grant.parse("read:default/public")));
+      accounts.putUser("root", "secret", List.of(Accounts.ADMIN));
+      accounts.putUser("bob", "password", List.of("guest"));
+      kv.keyspace("default").put(Bytes.utf8("public1"), Bytes.utf8("notice"));
+    }
+    provider = RsaJwkGenerator.generateJwk(2048);
+    Path keys =
+        Files.writeString(directory.resolve("keys.json"), new JsonWebKeySet(provider).toJson());
+    return WebNode.start(
+        directory.resolve("data"),
+        "}, quoin.security { enabled = true, tokens { keys = \"%s\", issuer = provider }"
+            .formatted(keys));
+  }
+
+  private String token(String subject, int seconds) throws Exception {
+    JwtClaims claims = new JwtClaims();
+    claims.setIssuer("provider");
+    claims.setAudience("quoin");
+    claims.setSubject(subject);
+    claims.setStringListClaim("roles", "clerk");
+    claims.setExpirationTime(
+        NumericDate.fromSeconds(NumericDate.now().getValue() + seconds - SKEW_SECONDS));
+    JsonWebSignature signature = new JsonWebSignature();
+    signature.setPayload(claims.toJson());
+    signature.setAlgorithmHeaderValue("RS256");
+    signature.setKey(provider.getPrivateKey());
+    return signature.getCompactSerialization();
+  }
+
+  private void signIn(String name, String password) throws Exception {
+    browser.fill("[name=name]", name);
+    browser.fill("[name=password]", password);
+    browser.click("Sign in");
+  }
+
+  private void signIn(String token) throws Exception {
+    browser.await("document.querySelector('details').checkVisibility()");
+    // Typing several hundred characters would use up a short token.
+    browser.eval(
+        "document.querySelector('details').open = true, document.querySelector('[name=token]').value = arguments[0]",
+        token);
+    browser.click("Sign in");
+  }
+
+  /** Signs in as ann, changes an entry, and chooses Save once her token has expired. */
+  private void editUntilTheTokenExpires() throws Exception {
+    node.send("PUT", "/v1/keyspaces/salaries/entries/zoe", "5000", ROOT);
+    open("#keys/salaries/zoe");
+    browser.awaitText("#sign-in-view", "Password");
+    String token = token("ann", 6);
+    signIn(token);
+    browser.awaitValue("5000");
+    browser.awaitText("#entries", "zoe");
+    browser.type("textarea", " plus bonus");
+    Awaits.until(
+        () -> node.get("/v1/keyspaces", "Authorization", "Bearer " + token).statusCode() == 401);
+    browser.click("Save");
+    browser.awaitText(FORM_MESSAGE, "Your sign-in has ended");
+  }
+
+  private String wholePage() {
+    return String.valueOf(
+        browser.eval(
+            "document.body.textContent + Array.from(document.querySelectorAll('input, textarea'), field => field.value)"));
+  }
+
+  @Test
+  void unsavedTextSurvivesTheNextSignInOfItsUser() throws Exception {
+    editUntilTheTokenExpires();
+    assertThat(browser.text(FORM_MESSAGE)).contains("expired", "keep your unsaved changes");
+
+    signIn(token("ann", 600));
+
+    browser.awaitValue("5000 plus bonus");
+    browser.click("Save");
+    browser.awaitText(MESSAGE, "Saved.");
+    assertThat(node.get("/v1/keyspaces/salaries/entries/zoe", ROOT).body())
+        .asString()
+        .isEqualTo("5000 plus bonus");
+  }
+
+  @Test
+  void nextUserSeesNothingOfTheLastOne() throws Exception {
+    editUntilTheTokenExpires();
+    browser.click("Keys");
+    browser.await("location.hash === '#keys'");
+    assertThat(wholePage()).doesNotContain("zoe", "5000", "bonus");
+
+    signIn("bob", "password");
+    browser.awaitText("#entries", "Key prefix");
+    browser.eval("location.hash = '#keys/salaries/zoe'");
+    browser.awaitText(MESSAGE, "bob");
+
+    assertThat(wholePage()).doesNotContain("5000", "bonus");
+  }
+
+  @Test
+  void userWithAGrantOnAPrefixIsLedToItsKeys() throws Exception {
+    open("");
+    signIn("bob", "password");
+
+    browser.awaitText("#entries", "type it under");
+    browser.fill("[name=prefix]", "public");
+    browser.awaitText("#entries", "public1");
+    browser.click("Cluster");
+    browser.awaitText("#summary", "Your entries are under Keys");
+  }
+
+  @Test
+  void hiddenTokenDoesNotOverrideAPasswordAndSigningOutClearsThePage() throws Exception {
+    open("");
+    browser.click("Use a token instead");
+    browser.fill("[name=token]", "mistake");
+    browser.click("Use a token instead");
+    signIn("root", "wrong");
+    browser.awaitText(FORM_MESSAGE, "wrong user name or password for 'root'");
+    signIn("root", "secret");
+    browser.awaitText("#nodes", "uptime");
+
+    browser.click("Sign out");
+
+    browser.awaitText("#sign-in-view", "Password");
+    assertThat(wholePage()).doesNotContain("uptime");
+  }
+}
