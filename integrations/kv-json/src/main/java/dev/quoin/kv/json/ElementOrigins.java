@@ -34,7 +34,7 @@ final class ElementOrigins {
       List<@Nullable Object> oldSources,
       JsonNode fresh,
       List<@Nullable Object> freshSources) {
-    Map<@Nullable Object, Integer> indexes = new IdentityHashMap<>();
+    IdentityHashMap<@Nullable Object, Integer> indexes = new IdentityHashMap<>();
     for (int i = 0; i < old.size(); i++) {
       // A shared instance, such as an enum constant, does not identify its element.
       indexes.merge(oldSources.get(i), i, (first, second) -> NEW);
