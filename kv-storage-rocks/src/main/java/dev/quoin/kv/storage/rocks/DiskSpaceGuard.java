@@ -79,14 +79,34 @@ final class DiskSpaceGuard {
   /**
    * Throws NO_SPACE (NOT_APPLIED) unless the disk has space to add {@code bytes} bytes.
    *
-   * @param expiryChange whether the write may use half of the headroom for deletes
+   * @param expiryChange whether the write may use a quarter of the headroom
    */
   void checkSpaceFor(long bytes, boolean expiryChange) {
     long left = credit - bytes;
     if (left < 0 || clock.nanos() - nextCheckNanos >= 0) {
-      checkDisk(bytes, expiryChange);
+      if (expiryChange) {
+        awaitSpaceToExpire(bytes);
+      } else {
+        checkDisk(bytes, false);
+      }
     } else {
       credit = left;
+    }
+  }
+
+  /** A compaction holds its input and its output until it ends, so a rejection waits for that. */
+  private void awaitSpaceToExpire(long bytes) {
+    for (long waited = 0; ; waited += SHORT_INTERVAL_NANOS) {
+      boolean wasRewriting = engine.isRewritingFiles();
+      try {
+        checkDisk(bytes, true);
+        return;
+      } catch (KvException e) {
+        if (waited > TIMEOUT_NANOS || !(wasRewriting || engine.isRewritingFiles())) {
+          throw e;
+        }
+      }
+      pause();
     }
   }
 
