@@ -20,7 +20,9 @@ final class HeaderPlace {
       return false;
     }
     recordsLeft = record.value().isEmpty() ? recordsLeft - 1 : 0;
-    return isCommonName(record.key()) && isCommonName(record.value());
+    // In TSV, the names of further columns are part of the value.
+    Bytes start = record.value().slice(0, Math.min(record.value().length(), MAX_NAME_BYTES));
+    return isCommonName(record.key()) && isCommonName(Bytes.utf8(start.toUtf8().split("\t", 2)[0]));
   }
 
   private static boolean isCommonName(Bytes field) {

@@ -214,6 +214,7 @@ class RecordFormatsTest {
   @ParameterizedTest
   @CsvSource({
     "CSV,id;name,looks like a header",
+    "TSV,id\tname\tremarks,looks like a header",
     "TSV,key\tvalue,looks like a header",
     "TSV,'Prices\t\r\nKey\tValue\r\n',looks like a header",
     "CSV,k;ü,not valid UTF-8",
