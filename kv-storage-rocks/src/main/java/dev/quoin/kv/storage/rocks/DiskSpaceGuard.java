@@ -84,29 +84,9 @@ final class DiskSpaceGuard {
   void checkSpaceFor(long bytes, boolean expiryChange) {
     long left = credit - bytes;
     if (left < 0 || clock.nanos() - nextCheckNanos >= 0) {
-      if (expiryChange) {
-        awaitSpaceToExpire(bytes);
-      } else {
-        checkDisk(bytes, false);
-      }
+      checkDisk(bytes, expiryChange);
     } else {
       credit = left;
-    }
-  }
-
-  /** A compaction holds its input and its output until it ends, so a rejection waits for that. */
-  private void awaitSpaceToExpire(long bytes) {
-    for (long waited = 0; ; waited += SHORT_INTERVAL_NANOS) {
-      boolean wasRewriting = engine.isRewritingFiles();
-      try {
-        checkDisk(bytes, true);
-        return;
-      } catch (KvException e) {
-        if (waited > TIMEOUT_NANOS || !(wasRewriting || engine.isRewritingFiles())) {
-          throw e;
-        }
-      }
-      pause();
     }
   }
 

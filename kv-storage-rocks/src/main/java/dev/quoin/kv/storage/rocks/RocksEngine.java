@@ -115,12 +115,6 @@ public final class RocksEngine implements StorageEngine {
     return sumOverTables(RocksMaintenance.LIVE_BYTES);
   }
 
-  /** Returns whether RocksDB is flushing or compacting, which takes disk space for a while. */
-  boolean isRewritingFiles() {
-    return sumOverTables("rocksdb.num-running-compactions") > 0
-        || sumOverTables("rocksdb.num-running-flushes") > 0;
-  }
-
   private long sumOverTables(String property) {
     try {
       return db.getAggregatedLongProperty(property);

@@ -163,11 +163,20 @@ final class SpaceReclaimer {
       throw failure;
     }
     try {
-      engine.runInGate(() -> run(() -> compactGarbage(Rule.FULL_DISK, share())));
+      engine.runInGate(() -> run(this::reclaimForWrite));
     } catch (KvException e) {
       failure.addSuppressed(e);
       throw failure;
     }
+  }
+
+  private void reclaimForWrite() throws RocksDBException {
+    // One unflushed entry of a rarely written table, such as the expiry index, keeps all later
+    // write-ahead logs, although the other tables have flushed their part.
+    if (db.getSortedWalFiles().size() > 1 && space.hasSpaceToFlush()) {
+      tables.flush();
+    }
+    compactGarbage(Rule.FULL_DISK, share());
   }
 
   /** Lets a replica stop quickly. A node runs long enough for the background tasks. */
