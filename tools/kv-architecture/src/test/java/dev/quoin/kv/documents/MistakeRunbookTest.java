@@ -108,13 +108,9 @@ final class MistakeRunbookTest {
     next();
 
     Result asked = run(remaining.remove());
-    assertThat(asked.code() == 0).as(asked.text()).isEqualTo(isEmbedded);
+    assertThat(asked.code()).as(asked.text()).isNotZero();
     List<String> moments = MOMENT.matcher(asked.text()).results().map(at -> at.group(1)).toList();
     assertThat(moments).as(asked.text()).hasSize(isEmbedded ? 1 : 2);
-    if (isEmbedded) {
-      assertThat(entry()).anyMatch(line -> line.contains("`kv keyspace drop users` again"));
-      succeed("kv keyspace drop users");
-    }
 
     succeed(remaining.remove().replaceFirst("\\S+Z$", moments.get(moments.size() - 1)));
 

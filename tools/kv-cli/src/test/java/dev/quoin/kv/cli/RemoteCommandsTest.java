@@ -71,7 +71,9 @@ class RemoteCommandsTest {
     Entry entry = new Entry(Bytes.utf8("a"), Bytes.utf8("1"), new Version(1, 0));
     RequestHandler busy =
         (context, request, responder) -> {
-          if (!(request instanceof Request.Scan)) {
+          if (request instanceof Request.OpenSnapshot) {
+            responder.answer(new Response.SnapshotOpened(Bytes.utf8("snapshot")), true);
+          } else if (!(request instanceof Request.ReadSnapshot)) {
             responder.answer(Response.Done.INSTANCE, true);
           } else if (scans.incrementAndGet() <= 8) {
             responder.fail(KvException.notApplied(ErrorCode.OVERLOADED, "busy"));
@@ -81,7 +83,8 @@ class RemoteCommandsTest {
         };
     try (var node =
         NettyTransport.server().listen(ListenOptions.at(Endpoint.parse("127.0.0.1:0")), busy)) {
-      assertThat(kv.succeed("dump", "--endpoints", node.endpoint()).out()).isEqualTo("a\t1\n");
+      assertThat(kv.succeed("dump", "--format", "tsv", "--endpoints", node.endpoint()).out())
+          .isEqualTo("a\t1\n");
     }
   }
 

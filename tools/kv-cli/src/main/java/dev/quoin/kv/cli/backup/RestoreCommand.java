@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Scan;
 import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.backup.DroppedKeyspace;
 import dev.quoin.kv.backup.Restore;
@@ -152,9 +153,6 @@ public final class RestoreCommand extends AdminCommand {
                   terminal().err().println("kv: skipped: " + problem);
                 });
       }
-      if (at == null && keyspace != null) {
-        checkIfCreatedAgain(restore, keyspace);
-      }
       String destination =
           keyspace == null
               ? restoreAll(routes.applyTo(restore), Objects.requireNonNull(store.data))
@@ -195,19 +193,16 @@ public final class RestoreCommand extends AdminCommand {
   }
 
   /** A stopped application archives nothing, so its backups may end before a second drop. */
-  private void checkIfCreatedAgain(Restore restore, String name) throws IOException {
+  private boolean warnIfCreatedAgain(Restore restore, String name) {
     Optional<Instant> dropped = DroppedKeyspace.replacedIn(restore, name);
-    if (dropped.isEmpty()) {
-      return;
-    }
-    terminal()
-        .err()
-        .printf(
-            "kv: warning: keyspace %s was dropped after %s and created again; this restores only the new one, and the dropped one needs --at with that moment%n",
-            name, dropped.get());
-    if (!yes && as == null) {
-      Confirmation.require(terminal(), "Restore the new keyspace?", NOTHING_RESTORED);
-    }
+    dropped.ifPresent(
+        moment ->
+            terminal()
+                .err()
+                .printf(
+                    "kv: warning: keyspace %s was dropped after %s and created again; this restores only the new one, and the dropped one needs --at with that moment%n",
+                    name, moment));
+    return dropped.isPresent();
   }
 
   private String restoreAll(Image image, Path directory) {
@@ -267,11 +262,24 @@ public final class RestoreCommand extends AdminCommand {
         keys = keysOf(shard, client.admin().map(), source);
       }
       RestoredKeyspace target = new RestoredKeyspace(opened, name, original, terminal().err());
-      if (!yes && target.warnIfEvicting()) {
+      // A keyspace that has entries is refused below, so a question would only mislead.
+      boolean asks =
+          !yes
+              && (shard != null
+                  || opened
+                      .kv()
+                      .keyspace(name)
+                      .scan(Scan.all().limit(1).keysOnly())
+                      .entries()
+                      .isEmpty());
+      if (at == null && warnIfCreatedAgain(restore, source) && asks && as == null) {
+        Confirmation.require(terminal(), "Restore the new keyspace?", NOTHING_RESTORED);
+      }
+      if (asks && target.warnIfEvicting()) {
         Confirmation.require(terminal(), "Restore it nevertheless?", NOTHING_RESTORED);
       }
       // No application runs on a local store that this command has open.
-      if (!yes
+      if (asks
           && name.equals(source)
           && opened.kv() instanceof KvClient
           && RestoredJobs.areIn(restore, opened.kv().keyspace(name), keys)) {
