@@ -77,6 +77,8 @@ final class CsvRecords extends RecordReader {
     }
     if (layout.header().isEmpty() && header.isTakenBy(record)) {
       doubt(RecordFormat.CSV, "the line looks like a header", "name the columns key and value");
+    } else if (row.equals(layout.header())) {
+      doubt(RecordFormat.CSV, "the line repeats the header", "remove it");
     }
     if (!record.isText()) {
       doubt(RecordFormat.CSV, "the line is not valid UTF-8", "save the file in UTF-8");

@@ -103,9 +103,18 @@ final class LineRecords extends RecordReader {
     if (header.isTakenBy(record) && !isMarked) {
       doubt(format, "the line looks like a header", "remove it and any title above it");
     }
-    Bytes key = record.key();
-    boolean isQuoted =
-        key.length() > 1 && key.byteAt(0) == '"' && key.byteAt(key.length() - 1) == '"';
+    // A spreadsheet quotes a cell for a comma or a quote in it. Any other such value may be JSON.
+    if (endsInCrlf
+        && isQuoted(record.value())
+        && record
+            .value()
+            .slice(1, record.value().length() - 1)
+            .toUtf8()
+            .chars()
+            .anyMatch(c -> c == '"' || c == ',')) {
+      doubt(format, "the value is in quotes", "save the file as CSV in UTF-8");
+    }
+    boolean isQuoted = isQuoted(record.key());
     if (isQuoted || !record.isText()) {
       String finding = isQuoted ? "the key is in quotes" : "the line is not valid UTF-8";
       if (endsInCrlf) {
@@ -114,5 +123,9 @@ final class LineRecords extends RecordReader {
         mention(finding);
       }
     }
+  }
+
+  private static boolean isQuoted(Bytes cell) {
+    return cell.length() > 1 && cell.byteAt(0) == '"' && cell.byteAt(cell.length() - 1) == '"';
   }
 }

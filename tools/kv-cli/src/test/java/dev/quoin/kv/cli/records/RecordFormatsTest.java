@@ -165,6 +165,16 @@ class RecordFormatsTest {
   }
 
   @Test
+  void repeatedCsvHeaderAndQuotedCellOfASpreadsheetStopALoad() throws IOException {
+    assertThatThrownBy(() -> read("key,value\na,1\nkey,value\n".getBytes(UTF_8), RecordFormat.CSV))
+        .hasMessageContainingAll("line 3", "repeats the header");
+    assertThatThrownBy(() -> read("a\t\"say \"\"hi\"\"\"\r\n".getBytes(UTF_8), RecordFormat.TSV))
+        .hasMessageContainingAll("line 1", "the value is in quotes");
+    assertThat(read("a\t\"json\"\r\n".getBytes(UTF_8), RecordFormat.TSV))
+        .containsExactly(new FileRecord(utf8("a"), utf8("\"json\"")));
+  }
+
+  @Test
   void csvReaderParsesQuotedFieldsAndReportsMalformedRows() throws IOException {
     String saved = "\uFEFFé,1\r\n\r\n\"a,b\",\"say \"\"hi\"\"\nagain\"\r\nempty,";
     assertThat(read(saved.getBytes(UTF_8), RecordFormat.CSV))
