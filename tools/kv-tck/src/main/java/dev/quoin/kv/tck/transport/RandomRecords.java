@@ -110,7 +110,9 @@ final class RandomRecords {
         maybe(() -> "00-%016x%016x-%016x-01".formatted(anyLong(), anyLong(), anyLong())),
         maybe(this::bytes),
         positive(),
-        random.nextInt(RequestContext.MAX_HOPS + 1));
+        random.nextInt(RequestContext.MAX_HOPS + 1),
+        RequestContext.NO_STAMP,
+        false);
   }
 
   /** Returns a route rule of a random type. */
@@ -139,16 +141,38 @@ final class RandomRecords {
   }
 
   private Check check() {
-    return random.nextBoolean()
-        ? new Check.Unchanged(text(), bytes(), maybe(this::version))
-        : new Check.RangeUnchanged(text(), range(), positive(), anyLong());
+    return switch (random.nextInt(3)) {
+      case 0 -> new Check.Unchanged(text(), bytes(), maybe(this::version));
+      case 1 -> new Check.CounterBetween(text(), bytes(), anyLong(), anyLong());
+      default -> new Check.RangeUnchanged(text(), range(), positive(), anyLong());
+    };
+  }
+
+  /** Returns a request that only some transports carry. */
+  Request writeAll() {
+    String keyspace = text();
+    return new Request.WriteAll(
+        keyspace,
+        list(
+            () ->
+                random.nextBoolean()
+                    ? new Request.Put(keyspace, bytes(), bytes(), PutOptions.ALWAYS)
+                    : new Request.Delete(keyspace, bytes(), DeleteOptions.ALWAYS)));
+  }
+
+  private Edit lease() {
+    return new Edit.Lease(
+        one(List.of(Edit.Lease.Action.values())),
+        Math.max(1, positive()),
+        random.nextLong(1L << 40));
   }
 
   private Request unconditionalPart() {
-    return switch (random.nextInt(4)) {
+    return switch (random.nextInt(5)) {
       case 0 -> get();
       case 1 -> new Request.Put(text(), bytes(), bytes(), PutOptions.ALWAYS.expires(expiry()));
       case 2 -> update();
+      case 3 -> new Request.Update(text(), bytes(), lease());
       default -> new Request.Delete(text(), bytes(), DeleteOptions.ALWAYS);
     };
   }

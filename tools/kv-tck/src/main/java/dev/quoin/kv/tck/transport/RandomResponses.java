@@ -75,13 +75,13 @@ final class RandomResponses {
       case DELETE_RANGE -> new Response.Removed(records.positive(), coin());
       case BATCH -> new Response.Written(records.version());
       case COUNT -> new Response.Counted(records.positive());
-      case MANY ->
+      case MANY, WRITE_ALL ->
           new Response.Many(RequestType.parts(request).stream().map(this::partOrFailure).toList());
       case TRANSACT -> transacted((Request.Transact) request);
       case WATCH -> new Response.Changes(1 + chance(9), records.list(this::changes));
       case GET_SHARD_MAP -> coin() ? Response.Done.INSTANCE : new Response.Mapped(clusters.map());
       case LIST_REPLICAS -> new Response.Replicas(records.list(clusters::replica));
-      case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT, LOAD, REVALIDATE, WRITE_ALL ->
+      case OPEN_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT, LOAD, REVALIDATE ->
           throw new IllegalArgumentException("the kit does not send " + request);
       case GET_CAPACITY -> new Response.Bounded(Capacity.ofEntries(1 + chance(9)));
       case PING,

@@ -32,6 +32,10 @@ abstract class RecordTck extends TransportSuite {
       for (Request request : records.requests()) {
         echo(request, answers.answers(request));
       }
+      if (client.carriesWriteAll()) {
+        Request writes = records.writeAll();
+        echo(writes, answers.answers(writes));
+      }
     }
   }
 
@@ -82,13 +86,20 @@ abstract class RecordTck extends TransportSuite {
             none.withSession(-1, 1, 0),
             none.withSession(7, 0, 3),
             none.withSession(Long.MIN_VALUE, Long.MAX_VALUE, Long.MAX_VALUE),
-            new RequestContext(deadline, 0, 0, 0, "Zoë", null, null, 0, 0),
-            new RequestContext(deadline, 0, 0, 0, "", null, null, 0, 0),
-            new RequestContext(deadline, 0, 0, 0, null, trace, null, 0, 0),
-            new RequestContext(deadline, 0, 0, 0, null, null, token, 0, 0),
-            new RequestContext(deadline, 0, 0, 0, null, null, Bytes.EMPTY, 0, 0),
-            new RequestContext(deadline, 0, 0, 0, null, null, null, 1L << 40, 0),
-            new RequestContext(deadline, 0, 0, 0, null, null, null, 0, 1));
+            new RequestContext(
+                deadline, 0, 0, 0, "Zoë", null, null, 0, 0, RequestContext.NO_STAMP, false),
+            new RequestContext(
+                deadline, 0, 0, 0, "", null, null, 0, 0, RequestContext.NO_STAMP, false),
+            new RequestContext(
+                deadline, 0, 0, 0, null, trace, null, 0, 0, RequestContext.NO_STAMP, false),
+            new RequestContext(
+                deadline, 0, 0, 0, null, null, token, 0, 0, RequestContext.NO_STAMP, false),
+            new RequestContext(
+                deadline, 0, 0, 0, null, null, Bytes.EMPTY, 0, 0, RequestContext.NO_STAMP, false),
+            new RequestContext(
+                deadline, 0, 0, 0, null, null, null, 1L << 40, 0, RequestContext.NO_STAMP, false),
+            new RequestContext(
+                deadline, 0, 0, 0, null, null, null, 0, 1, RequestContext.NO_STAMP, false));
     for (RequestContext context : contexts) {
       check(context, write(1));
     }
