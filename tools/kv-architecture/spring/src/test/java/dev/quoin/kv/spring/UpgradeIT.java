@@ -1,4 +1,12 @@
 package dev.quoin.kv.spring;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import java.util.Base64;
+import java.nio.file.Files;
+import dev.quoin.kv.transport.netty.NettyTransport;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.Bytes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -20,51 +28,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringBootVersion;
 
-/** Runs one application on the jars of an earlier release, and beside it on today's. */
+/** Runs one application beside its previous release, and on what earlier ones have stored. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("campaign")
 @Tag("compatibility")
 class UpgradeIT {
-  private static final List<String> KEYS = List.of("text", "list", "pass", "shelf");
+  private static final String LATEST_RELEASE = "85f17b771";
+ private static final Path SAMPLES = Path.of("../src/test/resources/released");
+ private static final List<String> KEYS = List.of("text", "list", "pass", "shelf");
 
   @ParameterizedTest
-  @CsvSource({
-    "f9ee20d7,ttl=1h",
-    "63bbb00e,format=java",
-    "63bbb00e,format=json",
-    "74a8bc88,format=java",
-    "74a8bc88,format=json",
-    "1917e7f0,format=java",
-    "1917e7f0,format=json",
-    "70fc8dc2,format=java",
-    "70fc8dc2,format=json",
-    "9d5fe259,format=java",
-    "9d5fe259,format=json",
-    "ed063c60,format=java",
-    "ed063c60,format=json",
-    "03319ae3,format=java",
-    "03319ae3,format=json",
-    "22d3d335,format=java",
-    "22d3d335,format=json",
-    "85f17b771,format=java",
-    "85f17b771,format=json"
-  })
-  void upgradedInstanceSharesEntriesSessionsAndLocksWithAnOldOne(
-      String release, String cacheSetting, @TempDir Path data) throws Exception {
-    String settings =
-        "quoin { store.data = \"%s\", listeners.main.endpoint = \"127.0.0.1:0\" }".formatted(data);
-    try (Node node = Node.start(NodeConfig.parse(settings, "test", Map.of()));
-        Instance old = new Instance(classPathOf(release), node, cacheSetting)) {
-      for (String key : KEYS) {
-        old.call("lend " + key + " Emma");
-        assertEquals("true", old.call("lock " + key));
-      }
-      old.call("cache text Emma");
-      old.call("cache list Emma");
-      String session = old.call("log-in ann Emma");
+  @ValueSource(strings = {"java", "json"})
+void upgradedInstanceSharesEntriesSessionsAndLocksWithAnOldOne(
+      String format, @TempDir Path data) throws Exception {
+    String cacheSetting = "format=" + format;
+    try (Node node = start(data);
+        Instance old = new Instance(classPathOf(LATEST_RELEASE), node, cacheSetting)) {
+      String session = fill(old);
 
       try (Instance upgraded = new Instance(currentClassPath(), node, cacheSetting)) {
         assertEquals("Emma", upgraded.call("cached text"));
@@ -80,6 +62,66 @@ class UpgradeIT {
       }
     }
   }
+
+  static Stream<Path> samples() throws IOException {
+    try (Stream<Path> files = Files.list(SAMPLES)) {
+      return files.sorted().toList().stream();
+    }
+  }
+
+  /** A sample's first line is a session's ID, and each other line a keyspace, a key and a value. */
+  @ParameterizedTest
+  @MethodSource("samples")
+  void savedEntriesSessionsAndLocksKeepTheirMeaning(Path sample, @TempDir Path data) throws Exception {
+    List<String> lines = Files.readAllLines(sample);
+    String format = sample.toString().endsWith("-json.txt") ? "json" : "java";
+    try (Node node = start(data);
+        Kv kv = connect(node)) {
+      for (String line : lines.subList(1, lines.size())) {
+        String[] fields = line.split(" ", -1);
+        kv.keyspace(fields[0]).put(decode(fields[1]), decode(fields[2]));
+      }
+      try (Instance upgraded = new Instance(currentClassPath(), node, "format=" + format)) {
+        assertEquals("Emma", upgraded.call("cached text"));
+        assertEquals("Emma", upgraded.call("cached list"));
+        assertEquals("Emma", upgraded.call("session " + lines.get(0)));
+        for (String key : KEYS) {
+          assertEquals("Emma", upgraded.call("lent " + key), key);
+        }
+        // Before preview 5, a key that stores its hash code had another lock name.
+        boolean hasOtherNames = sample.getFileName().toString().matches("(a6c9b045|f9ee20d7).*");
+        for (String key : hasOtherNames ? List.of("text", "list") : KEYS) {
+          assertEquals("false", upgraded.call("lock " + key), key);
+        }
+      }
+    }
+  }
+
+  private static Bytes decode(String base64) {
+    return Bytes.copyOf(Base64.getDecoder().decode(base64));
+  }
+
+  /** Caches, lends and locks books, and returns the ID of a session. */
+  private static String fill(Instance instance) throws IOException {
+    for (String key : KEYS) {
+      instance.call("lend " + key + " Emma");
+      assertEquals("true", instance.call("lock " + key));
+    }
+    instance.call("cache text Emma");
+    instance.call("cache list Emma");
+    return instance.call("log-in ann Emma");
+  }
+
+  private static Node start(Path data) {
+    String settings = "quoin { store.data = \"%s\", listeners.main.endpoint = \"127.0.0.1:0\" }".formatted(data);
+    return Node.start(NodeConfig.parse(settings, "test", Map.of()));
+  }
+
+  private static Kv connect(Node node) {
+    return KvClient.builder().transport(NettyTransport.client()).endpoints("" + node.endpoints().get("main")).build();
+  }
+
+  
 
   private static void assertSharesEntry(Instance old, Instance upgraded, String key)
       throws IOException {

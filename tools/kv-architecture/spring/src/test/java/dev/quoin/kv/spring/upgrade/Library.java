@@ -1,4 +1,5 @@
 package dev.quoin.kv.spring.upgrade;
+import java.time.Duration;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -126,6 +127,8 @@ public final class Library {
       case "return" -> loans.remove(key(name));
       case "log-in" -> {
         Session session = sessions.createSession();
+        // A saved session must not time out.
+        session.setMaxInactiveInterval(Duration.ofSeconds(Integer.MAX_VALUE));
         session.setAttribute("book", book);
         sessions.save(session);
         return session.getId();
