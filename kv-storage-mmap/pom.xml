@@ -28,11 +28,6 @@
       <artifactId>kv-spi</artifactId>
     </dependency>
     <dependency>
-      <!-- For compatibility with programs that expect this module to provide the log. -->
-      <groupId>dev.quoin</groupId>
-      <artifactId>kv-log</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.google.inject</groupId>
       <artifactId>guice</artifactId>
       <optional>true</optional>
@@ -41,6 +36,11 @@
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>kv-log</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>

@@ -55,11 +55,6 @@ public final class Batch {
       Objects.requireNonNull(value, "value");
       Objects.requireNonNull(expiry, "expiry");
     }
-
-    /** Creates a put of an entry that never expires. */
-    public Put(Bytes key, Bytes value) {
-      this(key, value, Expiry.NEVER);
-    }
   }
 
   /**

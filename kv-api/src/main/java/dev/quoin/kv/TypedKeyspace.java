@@ -84,8 +84,7 @@ public final class TypedKeyspace<K, V> {
    * }</pre>
    *
    * @throws KvException INVALID_ARGUMENT if the transaction runs on another store. This cannot be
-   *     detected for a keyspace that is decorated or closed, or between standalone nodes that are
-   *     too old to report the identity of their store
+   *     detected for a keyspace that is decorated or closed
    */
   public TypedTransaction<K, V> in(Transaction transaction) {
     Objects.requireNonNull(transaction, "transaction").checkSameStore(keyspace);

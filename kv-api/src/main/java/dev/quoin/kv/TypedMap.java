@@ -119,7 +119,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
       if (!e.isUnsupportedOperation() || !expiry.equals(Expiry.KEPT)) {
         throw e;
       }
-      // This store does not support Expiry.KEPT, but may after an upgrade, so try it every time.
+      // An application's own store may have no expiry.
       keyspace.keyspace().put(key, value, condition);
     }
   }

@@ -95,7 +95,8 @@ class ValuesTest {
     Batch.Builder builder = Batch.builder().put(A, B).delete(C);
     Batch batch = builder.build();
     builder.delete(A);
-    assertThat(batch.writes()).containsExactly(new Batch.Put(A, B), new Batch.Delete(C));
+    assertThat(batch.writes())
+        .containsExactly(new Batch.Put(A, B, Expiry.NEVER), new Batch.Delete(C));
     assertThat(builder.build().writes()).hasSize(3);
     assertThatThrownBy(() -> batch.writes().clear())
         .isInstanceOf(UnsupportedOperationException.class);

@@ -26,7 +26,6 @@ import dev.quoin.kv.spi.internal.call.AcceptedCalls;
 import dev.quoin.kv.spi.internal.call.WriteWait;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Closers;
@@ -210,7 +209,9 @@ public final class KvClient implements Kv, BackupSource {
    * @param time the timeout of the call
    */
   public CompletableFuture<Response> snapshot(Request request, Duration time) {
-    if (!Feature.SNAPSHOTS.isNeededBy(request)) {
+    if (!(request instanceof Request.OpenSnapshot
+        || request instanceof Request.ReadSnapshot
+        || request instanceof Request.CloseSnapshot)) {
       throw new IllegalArgumentException("not a request for a snapshot: " + request);
     }
     return calls.async().call(Arguments.nanos(time), request, Function.identity());

@@ -34,9 +34,6 @@ public final class ScriptedNode {
   public boolean answersPings = true;
   public boolean opensSessions = true;
 
-  /** Whether the node confirms that it executes batches of writes. */
-  public boolean writesAll = true;
-
   /** The node's shard map, or null for a standalone node. */
   public @Nullable ShardMap map;
 
@@ -78,11 +75,6 @@ public final class ScriptedNode {
     } else if (call.request instanceof Request.OpenSession open && opensSessions) {
       sessions.add(open.session());
       call.answer(Response.Done.INSTANCE);
-    } else if (call.request instanceof Request.WriteAll all && all.writes().isEmpty()) {
-      call.answer(
-          writesAll
-              ? new Response.Many(List.of())
-              : new Response.Failed(ErrorCode.UNSUPPORTED, Outcome.NOT_APPLIED, "too old"));
     } else if (call.request instanceof Request.GetShardMap) {
       mapRequests++;
       answerMap(call);

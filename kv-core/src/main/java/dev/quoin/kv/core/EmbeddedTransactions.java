@@ -86,7 +86,7 @@ final class EmbeddedTransactions implements TransactionalStore {
       List<Operation> steps = new ArrayList<>();
       for (Request part : parts) {
         String name = String.valueOf(part.keyspace());
-        if (part.needsLeases() && !part.makesKeyspace() && store.directory.find(name) == null) {
+        if (part.editsLease() && !part.makesKeyspace() && store.directory.find(name) == null) {
           throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " was dropped");
         }
         KeyspaceRoute route = keyspace(name);

@@ -36,7 +36,8 @@ class SnapshotOwnerTest {
 
   private static RequestContext as(String user) {
     long deadline = Platform.system().clock().nanos() + Duration.ofMinutes(1).toNanos();
-    return new RequestContext(deadline, 0, 0, 0, user, null, null, 0, 0);
+    return new RequestContext(
+        deadline, 0, 0, 0, user, null, null, 0, 0, RequestContext.NO_STAMP, false);
   }
 
   private EmbeddedKv open() {

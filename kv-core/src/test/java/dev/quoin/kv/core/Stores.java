@@ -5,6 +5,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.transaction.TransactionalStore;
 import dev.quoin.kv.tck.reference.ReferenceEngine;
 import java.nio.file.Path;
 
@@ -26,5 +27,9 @@ public final class Stores {
       }
     }
     return count;
+  }
+
+  public static TransactionalStore transactions(EmbeddedKv kv) {
+    return new EmbeddedTransactions(kv.store());
   }
 }

@@ -12,10 +12,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
-import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -29,7 +27,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,9 +50,6 @@ class TryDecrementTest {
 
   /** The time of the transactions, which stands still unless a test moves it. */
   private long nanos;
-
-  /** Stands for what lies between a client and the store. */
-  private UnaryOperator<Request.Transact> transport = request -> request;
 
   @BeforeEach
   void open() {
@@ -88,7 +82,7 @@ class TryDecrementTest {
 
     @Override
     public Response.Transacted commit(Request.Transact request, long limit) {
-      return store.commit(transport.apply(request), limit);
+      return store.commit(request, limit);
     }
 
     @Override
@@ -208,48 +202,6 @@ class TryDecrementTest {
 
     assertThat(wasEnough).isTrue();
     assertThat(stock.get(KEY).map(Entry::value)).isEmpty();
-  }
-
-  private static boolean checksCounter(Request.Transact request) {
-    return request.checks().stream().anyMatch(Check.CounterBetween.class::isInstance);
-  }
-
-  private void rejectCounterChecks(Outcome outcome) {
-    transport =
-        request -> {
-          if (checksCounter(request)) {
-            throw new KvException(ErrorCode.UNSUPPORTED, outcome, "an earlier release", null);
-          }
-          return request;
-        };
-  }
-
-  @Test
-  void versionIsCheckedUntilAnUpgradeAndAfterARollback() {
-    rejectCounterChecks(Outcome.IN_DOUBT);
-    assertThat(attempts(9, 8, TryDecrementTest::takeFive)).isEqualTo(2);
-    assertThat(counter()).isEqualTo(3);
-
-    transport = request -> request;
-    nanos += Duration.ofSeconds(2).toNanos();
-    assertThat(attempts(9, 8, TryDecrementTest::takeFive)).isOne();
-
-    rejectCounterChecks(Outcome.NOT_APPLIED);
-    assertThat(attempts(9, 8, TryDecrementTest::takeFive)).isEqualTo(2);
-    assertThat(counter()).isEqualTo(3);
-  }
-
-  @Test
-  void versionIsCheckedIfATransportOmitsTheCheck() {
-    Check absent = new Check.Unchanged(NAME, utf8("absent"), null);
-    transport =
-        request ->
-            checksCounter(request)
-                ? new Request.Transact(List.of(absent), request.then(), request.otherwise())
-                : request;
-
-    assertThat(attempts(9, 4, TryDecrementTest::takeFive)).isEqualTo(2);
-    assertThat(counter()).isEqualTo(4);
   }
 
   /** Returns an application's decorator, which has only the default method. */

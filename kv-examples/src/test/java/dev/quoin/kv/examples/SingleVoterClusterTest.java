@@ -11,7 +11,6 @@ import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeBuilder;
-import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
@@ -127,11 +126,5 @@ class SingleVoterClusterTest {
 
     assertThatThrownBy(builder::start).hasMessageContaining("supports only a cluster of one node");
     assertThat(directory).isEmptyDirectory();
-  }
-
-  @Test
-  void configurationRecordRefusesTheSettingThatItCannotHold() {
-    assertThatThrownBy(() -> NodeConfig.parse(SINGLE, "test", Map.of()))
-        .hasMessageContainingAll("quoin.cluster.consensus", "NodeSettings");
   }
 }

@@ -5,7 +5,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.server.access.ForwardingResponder;
 import dev.quoin.kv.server.config.NodeConfig;
-import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -46,7 +45,7 @@ final class AnonymousAccess implements RequestHandler, AutoCloseable {
     this.node = config.name();
     this.backend = backend;
     this.scheduler = scheduler;
-    this.isAllowed = NodeSettings.of(config).isSet(SETTING);
+    this.isAllowed = config.isSet(SETTING);
   }
 
   /** Throws INVALID_ARGUMENT if the node's own directory already shows that it must refuse. */
@@ -108,7 +107,7 @@ final class AnonymousAccess implements RequestHandler, AutoCloseable {
   /** Throws as {@link #start} would. */
   static void check(Components parts) {
     NodeConfig config = parts.config();
-    if (!NodeSettings.of(config).isSet(SETTING) && StoredUsers.exist(parts)) {
+    if (!config.isSet(SETTING) && StoredUsers.exist(parts)) {
       throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, refusal(config.name()));
     }
   }

@@ -92,7 +92,7 @@ final class BoundParts {
   NodeBuilder builder() {
     NodeBuilder node = Node.builder();
     List<Binding<NodeParts>> parts = bindings(NodeParts.class);
-    if (parts.isEmpty() || module(parts.get(0)).equals(NodeBuilderModule.class.getName())) {
+    if (parts.isEmpty()) {
       addTo(node);
       return node;
     }
@@ -131,28 +131,6 @@ final class BoundParts {
             .flatMap(binding -> ((HasDependencies) binding).getDependencies().stream())
             .map(dependency -> dependency.getKey().getTypeLiteral().getRawType()),
         Map.of());
-  }
-
-  /** Returns the same components as a record. */
-  NodeParts parts() {
-    NodeBuilder node = Node.builder();
-    addTo(node);
-    Layer.Chosen<?> consensus = node.consensus.chosen();
-    if (consensus != null) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
-          "%s would have no effect: it chooses a consensus, which NodeParts cannot hold; inject NodeBuilder instead"
-              .formatted(consensus.source()));
-    }
-    return new NodeParts(
-        node.platform(),
-        node.engines.all(),
-        node.transports.all(),
-        node.logs.all(),
-        node.peers.all(),
-        node.dispatchListeners,
-        node.storageListener(),
-        node.clusterListener());
   }
 
   private <L> List<L> listeners(Class<L> type) {

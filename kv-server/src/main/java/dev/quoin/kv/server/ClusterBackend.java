@@ -111,7 +111,7 @@ final class ClusterBackend implements NodeBackend {
         .engineSettings(parts.config().store().settings())
         .storage(parts.storageListener())
         .listener(parts.clusterListener())
-        .currentFounders(new CachedValue<>(parts.extra().currentFounders())::get)
+        .currentFounders(new CachedValue<>(parts.settings()::currentFounders)::get)
         .build();
   }
 
@@ -188,7 +188,7 @@ final class ClusterBackend implements NodeBackend {
     return facts;
   }
 
-  /** Reads the levels from the catalog, because older releases do not report their own. */
+  /** Returns the levels that the nodes have registered in the catalog. */
   private static String featureLevels(CatalogState catalog) {
     return catalog.nodes().values().stream()
         .filter(node -> node.state() != CatalogState.NodeState.REMOVED)

@@ -6,6 +6,7 @@ import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.internal.ResourceUse;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
@@ -93,6 +94,7 @@ public final class ClusterMetrics implements ClusterListener {
    * and clocks and how full this node is, and those under {@code quoin.eventual} the state of
    * eventual pools.
    */
+  @Internal
   public void watch(Cluster cluster) {
     Gauges<CachedValue<List<ReplicaStatus>>> gauges =
         new Gauges<>(registry, PREFIX, cluster.node(), new CachedValue<>(cluster::replicas))

@@ -2,9 +2,9 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.core.EmbeddedKv;
-import dev.quoin.kv.server.config.ExtraSettings;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.event.StorageListener;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Components(
     NodeConfig config,
-    ExtraSettings extra,
+    NodeSettings settings,
     Platform platform,
     HeapShare heap,
     @Nullable EmbeddedKv served,
@@ -45,7 +45,7 @@ record Components(
   Components observedBy(OpenEngines engines, Telemetry telemetry) {
     return new Components(
         config,
-        extra,
+        settings,
         platform.withTracer(platform.tracer().with("quoin.node", config.name())),
         heap,
         served,

@@ -72,28 +72,21 @@ final class Layer<F> {
     return offered;
   }
 
-  /** Takes a list of {@link NodeParts}, which replaces the class path and may carry a choice. */
+  /** Takes a list of {@link NodeParts}, which replaces the class path. */
   void take(List<F> factories) {
     given = factories;
-    Choice<F> choice = Choice.in(factories);
-    if (choice != null) {
-      Chosen<F> made = choice.chosen();
-      choose(made.source, made.factory, made.isIncidental);
-    }
   }
 
-  /** Returns all factories in order of precedence, as a list of {@link NodeParts}. */
+  /** Returns all factories in order of precedence. */
   List<F> all() {
-    List<F> all = new ArrayList<>(offered);
+    List<F> all = new ArrayList<>(chosen == null ? List.of() : List.of(chosen.factory));
+    all.addAll(offered);
     all.addAll(given == null ? onClassPath(service) : given);
-    return chosen == null ? all : new Choice<>(chosen, what, all);
+    return all;
   }
 
   /** Returns the factory that a setting names, or throws INVALID_ARGUMENT. */
   F named(String setting, String name, Function<F, String> nameOf) {
-    if (chosen != null && nameOf.apply(chosen.factory).equals(name)) {
-      return chosen.factory;
-    }
     TreeMap<String, F> known = new TreeMap<>();
     all().forEach(one -> known.putIfAbsent(nameOf.apply(one), one));
     F found = known.get(name);

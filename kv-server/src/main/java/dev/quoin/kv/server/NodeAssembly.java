@@ -134,7 +134,7 @@ public final class NodeAssembly {
   private Node assemble() {
     // Invalid settings of a transport should fail before the store is created.
     List<ListenerTransport> transports = createTransports();
-    parts.extra().logging().warnIfSet();
+    parts.settings().logging().warnIfSet();
     EmbeddedKv served = parts.served();
     if (served != null) {
       attachTo(served);
@@ -284,9 +284,7 @@ public final class NodeAssembly {
             config.cluster() == null ? null : data.resolve(ACCOUNTS_FILE),
             data.resolve("token-keys"),
             tuning.passwordHash());
-    AccessControl control =
-        AccessControl.start(
-            next, storage, config.security(), parts.extra().tokenTypes(), platform, events);
+    AccessControl control = AccessControl.start(next, storage, config.security(), platform, events);
     closers.add(control::close);
     CatalogGuard guard = new CatalogGuard(control, requests.backend(), backend);
     requests.add(RequestType.TRANSACT, guard::transact);

@@ -190,8 +190,8 @@ public final class NodeBuilder {
   }
 
   /**
-   * Adds the choices and listeners of {@code parts}. Their engines, transports and logs replace
-   * those on the class path.
+   * Adds the listeners of {@code parts}. Their engines, transports and logs replace those on the
+   * class path.
    */
   public NodeBuilder parts(NodeParts parts) {
     engines.take(parts.engines());
@@ -282,7 +282,7 @@ public final class NodeBuilder {
     } else if (settings != null
         && bindsSettings
         && boundConfig != null
-        && !settings.isSet("quoin.security.enabled")
+        && !settings.config().isSet("quoin.security.enabled")
         && !settings.config().security().enabled()
         && boundConfig.get().security().enabled()) {
       throw KvException.notApplied(

@@ -7,7 +7,6 @@ import com.google.inject.multibindings.Multibinder;
 import com.google.inject.multibindings.OptionalBinder;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.spi.internal.annotation.Internal;
-import dev.quoin.kv.spi.runtime.Once;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.spi.transport.ServerTransportFactory;
@@ -29,8 +28,6 @@ public final class NodeBuilderModule extends AbstractModule {
         .toInstance(Platform.system());
     // Not a Guice singleton, which Stage.PRODUCTION would create even if no node is started.
     Provider<Injector> injector = getProvider(Injector.class);
-    Provider<NodeParts> parts = new Once<>(() -> new BoundParts(injector.get()).parts())::get;
-    bind(NodeParts.class).toProvider(parts);
     Provider<NodeBuilder> builder = () -> new BoundParts(injector.get()).builder();
     bind(NodeBuilder.class).toProvider(builder);
   }

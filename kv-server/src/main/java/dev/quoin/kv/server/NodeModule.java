@@ -16,8 +16,8 @@ import dev.quoin.kv.spi.transport.ServerTransportFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Guice module that binds {@link NodeBuilder} and {@link NodeParts} to what the other modules
- * bind. Each injection gets a new builder. It opens no resources and changes no injector options.
+ * A Guice module that binds {@link NodeBuilder} to what the other modules bind. Each injection gets
+ * a new builder. It opens no resources and changes no injector options.
  *
  * <ul>
  *   <li>A binding of {@link StorageEngineFactory}, {@link PhysicalLogFactory}, {@link

@@ -16,11 +16,9 @@ import java.util.ServiceLoader;
 
 /**
  * The pluggable components of a node. If two factories in a list have the same name, the first is
- * used. Immutable. {@link NodeBuilder} offers the same, and also chooses the consensus.
+ * used. Immutable. {@link NodeBuilder} offers the same, and can also choose a factory in code.
  *
- * <p>The configuration selects among the available factories by name. The methods that start with
- * {@code use} choose one in code instead, as a Guice module does. The node then fails to start with
- * INVALID_ARGUMENT if the configuration names another, or if the choice would have no effect.
+ * <p>The configuration selects among these factories by name.
  *
  * @param platform the clock, threads, randomness and file system
  * @param engines the available storage engines
@@ -42,10 +40,10 @@ public record NodeParts(
     ClusterListener clusterListener) {
   /** Copies the lists. */
   public NodeParts {
-    engines = Choice.copyOf(engines);
-    transports = Choice.copyOf(transports);
-    logs = Choice.copyOf(logs);
-    peerTransports = Choice.copyOf(peerTransports);
+    engines = List.copyOf(engines);
+    transports = List.copyOf(transports);
+    logs = List.copyOf(logs);
+    peerTransports = List.copyOf(peerTransports);
     dispatchListeners = List.copyOf(dispatchListeners);
   }
 
@@ -69,58 +67,6 @@ public record NodeParts(
         List.copyOf(dispatchListeners),
         storageListener,
         ClusterListener.NONE);
-  }
-
-  /** Returns a copy that chooses the engine, and its directory if the factory has a default. */
-  public NodeParts useEngine(StorageEngineFactory engine) {
-    return with(
-        new Choice<>("NodeParts.useEngine", "engine", engine, engines),
-        transports,
-        logs,
-        peerTransports);
-  }
-
-  /**
-   * Returns a copy that chooses the transport for clients. It serves the listeners that name it or,
-   * if there are none, those that name no transport.
-   */
-  public NodeParts useTransport(ServerTransportFactory transport) {
-    return with(
-        engines,
-        new Choice<>("NodeParts.useTransport", "transport", transport, transports),
-        logs,
-        peerTransports);
-  }
-
-  /** Returns a copy that chooses the replication log of a cluster node. */
-  public NodeParts useLog(PhysicalLogFactory log) {
-    return with(
-        engines, transports, new Choice<>("NodeParts.useLog", "log", log, logs), peerTransports);
-  }
-
-  /** Returns a copy that chooses the transport between the nodes of a cluster. */
-  public NodeParts usePeerTransport(PeerTransportFactory transport) {
-    return with(
-        engines,
-        transports,
-        logs,
-        new Choice<>("NodeParts.usePeerTransport", "peer transport", transport, peerTransports));
-  }
-
-  private NodeParts with(
-      List<StorageEngineFactory> otherEngines,
-      List<ServerTransportFactory> otherTransports,
-      List<PhysicalLogFactory> otherLogs,
-      List<PeerTransportFactory> otherPeerTransports) {
-    return new NodeParts(
-        platform,
-        otherEngines,
-        otherTransports,
-        otherLogs,
-        otherPeerTransports,
-        dispatchListeners,
-        storageListener,
-        clusterListener);
   }
 
   /** Returns a copy that records spans with the given tracer. */

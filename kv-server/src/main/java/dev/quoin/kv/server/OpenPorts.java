@@ -5,7 +5,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
-import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.net.InetAddress;
@@ -21,7 +20,7 @@ final class OpenPorts {
   static void check(NodeConfig config) {
     if (config.security().enabled()) {
       checkPeers(config);
-    } else if (!NodeSettings.of(config).isSet("quoin.security.enabled")) {
+    } else if (!config.isSet("quoin.security.enabled")) {
       checkUndecided(config);
     }
   }

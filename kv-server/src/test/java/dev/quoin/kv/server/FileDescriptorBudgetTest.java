@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 class FileDescriptorBudgetTest {
   private static ListenerConfig listener(int maxConnections) {
     ListenOptions options = ListenOptions.at(new Endpoint("localhost", 0));
-    return new ListenerConfig("main", "netty", options.maxConnections(maxConnections), Map.of());
+    return new ListenerConfig(
+        "main", "netty", options.maxConnections(maxConnections), Map.of(), null);
   }
 
   @Test

@@ -15,6 +15,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.spi.event.StorageListener;
@@ -86,16 +87,6 @@ class NodeModuleTest {
       Nodes.call(connection, new Request.ListKeyspaces());
       Awaits.until(() -> seen.equals(List.of(RequestKind.LIST_KEYSPACES)));
     }
-  }
-
-  @Test
-  void guiceBindingsTakePrecedenceOverServiceLoaderComponents() {
-    Injector injector = Guice.createInjector(Stage.PRODUCTION, new Parts(), new NodeModule());
-    NodeParts parts = injector.getInstance(NodeParts.class);
-    assertThat(parts.transports().get(0)).isInstanceOf(Nodes.ListenerTransport.class);
-    assertThat(parts.engines().get(0)).isInstanceOf(ReferenceEngineFactory.class);
-    assertThat(parts.storageListener()).isSameAs(storage);
-    assertThat(injector.getInstance(NodeParts.class)).isSameAs(parts);
   }
 
   /** Chooses an implementation of every layer, none of which is on the class path. */
@@ -208,21 +199,26 @@ class NodeModuleTest {
     NodeConfig config = NodeConfig.parse("", "test", Map.of());
     Map<String, String> small = Map.of("segment-bytes", "4096");
     new MmapEngineFactory().open(config.store().data(), platform, storage, small).close();
-    NodeParts parts =
-        NodeParts.discovered(platform, List.of(), List.of(), List.of(), storage)
-            .useEngine(new MmapEngineFactory(MmapOptions.at(Path.of("/chosen"))));
+    NodeBuilder node =
+        Node.builder()
+            .settings(NodeSettings.parse("", "test", Map.of()))
+            .platform(platform)
+            .engine(new MmapEngineFactory(MmapOptions.at(Path.of("/chosen"))));
 
-    assertThatThrownBy(() -> Node.start(config, parts).close())
+    assertThatThrownBy(() -> node.start().close())
         .hasMessageContainingAll("chosen", "the default of quoin.store.data", "holds one");
   }
 
   @Test
   void configurationCheckReportsAContradiction() {
-    NodeParts parts = nodes.parts().useEngine(new ReferenceEngineFactory());
+    NodeBuilder node =
+        Node.builder()
+            .settings(NodeSettings.parse("quoin.store.engine = rocks", "test", Map.of()))
+            .engine(new ReferenceEngineFactory());
 
-    assertThat(NodeCheck.problems(config("store.engine = rocks"), parts))
+    assertThat(node.problems())
         .singleElement()
-        .satisfies(it -> assertThat(it).hasMessageContainingAll("useEngine", "is rocks"));
+        .satisfies(it -> assertThat(it).hasMessageContainingAll("NodeBuilder.engine", "is rocks"));
   }
 
   private void assertRejected(NodeConfig config, Module module, String... words) {
@@ -240,10 +236,8 @@ class NodeModuleTest {
   }
 
   @Test
-  void nodeGuiceModuleAllowsJustInTimeBindingsAndBindsNoRequestListeners() {
+  void nodeGuiceModuleAllowsJustInTimeBindings() {
     Injector injector = Guice.createInjector(Stage.PRODUCTION, new NodeModule());
     assertThat(injector.getInstance(Unbound.class)).isNotNull();
-    assertThat(injector.getInstance(NodeParts.class).dispatchListeners()).isEmpty();
-    assertThat(NodeParts.discovered().dispatchListeners()).isEmpty();
   }
 }

@@ -62,8 +62,18 @@ final class PeerCertificateTest {
     // The loopback transport neither resolves nor contacts these hosts.
     String founders =
         "quoin.cluster.founders { test = \"localhost:7500\", n2 = \"b.kv.localhost:7501\", n3 = \"[::1]:7502\" }";
-    try (Node node =
-        Node.start(Nodes.config(directory, founders), nodes.parts().usePeerTransport(observed))) {
+    NodeParts usual = nodes.parts();
+    NodeParts parts =
+        new NodeParts(
+            usual.platform(),
+            usual.engines(),
+            usual.transports(),
+            usual.logs(),
+            List.of(observed),
+            usual.dispatchListeners(),
+            usual.storageListener(),
+            usual.clusterListener());
+    try (Node node = Node.start(Nodes.config(directory, founders), parts)) {
       PeerHandler peers = handler.get();
       assertThat(node.cluster()).isNotNull();
       assertThat(acceptedAs(peers, named("node").addSanDnsName("B.kv.localhost")))

@@ -16,6 +16,7 @@ import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Row;
 import dev.quoin.kv.core.export.VersionFloor;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.time.Instant;
@@ -206,12 +207,14 @@ public final class Restore implements Image {
     writer.flush();
   }
 
+  @Internal
   @Override
   public Layout layout() {
     return layout;
   }
 
   @Override
+  @Internal
   public void replay(Consumer<Row> sink) {
     replay(
         layout.routes().values().stream().map(KeyspaceRoute::number).collect(Collectors.toSet()),
@@ -235,6 +238,7 @@ public final class Restore implements Image {
     skipped.accept(problem);
   }
 
+  @Internal
   @Override
   public VersionFloor reserveVersions(String copyId) {
     return RestoreCounter.next(repository, copyId);

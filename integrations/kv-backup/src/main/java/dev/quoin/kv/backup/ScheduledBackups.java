@@ -6,6 +6,7 @@ import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.StoreExport;
 import dev.quoin.kv.core.export.BackupEvent;
 import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.spi.internal.annotation.Internal;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -139,6 +140,7 @@ public final class ScheduledBackups implements AutoCloseable {
    *     nodes to be responsible at once
    * @param trial the trial restore to run periodically, or null for none
    */
+  @Internal
   public static ScheduledBackups start(
       Export source,
       Backups backups,

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.core.EmbeddedKv;
-import dev.quoin.kv.core.StoreExport;
-import dev.quoin.kv.core.export.RemoteExport;
-import dev.quoin.kv.spi.codec.BinaryWriter;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -107,17 +104,5 @@ final class DefinitionsTest extends BackupFixture {
 
     assertThat(files(SupplementFile.FOLDER)).hasSize(1);
     assertThat(capacity(backups.latest())).isEqualTo(LARGE);
-  }
-
-  @Test
-  void layoutOfAnEarlierReleaseIsReadWithoutDefinitions() {
-    kv.setCapacity("users", LARGE);
-    BinaryWriter response = new BinaryWriter();
-    StoreExport.live(kv).layout().write(response);
-    RemoteExport earlier = new RemoteExport(call -> response.finish());
-
-    assertThat(earlier.layout().definitions().get("users").capacity())
-        .isEqualTo(Capacity.UNLIMITED);
-    assertThat(earlier.lacksSupplement()).isTrue();
   }
 }

@@ -15,6 +15,7 @@ import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.internal.FakeClock;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -304,14 +305,15 @@ final class OwnershipTest extends BackupFixture {
   @Test
   void successorContinuesAfterTheUpgradeThatRevealsItsId() {
     try (EmbeddedKv copy = copy()) {
+      Export source = remote(copy);
+      // The claims of previews 7 and earlier have no copy's ID.
+      InvocationHandler withoutId =
+          (proxy, method, arguments) ->
+              method.getName().equals("copyId") ? "" : method.invoke(source, arguments);
       backUpFrom(
-          new RemoteExport(
-              call -> {
-                if (call.toByteArray()[1] > 5) {
-                  throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, "unknown method");
-                }
-                return RemoteExport.serve(StoreExport.live(copy), call);
-              }));
+          (Export)
+              Proxy.newProxyInstance(
+                  Export.class.getClassLoader(), new Class<?>[] {Export.class}, withoutId));
     }
     try (EmbeddedKv copy = reopened(1)) {
       backUpFrom(remote(copy));

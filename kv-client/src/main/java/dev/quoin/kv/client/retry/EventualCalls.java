@@ -260,22 +260,8 @@ public final class EventualCalls implements Interceptor {
         stamps.reset();
         afterRefresh();
       } else {
-        (mayHaveDeleted(failure) ? reply.after(Outcome.IN_DOUBT) : reply).failed(failure);
+        reply.failed(failure);
       }
-    }
-
-    /**
-     * Returns whether one shard may have stored a range tombstone while another failed. A node of
-     * an earlier release then counts no entry and allows a retry, but the tombstone deletes entries
-     * of other replicas.
-     */
-    private boolean mayHaveDeleted(KvException failure) {
-      return RequestType.of(request) == RequestType.DELETE_RANGE
-          && maps.spansShards(request)
-          && switch (failure.code()) {
-            case UNAVAILABLE, OVERLOADED, NO_SPACE, DEADLINE_EXCEEDED, CANCELLED -> true;
-            default -> false;
-          };
     }
   }
 }

@@ -28,7 +28,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -39,7 +38,6 @@ import java.util.function.Supplier;
  */
 public final class Retry implements Interceptor {
   private final Interceptor next;
-  private final Predicate<Request> spansShards;
   private final RetryOptions options;
   private final boolean countsOverloads;
   private final Backoff backoff;
@@ -49,18 +47,15 @@ public final class Retry implements Interceptor {
   /**
    * Creates the interceptor.
    *
-   * @param spansShards accepts the writes that several shards apply independently
    * @param countsOverloads whether an attempt that fails with OVERLOADED counts toward the limit
    */
   public Retry(
       Interceptor next,
-      Predicate<Request> spansShards,
       RetryOptions options,
       boolean countsOverloads,
       Platform platform,
       ClientListener listener) {
     this.next = next;
-    this.spansShards = spansShards;
     this.options = options;
     this.countsOverloads = countsOverloads;
     this.backoff = new Backoff(options.firstPause(), options.longestPause(), platform.random());
@@ -158,8 +153,7 @@ public final class Retry implements Interceptor {
 
     @Override
     public void failed(KvException failure) {
-      // Older nodes report an expired session even if other shards have applied their part.
-      Outcome latest = spansShards.test(request) ? failure.outcome() : Outcomes.ofAttempt(failure);
+      Outcome latest = Outcomes.ofAttempt(failure);
       Outcome earlier = request.isWrite() ? outcome : Outcome.NOT_APPLIED;
       outcome = Outcomes.combine(earlier, latest);
       countedFailures += countsOverloads || failure.code() != ErrorCode.OVERLOADED ? 1 : 0;

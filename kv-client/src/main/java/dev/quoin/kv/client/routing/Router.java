@@ -219,11 +219,6 @@ public final class Router implements Interceptor, FailFast.Targets {
     return group.leader() == null && group.isLeaderOverdue();
   }
 
-  /** Returns whether a request may be a write that several shards apply independently. */
-  public boolean spansShards(Request request) {
-    return request.range() != null && !maps.isStandalone() && groupOf(request) == null;
-  }
-
   private @Nullable ReplicaGroup groupOf(Request request) {
     RoutingTable table = maps.table();
     return table == null ? null : table.groupOf(request);

@@ -143,13 +143,6 @@ public final class ShardMaps {
     return true;
   }
 
-  /** Returns whether a request may involve more than one shard. */
-  public boolean spansShards(Request request) {
-    RoutingTable known = table;
-    return known == null
-        || (known.groupOf(request) == null && known.groupsOf(request.keyspace()).size() > 1);
-  }
-
   private boolean isYoungerThan(Duration age) {
     return platform.clock().nanos() - adoptedNanos < age.toNanos();
   }

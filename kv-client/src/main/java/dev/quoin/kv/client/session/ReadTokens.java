@@ -6,7 +6,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Reply;
-import dev.quoin.kv.spi.internal.ChangePositions;
 import dev.quoin.kv.spi.internal.retry.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -169,10 +168,6 @@ public final class ReadTokens {
                   e));
           return;
         }
-        if (envelope.response() instanceof Response.Changes changes) {
-          // A node of an earlier release leaves the changes of a watch out of the token.
-          token = token.merge(ChangePositions.shownBy(changes));
-        }
         if (accept(token) && atStart.complete() != null && needsPosition(context, request)) {
           atStart.complete().addAll(token.seen().keySet());
         }
@@ -183,7 +178,7 @@ public final class ReadTokens {
 
   /** Records the positions in a response, unless they belong to another history. */
   private boolean accept(ReadToken token) {
-    // A node of an earlier release names no history, and returns the one that the client has sent.
+
     boolean isNamed = token.history() != ReadToken.NO_HISTORY && token.history() != UNKNOWN_HISTORY;
     if (isNamed && positions().history() == ReadToken.NO_HISTORY) {
       follow(token.history());

@@ -474,21 +474,9 @@ class BatcherTest {
   }
 
   @Test
-  void olderNodeGetsSingleWritesUntilItIsUpgraded() {
-    fixture.node.writesAll = false;
-    ScriptedCall first = oneInFlight(this::puts);
-    puts(2);
-    fixture.advanceMillis(2);
-    first.answer(WRITTEN);
-    puts(1);
-    assertThat(sentKeys()).containsExactly(List.of(key(1)), List.of(key(2)), List.of(key(3)));
-    fixture.node.calls.forEach(ClientFixture::answer);
-    fixture.node.calls.clear();
-
-    fixture.node.writesAll = true;
-    fixture.advanceMillis(10_000);
-    puts(3);
-    assertThat(keys(after(next()))).containsExactly(key(5), key(6));
+  void writesOfARefusedBatchAreSentSingly() {
+    batchOf(2, this::puts).fail(ErrorCode.UNSUPPORTED, Outcome.NOT_APPLIED);
+    assertThat(sentKeys()).containsExactly(List.of(key(1)), List.of(key(2)));
   }
 
   @Test

@@ -374,20 +374,6 @@ class RouterTest {
   }
 
   @Test
-  void multiShardRangeDeletionFailsAsInDoubtWhenTheNodeReportsAnUnknownOutcome() {
-    cluster.started();
-    cluster.members.forEach(
-        name ->
-            cluster.node(name).behaviour =
-                call -> call.fail(ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT));
-
-    CompletableFuture<?> deletion = cluster.keyspace().deleteRange(KeyRange.all());
-    cluster.advanceMillis(100);
-
-    ClientFixture.assertFailed(deletion, ErrorCode.SESSION_EXPIRED, Outcome.IN_DOUBT);
-  }
-
-  @Test
   void forwardedCallsFetchTheShardMapOnlyOccasionally() {
     cluster.started();
     cluster.node("n1").die();

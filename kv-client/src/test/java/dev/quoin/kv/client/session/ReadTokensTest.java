@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
@@ -16,7 +15,6 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.client.ClientFixture;
 import dev.quoin.kv.client.ClusterFixture;
 import dev.quoin.kv.client.ScriptedCall;
-import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -187,30 +185,5 @@ class ReadTokensTest {
     Request read = new Request.Get("k", Bytes.utf8("a"), SEQUENTIAL);
     assertThat(ReadToken.decode(known.of(read, List.of(2L))))
         .isEqualTo(ReadToken.NOTHING.withHistory(ReadTokens.UNKNOWN_HISTORY));
-  }
-
-  /** A node of an earlier release returns only the positions that the client has sent. */
-  @Test
-  void deliveredChangesOfAWatchAdvanceTheTokenEvenIfTheNodeOmitsThem() {
-    Response.Changed change =
-        new Response.Changed(700L << 20 | 3, cluster.key(2), VALUE, new Version(700, 3), 0, null);
-    Response changes =
-        new Response.Changes(
-            1,
-            List.of(
-                new Response.Changes.Part(1, 900L << 20, List.of()),
-                new Response.Changes.Part(2, 800L << 20, List.of(change))));
-    ReadTokens tokens = new ReadTokens();
-    Request watch = new Request.Watch("users", KeyRange.all(), Bytes.EMPTY, false, 0);
-    CallFuture<Response> result = new CallFuture<>(response -> response, Runnable::run);
-
-    tokens
-        .unwrapping(RequestContext.until(0), watch, result)
-        .answered(new Response.Seen(changes, ReadTokens.NOTHING));
-
-    assertThat(result).isCompletedWithValue(changes);
-    Request get = new Request.Get("users", cluster.key(2), SEQUENTIAL);
-    assertThat(ReadToken.decode(tokens.of(get, List.of(1L, 2L))).seen())
-        .isEqualTo(Map.of(2L, 700L));
   }
 }

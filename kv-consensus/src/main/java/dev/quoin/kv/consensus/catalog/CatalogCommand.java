@@ -5,7 +5,6 @@ import dev.quoin.kv.Capacity;
 import dev.quoin.kv.consensus.catalog.CatalogState.Stage;
 import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.consensus.placement.Placement;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -151,7 +150,7 @@ public sealed interface CatalogCommand {
   record RaiseFeatureLevel(int level) implements CatalogCommand {}
 
   /**
-   * A command that needs {@link Feature#ELASTIC_POOLS}. Its result is 0 unless it says otherwise.
+   * A command that needs {@link Levels#ELASTIC_POOLS}. Its result is 0 unless it says otherwise.
    */
   sealed interface Elastic extends CatalogCommand {}
 
@@ -173,7 +172,7 @@ public sealed interface CatalogCommand {
   /** Sets a keyspace's quota, or removes it if {@code bytes} is 0. */
   record SetQuota(String keyspace, long bytes) implements Elastic {}
 
-  /** Sets or removes a keyspace's capacity. Propose it only from {@link Feature#CAPACITIES} on. */
+  /** Sets or removes a keyspace's capacity. */
   record SetCapacity(String keyspace, Capacity capacity) implements Elastic {}
 
   /**
@@ -228,8 +227,7 @@ public sealed interface CatalogCommand {
   }
 
   /**
-   * Replaces a group that has lost all its replicas with an empty one. Propose it only from {@link
-   * Feature#SHARD_REPAIR} on.
+   * Replaces a group that has lost all its replicas with an empty one.
    *
    * @param node the name of the node that gets the first replica
    * @param lost the names of the nodes that are down

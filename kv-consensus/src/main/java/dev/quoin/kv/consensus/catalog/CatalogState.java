@@ -8,7 +8,6 @@ import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.consensus.placement.Topology;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.spi.consensus.NodeId;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -447,8 +446,7 @@ public record CatalogState(
 
   /** Returns the next move that can start now, assuming that those in progress will finish. */
   public Optional<Move> nextMove(Predicate<Move> isPossible) {
-    if (!isBootstrapped()
-        || (!moves.isEmpty() && featureLevel < Feature.CONCURRENT_MOVES.level())) {
+    if (!isBootstrapped() || (!moves.isEmpty() && featureLevel < Levels.CONCURRENT_MOVES)) {
       return Optional.empty();
     }
     List<PlacedGroup> planned = placed().stream().map(this::afterMove).toList();

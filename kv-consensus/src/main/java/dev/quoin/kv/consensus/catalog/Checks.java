@@ -2,7 +2,6 @@ package dev.quoin.kv.consensus.catalog;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Arguments;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.Collection;
 import java.util.List;
@@ -63,11 +62,11 @@ final class Checks {
   }
 
   static void elastic(CatalogDraft draft) {
-    if (draft.featureLevel < Feature.ELASTIC_POOLS.level()) {
+    if (draft.featureLevel < Levels.ELASTIC_POOLS) {
       throw new RefusedException(
           Refusal.FEATURE_LEVEL,
           "this change needs feature level %s, but the cluster has level %s; run \"kv upgrade finish\" once all nodes run this release"
-              .formatted(Feature.ELASTIC_POOLS.level(), draft.featureLevel));
+              .formatted(Levels.ELASTIC_POOLS, draft.featureLevel));
     }
   }
 }

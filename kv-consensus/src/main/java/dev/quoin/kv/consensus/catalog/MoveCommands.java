@@ -11,7 +11,6 @@ import dev.quoin.kv.consensus.catalog.CatalogState.Pool;
 import dev.quoin.kv.consensus.catalog.CatalogState.Stage;
 import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.spi.consensus.NodeId;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +33,7 @@ final class MoveCommands {
       return move.group();
     }
     if (active != null
-        || (!draft.moves.isEmpty() && draft.featureLevel < Feature.CONCURRENT_MOVES.level())) {
+        || (!draft.moves.isEmpty() && draft.featureLevel < Levels.CONCURRENT_MOVES)) {
       throw new RefusedException(
           Refusal.WRONG_STATE,
           "another move is in progress: " + draft.moves.values() + "; wait until it has finished");

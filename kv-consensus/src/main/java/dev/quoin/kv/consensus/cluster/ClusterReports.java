@@ -89,7 +89,7 @@ public interface ClusterReports {
     return Optional.empty();
   }
 
-  /** Returns how full this node and each live peer is, by name. Earlier releases report nothing. */
+  /** Returns how full this node and each live peer is, by name. */
   default Map<String, Fullness> fullness() {
     return Map.of();
   }

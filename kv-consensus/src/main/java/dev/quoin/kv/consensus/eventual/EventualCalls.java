@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client and server sides of the requests between eventual replicas. Each message is a format
  * byte followed by its fields, written by {@link BinaryWriter}. Thread-safe.
- *
- * <p>Earlier releases ignore fields at the end of a request, and send none. They also ignore the
- * response to a push. Other responses have further fields only if their requests had.
  */
 public final class EventualCalls {
   private static final int FORMAT = 1;
@@ -65,7 +62,7 @@ public final class EventualCalls {
    * @param time the peer's hybrid time when it responded
    * @param sums the peer's checksum of each bucket, or null if the digests match or the peer is at
    *     the known revision
-   * @param revision the peer's revision, or 0 if its release reports none of the remaining fields
+   * @param revision the peer's revision
    * @param purgedUntil the hybrid time before which tombstones may have been purged
    */
   @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
@@ -147,7 +144,7 @@ public final class EventualCalls {
 
   /**
    * Pushes writes, keyed by group, to another node without waiting for them to be stored. Returns
-   * the groups whose writes it has accepted; an earlier release reports none.
+   * the groups whose writes it has accepted.
    */
   CompletableFuture<List<Long>> push(
       String node, Map<Long, List<Cell>> writes, long deadlineNanos) {
@@ -158,10 +155,7 @@ public final class EventualCalls {
         .call(node, Kind.PUSH_WRITES, request.finish(), deadlineNanos)
         .thenApply(
             response ->
-                response.isEmpty()
-                    ? List.of()
-                    : new BinaryReader(response, "push response")
-                        .list("groups", BinaryReader::number));
+                new BinaryReader(response, "push response").list("groups", BinaryReader::number));
   }
 
   /** Compares digests with another replica. */
@@ -184,16 +178,14 @@ public final class EventualCalls {
               long time = in.number();
               Bytes sums = in.optional("sums", MAX_SUMS_BYTES);
               long[] remote = sums == null ? null : longs(sums);
-              return in.remaining() == 0
-                  ? new Comparison(peerEpoch, time, remote, 0, 0, false, false)
-                  : new Comparison(
-                      peerEpoch,
-                      time,
-                      remote,
-                      in.number(),
-                      in.number(),
-                      in.flag("full"),
-                      in.flag("refilling"));
+              return new Comparison(
+                  peerEpoch,
+                  time,
+                  remote,
+                  in.number(),
+                  in.number(),
+                  in.flag("full"),
+                  in.flag("refilling"));
             });
   }
 
@@ -266,14 +258,7 @@ public final class EventualCalls {
         (replica, in, from) -> {
           List<Cell> cells = CellCodec.read(in);
           stamps.observe(cells);
-          PeerWriteFilter.Source source =
-              in.remaining() > 0
-                  ? constant(in, "source", SOURCES)
-                  : replica.configuration().members().all().stream()
-                          .map(Members::name)
-                          .anyMatch(from::equals)
-                      ? PeerWriteFilter.Source.QUORUM
-                      : PeerWriteFilter.Source.HANDOFF;
+          PeerWriteFilter.Source source = constant(in, "source", SOURCES);
           boolean isHandedOver =
               source == PeerWriteFilter.Source.HANDOFF || source == PeerWriteFilter.Source.REBUILD;
           return new PeerWriteFilter(replica, stamps, diskExecutors.apply(replica.group()))
@@ -301,13 +286,7 @@ public final class EventualCalls {
 
   private static Bytes compared(
       EventualReplica replica, BinaryReader in, String from, Repair repair, Stamps stamps) {
-    long total = in.number();
-    long fetchedUntil = in.number();
-    boolean isExtended = in.remaining() > 0;
-    Progress peer =
-        isExtended
-            ? new Progress(total, fetchedUntil, in.number(), in.number())
-            : new Progress(total, fetchedUntil, fetchedUntil, 0);
+    Progress peer = new Progress(in.number(), in.number(), in.number(), in.number());
     repair.recordPeerProgress(replica, from, peer);
     // The requester takes equal sums as proof that it has all writes up to this time and revision.
     // Both are therefore read before the sums.
@@ -321,14 +300,13 @@ public final class EventualCalls {
     } else if (sums == null) {
       throw Repair.lacksDigest(replica);
     }
-    boolean needsNothing = total == ContentDigest.total(sums) || revision == peer.knownRevision();
+    boolean needsNothing =
+        peer.total() == ContentDigest.total(sums) || revision == peer.knownRevision();
     BinaryWriter out = new BinaryWriter().octet(FORMAT);
     out.number(replica.configuration().epoch()).number(time);
     out.optional(needsNothing ? null : bytes(sums));
-    if (isExtended) {
-      out.number(revision).number(replica.store().purgedUntil());
-      out.flag(replica.isFull()).flag(replica.isRefilling());
-    }
+    out.number(revision).number(replica.store().purgedUntil());
+    out.flag(replica.isFull()).flag(replica.isRefilling());
     return out.finish();
   }
 
@@ -354,7 +332,7 @@ public final class EventualCalls {
     BitSet buckets = BitSet.valueOf(in.bytes("buckets", MAX_KNOWN_BYTES).toByteArray());
     long salt = in.number();
     int pageBytes = in.number("bytes", 1, PeerCalls.MAX_BYTES);
-    Scope scope = in.remaining() > 0 ? constant(in, "scope", SCOPES) : Scope.ALL;
+    Scope scope = constant(in, "scope", SCOPES);
     Summary summary = new Summary(from, to, numbers, scope);
     Page page =
         Repair.read(replica, pages -> pages.missing(summary, buckets, salt, now, pageBytes));

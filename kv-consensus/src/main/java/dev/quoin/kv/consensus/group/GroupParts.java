@@ -17,7 +17,6 @@ import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
-import java.util.function.IntSupplier;
 
 /**
  * The dependencies that all replicas on a node share.
@@ -32,7 +31,6 @@ import java.util.function.IntSupplier;
  * @param throttle limits the rate of snapshot transfers
  * @param snapshotEvery the number of entries between two snapshots of a shard
  * @param listener receives replica events; the node must stop if a replica fails
- * @param featureLevel returns the feature level of the cluster
  */
 public record GroupParts(
     Platform platform,
@@ -56,8 +54,7 @@ public record GroupParts(
     Throttle throttle,
     int snapshotEvery,
     ReplicaOptions replica,
-    ReplicaListener listener,
-    IntSupplier featureLevel) {
+    ReplicaListener listener) {
   /** Opens or creates the directory of a group's replica. */
   public ReplicaDirectory openDirectory(long group) {
     return ReplicaDirectory.open(platform.files(), directory.resolve(Long.toString(group)));

@@ -96,8 +96,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
                 parts.memory(),
                 parts.platform().withTracer(tracer),
                 parts.replica(),
-                parts.listener(),
-                parts.featureLevel()));
+                parts.listener()));
     engine.follow(
         () -> replica.damage().isTotal() ? -1 : replica.appliedIndex(),
         replica.damage()::recordRead);
@@ -400,7 +399,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
         Math.max(0, engine.applied()),
         log.state().snapshot().index(),
         engine.diskBytes(),
-        // Clients of earlier releases know no other reason not to count on a replica.
+        // A replica's status has no other field that says not to count on it.
         transfer.isInFlight() || (leader != null && monitor.isBehind()) || health().isSick());
   }
 

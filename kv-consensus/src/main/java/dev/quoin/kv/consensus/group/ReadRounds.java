@@ -6,7 +6,6 @@ import dev.quoin.kv.consensus.peer.LocalShard;
 import dev.quoin.kv.consensus.peer.Standing;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.Burst;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import java.time.Duration;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Confirms the leaders of all groups on a node for linearizable reads, with one request to each
- * peer at a time. Thread-safe and non-blocking. Needs {@link Feature#SHARED_READS}.
+ * peer at a time. Thread-safe and non-blocking.
  *
  * <p>A leader's commit index covers every write that completed before a read began, unless a leader
  * of a later term had been elected by then. That election would have raised the term of a majority.

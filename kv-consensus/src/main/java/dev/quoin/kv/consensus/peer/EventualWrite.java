@@ -25,7 +25,7 @@ public record EventualWrite(Command command, Mode mode, long after, long until) 
     FAST,
     /** The replica assigns the timestamp and acknowledges once a majority has stored the write. */
     STRONG,
-    /** The sender assigns the timestamp, so all copies are identical. Needs feature level 6. */
+    /** The sender assigns the timestamp, so all copies are identical. */
     STAMPED
   }
 

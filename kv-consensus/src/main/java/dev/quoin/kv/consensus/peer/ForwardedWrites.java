@@ -35,8 +35,7 @@ import org.jspecify.annotations.Nullable;
  * and have nearly the same deadline.
  *
  * <p>No write of such a call waits for a lock, which would delay the others. One that is not
- * applied for any reason, including an older release on that node, is repeated in a call of its
- * own.
+ * applied for any reason is repeated in a call of its own.
  *
  * <pre>
  * request:  group | remaining nanoseconds | submission | …

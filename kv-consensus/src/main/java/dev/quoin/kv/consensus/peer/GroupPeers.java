@@ -36,7 +36,7 @@ public interface GroupPeers {
   /** Returns a client for fetching snapshots from the group's replica on another node. */
   SnapshotPeer snapshots(String node, long group);
 
-  /** Calls {@link LocalShard#entries} on a node. An earlier release fails with UNSUPPORTED. */
+  /** Calls {@link LocalShard#entries} on a node. */
   default CompletableFuture<LogPage> entries(String node, long group, LogPage.Request request) {
     return CompletableFuture.failedFuture(
         KvException.notApplied(ErrorCode.UNSUPPORTED, "node " + node + " does not share its log"));

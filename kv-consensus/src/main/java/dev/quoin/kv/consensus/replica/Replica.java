@@ -459,10 +459,7 @@ public final class Replica implements AutoCloseable {
     }
   }
 
-  /**
-   * Protects leases from forward time jumps. From feature level 7, call it on each tick of the
-   * node.
-   */
+  /** Protects leases from forward time jumps. Call it on each tick of the node. */
   public void protectLeases() {
     KeyspaceStateMachine machine = applier.machine();
     if (machine != null && machine.hasExpiring() && machine.isServing()) {

@@ -3,7 +3,6 @@ package dev.quoin.kv.consensus.replica;
 import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.util.concurrent.Executor;
-import java.util.function.IntSupplier;
 
 /**
  * The dependencies of a replica.
@@ -14,7 +13,6 @@ import java.util.function.IntSupplier;
  * @param applyExecutor runs apply tasks, never inline
  * @param history limits the change history kept for watches
  * @param memory limits the other memory of the node's replicas
- * @param featureLevel returns the feature level of the cluster
  */
 public record ReplicaParts(
     ReplicaLog log,
@@ -26,5 +24,4 @@ public record ReplicaParts(
     ReplicaMemory memory,
     Platform platform,
     ReplicaOptions options,
-    ReplicaListener listener,
-    IntSupplier featureLevel) {}
+    ReplicaListener listener) {}

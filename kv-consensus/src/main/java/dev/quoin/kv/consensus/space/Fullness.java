@@ -109,7 +109,9 @@ public record Fullness(Use memory, Use disk) {
         disk.headroomBytes);
   }
 
-  /** Reverses {@link #numbers}. Returns null for the empty list that an earlier release sends. */
+  /**
+   * Reverses {@link #numbers}. Returns null for the empty list of a node that has not measured yet.
+   */
   public static @Nullable Fullness of(List<Long> numbers) {
     return numbers.size() < NUMBERS
         ? null

@@ -401,7 +401,9 @@ class CatalogTest {
 
   @Test
   void featureLevelRisesOnlyWhenEveryNodeSupportsTheNewLevel() {
-    assertRefused(new RaiseFeatureLevel(0), Refusal.INVALID, "feature level: 0");
+    CatalogState before = catalog.state();
+    assertThat(accepted(catalog, new RaiseFeatureLevel(0))).isEqualTo(before.featureLevel());
+    assertThat(catalog.state()).isEqualTo(before);
     assertRefused(new RaiseFeatureLevel(2), Refusal.FEATURE_LEVEL, "node n1 supports");
     for (int i = 1; i <= 3; i++) {
       accepted(catalog, new RegisterNode("n" + i, 0, i, 2, Samples.endpoints("n" + i)));

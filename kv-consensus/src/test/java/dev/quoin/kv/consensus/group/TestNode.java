@@ -26,7 +26,6 @@ import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.spi.consensus.Consensus;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -126,8 +125,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
             new Throttle(platform.clock(), 1L << 40),
             snapshotEvery,
             ReplicaOptions.defaults(),
-            failures::add,
-            () -> Feature.LATEST_LEVEL);
+            failures::add);
     replica =
         GroupReplica.open(new GroupSpec(1, "default", id, MEMBERS), parts, (leader, term) -> {});
     nodes.put(id.name(), this);

@@ -245,35 +245,10 @@ class ShardCallsTest {
   }
 
   @Test
-  void writeIsForwardedWithoutTraceContextIfThePeerDoesNotSupportTracing() {
-    PeerService refusing =
-        (from, request) -> {
-          throw KvException.notApplied(ErrorCode.UNSUPPORTED, "unknown request kind");
-        };
-    pair.b.serve(Kind.SUBMIT_TRACED, refusing);
-    pair.b.serve(Kind.TRACED_ENTRY, refusing);
-    Submission traced = new Submission(9, 2, 1, new Command.Traced(PUT.command(), "00-a-b-01"));
-    Applied applied = new Applied(40, new Result.Written(new Version(40, 1)));
-    replica.applied.complete(applied);
-    CompletableFuture<Applied> call = calls.submit("b", GROUP, traced, soon);
-    calls.traced("b", GROUP, new TracedEntry(1, List.of("00-a-b-01")));
-    pair.time.run();
-    assertThat(replica.received).containsExactly(PUT, soon);
-    assertThat(call).isCompletedWithValue(applied);
-  }
-
-  @Test
-  void exchangeKeepsItsMarkUnlessThePeerRunsAnOlderRelease() {
+  void exchangeKeepsItsMark() {
     var unused = calls.submit("b", GROUP, PUT.asExchange(true), soon);
     pair.time.run();
-    pair.b.serve(
-        Kind.SUBMIT_EXCHANGE,
-        (from, request) -> {
-          throw KvException.notApplied(ErrorCode.UNSUPPORTED, "unknown request kind");
-        });
-    unused = calls.submit("b", GROUP, PUT.asExchange(true), soon);
-    pair.time.run();
-    assertThat(replica.received).containsExactly(PUT.asExchange(true), soon, PUT, soon);
+    assertThat(replica.received).containsExactly(PUT.asExchange(true), soon);
   }
 
   @Test

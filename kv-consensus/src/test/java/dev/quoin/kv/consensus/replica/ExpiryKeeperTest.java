@@ -8,7 +8,6 @@ import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.DeleteRangeOperation;
 import dev.quoin.kv.core.operation.PutOperation;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import java.nio.file.Path;
@@ -55,8 +54,7 @@ class ExpiryKeeperTest {
   }
 
   @Test
-  void staleExpiryIndexRecordsAreRemovedOnlyAfterTheClusterIsUpgraded() {
-    group.featureLevel = Feature.STALE_RECORDS.level() - 1;
+  void staleExpiryIndexRecordsAreRemovedBeforeTheyAreDue() {
     group.replica.leading(true);
     for (int i = 0; i < 2_500; i++) {
       put("k" + i, 200_000);
@@ -64,12 +62,8 @@ class ExpiryKeeperTest {
     group.write(new DeleteRangeOperation(1, KeyRange.all(), 2_500));
     put("live", 200_000);
     group.run();
-    int entries = group.log.size();
-    advance(3);
-    assertThat(group.log).hasSize(entries);
     assertThat(stored("d0")).isEqualTo(2_501);
 
-    group.featureLevel = Feature.STALE_RECORDS.level();
     advance(2);
     assertThat(stored("d0")).isOne();
     advance(210);

@@ -17,7 +17,6 @@ import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.spi.message.Feature;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -328,19 +327,15 @@ class ProposalsTest {
   }
 
   @Test
-  void writesShareALogEntryOnlyAfterTheClusterIsUpgraded() {
-    for (int level :
-        List.of(Feature.COMBINED_WRITES.level() - 1, Feature.COMBINED_WRITES.level())) {
-      group.featureLevel = level;
-      for (int sequence = 1; sequence <= 3; sequence++) {
-        var unused = group.submit(new Submission(7, sequence, 0, TestGroup.put("a", "1")));
-        group.write(TestGroup.put("b", "1"));
-      }
-      group.run();
+  void writesShareALogEntry() {
+    for (int sequence = 1; sequence <= 3; sequence++) {
+      var unused = group.submit(new Submission(7, sequence, 0, TestGroup.put("a", "1")));
+      group.write(TestGroup.put("b", "1"));
     }
+    group.run();
     int countAt = 1 + Long.BYTES;
     assertThat(group.log)
         .extracting(entry -> entry.asByteBuffer().getInt(countAt))
-        .containsExactly(6, 2);
+        .containsExactly(2);
   }
 }

@@ -9,7 +9,6 @@ import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -90,8 +89,7 @@ class ReplicaConcurrencyTest {
                   new ReplicaMemory(HeapShare.WHOLE, () -> Long.MAX_VALUE),
                   platform,
                   ReplicaOptions.defaults(),
-                  instant,
-                  () -> Feature.LATEST_LEVEL));
+                  instant));
       instant.replica.set(replica);
       AtomicInteger running = new AtomicInteger(CALLERS);
       List<CompletableFuture<Void>> all = new ArrayList<>();

@@ -12,7 +12,6 @@ import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -41,7 +40,7 @@ final class TestGroup implements ReplicaListener {
   final Replica replica;
   boolean isOnSharedThread;
   int reads;
-  int featureLevel = Feature.LATEST_LEVEL;
+
   long truncatedUpTo;
 
   TestGroup(StorageEngine engine, ReplicaOptions options, List<@Nullable Bytes> log) {
@@ -69,8 +68,7 @@ final class TestGroup implements ReplicaListener {
                 memory,
                 platform,
                 options,
-                this,
-                () -> featureLevel));
+                this));
   }
 
   private void executeOnSharedThread(Runnable task) {

@@ -50,8 +50,7 @@ public interface Export {
 
   /**
    * Returns the id that sets this store apart from the others that were restored from its backups.
-   * It survives restarts. It is {@link Layout#store} for the original, and empty for a standalone
-   * node of an earlier release.
+   * It survives restarts. It is {@link Layout#store} for the original.
    */
   default String copyId() {
     return layout().timeline();

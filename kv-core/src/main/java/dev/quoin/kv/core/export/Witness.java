@@ -8,6 +8,6 @@ package dev.quoin.kv.core.export;
  * @param time the entry's hybrid time, or 0 if there is no entry to identify
  */
 public record Witness(long index, long time) {
-  /** What a node of an earlier release reports. */
+  /** Identifies nothing, as in the backups of earlier releases. */
   public static final Witness NONE = new Witness(0, 0);
 }

@@ -3,13 +3,12 @@ package dev.quoin.kv.core.operation;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
-import dev.quoin.kv.spi.message.Feature;
 import java.util.List;
 
 /**
  * The log command that holds several puts and deletes of one session, or of no session. It decodes
  * to the same submissions that were encoded, so each write keeps its own sequence number, result
- * and version. Needs {@link Feature#COMBINED_WRITES}.
+ * and version.
  *
  * <pre>
  * command: format | 0 | 24 | session | base | write | write | … to the end

@@ -3,7 +3,6 @@ package dev.quoin.kv.core.operation;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.spi.codec.BinaryWriter;
-import dev.quoin.kv.spi.message.Feature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -104,10 +103,7 @@ public interface Command {
     }
   }
 
-  /**
-   * Removes those of the given expiry index records that are still {@link StaleRecords stale}.
-   * Needs {@link Feature#STALE_RECORDS}.
-   */
+  /** Removes those of the given expiry index records that are still {@link StaleRecords stale}. */
   record RemoveStale(List<Bytes> records) implements Command {
     public RemoveStale {
       records = List.copyOf(records);
@@ -126,8 +122,7 @@ public interface Command {
 
   /**
    * Deletes those of the given entries that still have their version and are not locked. The result
-   * says whether any were left for lack of room or because of a lock. Needs {@link
-   * Feature#CAPACITIES}.
+   * says whether any were left for lack of room or because of a lock.
    */
   record Evict(int keyspace, List<Evictor.Victim> victims) implements Command {
     public Evict {
@@ -177,7 +172,7 @@ public interface Command {
 
   /**
    * Advances the group's time. If that is a jump, leases are extended by the same amount before any
-   * command of the log entry runs. Needs {@link Feature#TIME_JUMPS}.
+   * command of the log entry runs.
    */
   record Advance(long time) implements Command {
     /** The maximum number of leases that a jump extends. */
@@ -203,8 +198,7 @@ public interface Command {
 
   /**
    * A step of a pool's split. Each names the attempt that it belongs to, and a group rejects the
-   * steps of earlier attempts, so a step may be sent twice or arrive late. Needs {@link
-   * Feature#ELASTIC_POOLS}.
+   * steps of earlier attempts, so a step may be sent twice or arrive late.
    */
   sealed interface SplitStep extends Command {}
 

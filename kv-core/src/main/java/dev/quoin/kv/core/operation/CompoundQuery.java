@@ -1,12 +1,10 @@
 package dev.quoin.kv.core.operation;
 
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Response;
 import java.util.List;
 
 /**
  * A query that reads several keys and ranges of one shard at one instant, in any of its keyspaces.
- * Needs {@link Feature#UNLOGGED_READS}.
  *
  * <p>Like every linearizable read, it waits for keys that a transaction has locked. While
  * transactions across shards keep overlapping, some key of a wide read may always be locked. The

@@ -4,7 +4,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
-import dev.quoin.kv.spi.message.Feature;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,8 +11,8 @@ import java.util.List;
  * Deletes the first entries of a range. The result says whether more remain.
  *
  * @param limit the maximum number of entries to delete; expired ones are deleted but not counted
- * @param isBounded whether the step also ends once it has read {@link #MAX_EXAMINED_BYTES}. Earlier
- *     releases would delete more, so a cluster needs {@link Feature#BOUNDED_DELETIONS}
+ * @param isBounded whether the step also ends once it has read {@link #MAX_EXAMINED_BYTES}. The
+ *     logs of earlier releases hold steps without that bound
  */
 public record DeleteRangeOperation(int keyspace, KeyRange range, int limit, boolean isBounded)
     implements Operation {

@@ -33,10 +33,7 @@ public sealed interface Precondition {
     return new OfRange(keyspace.number(), range.range(), range.count(), range.digest(), isNegated);
   }
 
-  /**
-   * Holds until a time, in milliseconds since 1970. Needs {@link
-   * dev.quoin.kv.spi.message.Feature#LOGGED_EXPIRY}.
-   */
+  /** Holds until a time, in milliseconds since 1970. */
   record Before(long millis) implements Precondition {}
 
   /** A check that reads one entry. */
@@ -50,10 +47,7 @@ public sealed interface Precondition {
   record OfEntry(int keyspace, Bytes key, Condition condition, boolean isNegated)
       implements OfKey {}
 
-  /**
-   * Holds if an entry is a counter within inclusive bounds; see {@link Check.CounterBetween}. Needs
-   * {@link dev.quoin.kv.spi.message.Feature#COUNTER_CHECKS}.
-   */
+  /** Holds if an entry is a counter within inclusive bounds; see {@link Check.CounterBetween}. */
   record OfCounter(int keyspace, Bytes key, long min, long max, boolean isNegated)
       implements OfKey {
     /** Takes the entry's value, or null if it is absent. */
@@ -75,10 +69,7 @@ public sealed interface Precondition {
     /** Makes the check pass, and adds the actual count and digest before the steps' results. */
     public static final long MEASURED = -1;
 
-    /**
-     * Makes the check pass without reading, so that a prepare only locks the range. Needs {@link
-     * dev.quoin.kv.spi.message.Feature#SNAPSHOTS}.
-     */
+    /** Makes the check pass without reading, so that a prepare only locks the range. */
     public static final long ONLY_LOCKS = -2;
 
     boolean onlyLocks() {

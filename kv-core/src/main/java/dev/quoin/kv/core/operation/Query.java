@@ -155,9 +155,7 @@ public sealed interface Query
     }
   }
 
-  /**
-   * Reads an entry for a near cache. Needs {@link dev.quoin.kv.spi.message.Feature#NEAR_CACHES}.
-   */
+  /** Reads an entry for a near cache. */
   record Load(int keyspace, Bytes key) implements Query {
     @Override
     public List<Bytes> keys() {

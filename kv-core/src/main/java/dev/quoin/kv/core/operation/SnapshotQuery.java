@@ -4,17 +4,13 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.internal.SnapshotToken;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A query that takes, reads or ends a replica's part of a snapshot. Needs {@link
- * Feature#SNAPSHOTS}.
- */
+/** A query that takes, reads or ends a replica's part of a snapshot. */
 public sealed interface SnapshotQuery extends Query {
   /**
    * Identifies a snapshot.

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  * indexes that they keep. Thread-safe.
  *
  * <p>A client that has {@linkplain #renew renewed} a snapshot once must keep doing so, or the
- * snapshot ends as abandoned. Clients of earlier releases never renew.
+ * snapshot ends as abandoned.
  */
 public final class HeldSnapshots implements AutoCloseable {
   /** A quarter of LMDB's readers. */
@@ -195,10 +195,7 @@ public final class HeldSnapshots implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the query that renews a replica's part of a snapshot. It has the form of a read, which
-   * a replica of an earlier release rejects without ending the snapshot.
-   */
+  /** Returns the query that renews a replica's part of a snapshot. It has the form of a read. */
   public static SnapshotQuery renewal(SnapshotQuery.Id id) {
     return new SnapshotQuery.Read(id, 0, new SnapshotQuery.Close(id));
   }

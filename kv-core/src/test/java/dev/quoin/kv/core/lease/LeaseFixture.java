@@ -1,34 +1,31 @@
 package dev.quoin.kv.core.lease;
 
 import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.Transaction;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.core.Stores;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.transaction.TransactionalStore;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.ManualScheduler;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/** An embedded store on virtual time, with the kinds of lease that its clients may hold. */
+/** An embedded store on virtual time, with leases of healthy and failing clients. */
 final class LeaseFixture implements AutoCloseable {
   static final Duration TTL = Duration.ofSeconds(10);
   static final Duration TIMEOUT = Duration.ofHours(1);
@@ -64,56 +61,49 @@ final class LeaseFixture implements AutoCloseable {
         });
   }
 
-  /** Returns a lease that its client renews on {@code platform}, as in earlier releases. */
-  Lease clientManagedLease(Kv store, Platform platform) {
-    return Leases.begin(store, platform, pause -> LockSupport.parkNanos(pause.toNanos()), TTL);
+  /** Returns a lease whose client has its own clock and threads. */
+  Lease lease(Platform platform) {
+    return Leases.begin(kv, Stores.transactions(kv), platform, TTL);
+  }
+
+  /** Returns a lease whose next commits fail: before they run if NOT_APPLIED, otherwise after. */
+  Lease failingLease(Deque<KvException> failures) {
+    TransactionalStore store = Stores.transactions(kv);
+    TransactionalStore failing =
+        new TransactionalStore() {
+          @Override
+          public Keyspace keyspace(String name) {
+            return store.keyspace(name);
+          }
+
+          @Override
+          public Response.Transacted commit(Request.Transact request, long nanos) {
+            KvException failure = failures.poll();
+            if (failure != null && failure.outcome() == Outcome.NOT_APPLIED) {
+              throw failure;
+            }
+            Response.Transacted result = store.commit(request, nanos);
+            if (failure != null) {
+              throw failure;
+            }
+            return result;
+          }
+
+          @Override
+          public void pause(Duration pause) {
+            LockSupport.parkNanos(pause.toNanos());
+          }
+        };
+    return Leases.begin(kv, failing, time.platform(), TTL);
   }
 
   /** Returns a lease that is never renewed, as if its client had crashed. */
   Lease crashedClientLease() {
-    return clientManagedLease(kv, time.platform().withScheduler(new ManualScheduler()));
+    return lease(time.platform().withScheduler(new ManualScheduler()));
   }
 
   @Override
   public void close() {
     kv.close();
-  }
-
-  /** A store whose transactions fail on request: NOT_APPLIED before they run, otherwise after. */
-  static final class FailingKv implements Kv {
-    /** The failures of the next transactions. */
-    final Deque<KvException> failures = new ArrayDeque<>();
-
-    private final Kv kv;
-
-    FailingKv(Kv kv) {
-      this.kv = kv;
-    }
-
-    @Override
-    public Keyspace keyspace(String name) {
-      return kv.keyspace(name);
-    }
-
-    @Override
-    public Set<String> keyspaces() {
-      return kv.keyspaces();
-    }
-
-    @Override
-    public <T extends @Nullable Object> T transact(Function<Transaction, T> work) {
-      KvException failure = failures.poll();
-      if (failure != null && failure.outcome() == Outcome.NOT_APPLIED) {
-        throw failure;
-      }
-      T result = kv.transact(work);
-      if (failure != null) {
-        throw failure;
-      }
-      return result;
-    }
-
-    @Override
-    public void close() {}
   }
 }

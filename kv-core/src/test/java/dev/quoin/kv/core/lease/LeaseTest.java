@@ -9,6 +9,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.PutOptions;
@@ -19,13 +20,12 @@ import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaseTest {
   @TempDir private Path directory;
@@ -93,11 +93,13 @@ class LeaseTest {
   void pausedClientSeesItsLeaseAsLostImmediatelyOnResuming() {
     FakeClock clock = new FakeClock();
     VirtualTime threads = new VirtualTime(2);
-    Lease lease = fixture.clientManagedLease(fixture.kv, threads.platform().withClock(clock));
+    Lease lease = fixture.lease(threads.platform().withClock(clock));
     AtomicInteger losses = new AtomicInteger();
     lease.onLost(losses::incrementAndGet);
     Hold hold = lease.lock("billing").tryLock().orElseThrow();
-    clock.advance(TTL.minusNanos(1));
+    Duration remaining = lease.remaining();
+    assertThat(remaining).isBetween(TTL.dividedBy(2), TTL);
+    clock.advance(remaining.minusNanos(1));
     assertThat(hold.isValid()).isTrue();
     clock.advance(Duration.ofNanos(1));
     assertThat(hold.isValid()).isFalse();
@@ -138,7 +140,7 @@ class LeaseTest {
   @Test
   void leaseThatExpiredInTheStoreIsLostAtItsNextRenewal() {
     VirtualTime clientTime = new VirtualTime(2);
-    Lease lease = fixture.clientManagedLease(fixture.kv, clientTime.platform());
+    Lease lease = fixture.lease(clientTime.platform());
     AtomicInteger losses = new AtomicInteger();
     lease.onLost(losses::incrementAndGet);
     Hold late = lease.lock("billing").tryLock().orElseThrow();
@@ -212,23 +214,30 @@ class LeaseTest {
 
   @Test
   void leaseFailsWithAnUnsupportedErrorOnAStoreWithoutLeases() {
-    assertThatThrownBy(() -> new LeaseFixture.FailingKv(fixture.kv).lease(TTL))
+    Kv plain =
+        new Kv() {
+          @Override
+          public Keyspace keyspace(String name) {
+            return fixture.kv.keyspace(name);
+          }
+
+          @Override
+          public Set<String> keyspaces() {
+            return fixture.kv.keyspaces();
+          }
+
+          @Override
+          public void close() {}
+        };
+    assertThatThrownBy(() -> plain.lease(TTL))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
   }
 
-  /** Returns a store-managed lease, or a client-managed one as in earlier releases. */
-  private Lease lease(boolean isStoreManaged) {
-    return isStoreManaged
-        ? fixture.lease()
-        : fixture.clientManagedLease(fixture.kv, fixture.time.platform());
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void leaseCloseKeepsAnEntryThatAnotherWriterSetToTheSameValue(boolean isStoreManaged) {
-    Lease old = lease(isStoreManaged);
-    Lease successor = lease(isStoreManaged);
+  @Test
+  void leaseCloseKeepsAnEntryThatAnotherWriterSetToTheSameValue() {
+    Lease old = fixture.lease();
+    Lease successor = fixture.lease();
     old.put("services", utf8("a"), utf8("same"));
     old.put("services", utf8("b"), utf8("same"));
     fixture.time.advance(TTL);
@@ -303,7 +312,7 @@ class LeaseTest {
   @Test
   void clientWallClockJumpDoesNotInvalidateALock() {
     FakeClock clock = new FakeClock();
-    Lease lease = fixture.clientManagedLease(fixture.kv, fixture.time.platform().withClock(clock));
+    Lease lease = fixture.lease(fixture.time.platform().withClock(clock));
     Hold hold = lease.lock("billing").tryLock().orElseThrow();
     clock.shiftWallTime(Duration.ofDays(1));
     assertThat(hold.isValid()).isTrue();

@@ -12,19 +12,22 @@ import dev.quoin.kv.Election.Leader;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.Lock;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Semaphore;
-import dev.quoin.kv.core.lease.LeaseFixture.FailingKv;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.tck.Awaits;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -121,7 +124,7 @@ class LockTest {
 
   @Test
   void waiterAcquiresTheLockAfterTheHolderCrashesAndAWaiterQuits() throws Exception {
-    assertThat(fixture.crashedClientLease().lock("billing").tryLock()).isPresent();
+    Hold first = fixture.crashedClientLease().lock("billing").tryLock().orElseThrow();
     Lock crashed = fixture.crashedClientLease().lock("billing");
     Thread interrupted = new Thread(() -> crashed.lock(TIMEOUT));
     interrupted.setUncaughtExceptionHandler((thread, ended) -> {});
@@ -138,7 +141,7 @@ class LockTest {
     for (int i = 0; i < 11; i++) {
       fixture.time.advance(Duration.ofSeconds(1));
     }
-    assertThat(await(next).token()).isGreaterThan(2);
+    assertThat(await(next).token()).isGreaterThan(first.token());
     assertThat(next.join().isValid()).isTrue();
   }
 
@@ -208,32 +211,32 @@ class LockTest {
   }
 
   @Test
-  void lockAcquisitionSucceedsWhenOnlyItsResponseWasLost() {
-    FailingKv failing = new FailingKv(fixture.kv);
-    Lock lock = fixture.clientManagedLease(failing, fixture.time.platform()).lock("billing");
+  void ticketWhoseResponseWasLostBlocksNobody() throws Exception {
+    Deque<KvException> failures = new ArrayDeque<>();
+    Lock lock = fixture.failingLease(failures).lock("billing");
     KvException inDoubt =
         new KvException(ErrorCode.DEADLINE_EXCEEDED, Outcome.IN_DOUBT, "response lost");
-    failing.failures.add(inDoubt);
-    Hold hold = lock.tryLock().orElseThrow();
-    assertThat(hold.token()).isEqualTo(1);
-    assertThat(hold.isValid()).isTrue();
-    assertThat(fixture.lease().lock("billing").tryLock()).isEmpty();
+    failures.add(inDoubt);
+    assertThatThrownBy(lock::tryLock).isSameAs(inDoubt);
+    fixture.time.run();
+    Hold hold = fixture.lease().lock("billing").tryLock().orElseThrow();
     hold.close();
-    failing.failures.add(KvException.notApplied(ErrorCode.UNAVAILABLE, "unreachable"));
-    failing.failures.add(inDoubt);
-    failing.failures.add(KvException.notApplied(ErrorCode.UNAVAILABLE, "unreachable"));
-    assertThat(lock.lock(TIMEOUT).token()).isEqualTo(2);
+    failures.add(KvException.notApplied(ErrorCode.UNAVAILABLE, "unreachable"));
+    failures.add(inDoubt);
+    failures.add(KvException.notApplied(ErrorCode.UNAVAILABLE, "unreachable"));
+    assertThat(await(CompletableFuture.supplyAsync(() -> lock.lock(TIMEOUT))).token())
+        .isGreaterThan(hold.token());
   }
 
   @Test
   void lockAcquisitionRethrowsInDoubtAndNonRetryableErrors() {
-    FailingKv failing = new FailingKv(fixture.kv);
-    Lock lock = fixture.clientManagedLease(failing, fixture.time.platform()).lock("billing");
+    Deque<KvException> failures = new ArrayDeque<>();
+    Lock lock = fixture.failingLease(failures).lock("billing");
     Hold held = fixture.lease().lock("billing").tryLock().orElseThrow();
     KvException inDoubt = new KvException(ErrorCode.INTERNAL, Outcome.IN_DOUBT, "response lost");
-    failing.failures.add(inDoubt);
+    failures.add(inDoubt);
     assertThatThrownBy(lock::tryLock).isSameAs(inDoubt);
-    failing.failures.add(KvException.notApplied(ErrorCode.FORBIDDEN, "write:locks"));
+    failures.add(KvException.notApplied(ErrorCode.FORBIDDEN, "write:locks"));
     assertThatThrownBy(() -> lock.lock(TIMEOUT)).hasMessage("write:locks");
     assertThat(held.isValid()).isTrue();
   }
@@ -298,23 +301,19 @@ class LockTest {
   }
 
   @Test
-  void lockIsExclusiveBetweenOldAndCurrentClients() throws Exception {
-    Lock earlier = fixture.clientManagedLease(fixture.kv, fixture.time.platform()).lock("billing");
-    Lock current = fixture.lease().lock("billing");
-    Hold hold = current.tryLock().orElseThrow();
-    assertThat(earlier.tryLock()).isEmpty();
+  void storedNumberedTicketHoldsTheLockUntilItExpires() throws Exception {
+    Keyspace locks = fixture.kv.keyspace(Leases.KEYSPACE);
+    long counted = Long.MAX_VALUE / 2;
+    locks.put(utf8("lock:{billing}"), utf8("" + counted));
+    locks.put(
+        utf8("lock:{billing}/" + counted),
+        utf8("holds 0123456789abcdef "),
+        PutOptions.ALWAYS.expiresAfter(TTL));
+    Lock lock = fixture.lease().lock("billing");
 
-    List<Long> tokens = new ArrayList<>();
-    for (Lock next : List.of(earlier, current, earlier, current)) {
-      CompletableFuture<Hold> waiter = CompletableFuture.supplyAsync(() -> next.lock(TIMEOUT));
-      awaitQueue(2);
-      fixture.time.advance(TTL.multipliedBy(2));
-      assertThat(waiter).isNotDone();
-      hold.close();
-      hold = await(waiter);
-      tokens.add(hold.token());
-    }
-    assertThat(tokens).isSorted().doesNotHaveDuplicates();
+    assertThat(lock.tryLock()).isEmpty();
+    assertThat(await(CompletableFuture.supplyAsync(() -> lock.lock(TIMEOUT))).token())
+        .isGreaterThan(counted);
   }
 
   @Test

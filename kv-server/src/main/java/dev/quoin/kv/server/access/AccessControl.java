@@ -76,14 +76,13 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
       RequestHandler node,
       Storage storage,
       SecurityConfig config,
-      List<String> tokenTypes,
       Platform platform,
       DispatchListener listener) {
     this.listener = listener;
     this.node = node;
     this.platform = platform;
     this.savedKeys = new SavedCopy(storage.tokenKeys(), platform);
-    this.tokens = Tokens.open(config.tokens(), tokenTypes, savedKeys, platform);
+    this.tokens = Tokens.open(config.tokens(), savedKeys, platform);
     this.audit = AuditLog.open(config.audit(), platform);
     this.administrator = new FirstAdministrator(config, storage, audit, platform);
     this.accounts =
@@ -99,7 +98,6 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
    * Starts loading the accounts. Requests fail with UNAVAILABLE until they are loaded.
    *
    * @param node handles the authorized requests
-   * @param tokenTypes the types of tokens to accept besides the standard ones
    * @param listener is notified of rejected requests
    * @throws KvException IO_ERROR if the audit log cannot be opened; INVALID_ARGUMENT if the token
    *     keys cannot be read
@@ -108,11 +106,9 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
       RequestHandler node,
       Storage storage,
       SecurityConfig config,
-      List<String> tokenTypes,
       Platform platform,
       DispatchListener listener) {
-    AccessControl control =
-        new AccessControl(node, storage, config, tokenTypes, platform, listener);
+    AccessControl control = new AccessControl(node, storage, config, platform, listener);
     control.repeat(control.accounts::refresh, KnownAccounts.PERIOD);
     if (control.tokens != null) {
       control.repeat(control::refreshKeys, KEY_PERIOD);
@@ -125,7 +121,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
    * they are unusable.
    */
   public static void checkKeys(SecurityConfig config, Platform platform) {
-    Tokens.open(config.tokens(), List.of(), new SavedCopy(null, platform), platform);
+    Tokens.open(config.tokens(), new SavedCopy(null, platform), platform);
   }
 
   // ---- Authentication
@@ -255,7 +251,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     return audited == responder ? arrival : new Arrival(arrival.context(), request, audited);
   }
 
-  /** {@link Accounts} checks this exactly, but earlier releases and other clients send a delete. */
+  /** {@link Accounts} checks this exactly, but other clients send a delete. */
   private boolean deletesLastAdministrator(Request request) {
     if (request instanceof Request.WriteAll all) {
       return all.keyspace().equals(Accounts.KEYSPACE)
@@ -279,7 +275,9 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
         context.trace(),
         context.readToken(),
         0,
-        context.hops());
+        context.hops(),
+        RequestContext.NO_STAMP,
+        false);
   }
 
   /** Returns a user's rights, or null if unauthenticated or the accounts are not loaded. */

@@ -60,9 +60,8 @@ final class Tokens {
   private final Platform platform;
   private final AtomicBoolean hasLoggedType = new AtomicBoolean();
 
-  private Tokens(
-      SecurityConfig.Tokens config, List<String> types, KeySource source, Platform platform) {
-    this.types = types.stream().map(Tokens::plainType).toList();
+  private Tokens(SecurityConfig.Tokens config, KeySource source, Platform platform) {
+    this.types = config.types().stream().map(Tokens::plainType).toList();
     this.config = config;
     this.source = source;
     this.platform = platform;
@@ -72,16 +71,15 @@ final class Tokens {
    * Returns null if tokens are disabled. Throws INVALID_ARGUMENT if a configured file is unusable.
    * Does not contact a JWKS URL.
    */
-  static @Nullable Tokens open(
-      SecurityConfig.Tokens config, List<String> types, SavedCopy copy, Platform platform) {
+  static @Nullable Tokens open(SecurityConfig.Tokens config, SavedCopy copy, Platform platform) {
     Path file = config.keys();
     if (file != null) {
-      return new Tokens(config, types, new KeyFile(file, platform.files()), platform);
+      return new Tokens(config, new KeyFile(file, platform.files()), platform);
     }
     JwksConfig jwks = config.jwks();
     return jwks == null
         ? null
-        : new Tokens(config, types, new FetchedKeys(jwks, copy, platform), platform);
+        : new Tokens(config, new FetchedKeys(jwks, copy, platform), platform);
   }
 
   static boolean isToken(String text) {
@@ -163,7 +161,7 @@ final class Tokens {
       String name = claims.getSubject();
       checkSubject(name);
       checkType(read.getJoseObjects().get(0).getHeader("typ"), claims);
-      boolean isLocal = namesLocalUser(read, known);
+      boolean isLocal = namesLocalUser(read);
       List<String> bound = config.subjects().get(name);
       List<String> roles = bound != null ? bound : roles(claims);
       Key key = read.getJoseObjects().get(0).getKey();
@@ -225,24 +223,12 @@ final class Tokens {
   /**
    * Returns whether {@code kv} issued a token. Whatever a provider's URL vouches for is not local.
    */
-  private boolean namesLocalUser(JwtContext token, TokenKeys known) {
+  private boolean namesLocalUser(JwtContext token) {
     if (config.issuer().equals(OWN_ISSUER) || config.keys() == null) {
       return config.issuer().equals(OWN_ISSUER);
     }
-    JwtClaims claims = token.getJwtClaims();
-    // Earlier releases did not mark their tokens, but wrote exactly these, for a key in PEM format.
-    boolean isOfEarlierRelease =
-        known.content().contains("-----BEGIN PUBLIC KEY")
-            && token
-                .getJoseObjects()
-                .get(0)
-                .getHeaders()
-                .getFullHeaderAsJsonString()
-                .equals("{\"alg\":\"ES256\",\"typ\":\"JWT\"}")
-            && List.copyOf(claims.getClaimNames())
-                .equals(List.of("sub", "iss", "aud", "iat", "exp"));
-    return isOfEarlierRelease
-        || (claims.getClaimValue(Accounts.LOCAL_USER_CLAIM) instanceof Boolean marked && marked);
+    return token.getJwtClaims().getClaimValue(Accounts.LOCAL_USER_CLAIM) instanceof Boolean marked
+        && marked;
   }
 
   /** Allows any printable subject, because issuers use emails or IDs like {@code auth0|5f7c}. */

@@ -1,7 +1,5 @@
 package dev.quoin.kv.server.config;
 
-import dev.quoin.kv.consensus.cluster.ClusterOptions;
-import dev.quoin.kv.consensus.cluster.LayoutOptions;
 import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
@@ -55,71 +53,6 @@ public record ClusterConfig(
     founders = Collections.unmodifiableSortedMap(new TreeMap<>(founders));
   }
 
-  /** Creates a configuration without a zone, and with the default delay of self-repair. */
-  public ClusterConfig(
-      Map<String, Endpoint> founders,
-      String host,
-      String peerTransport,
-      Endpoint listen,
-      Endpoint peer,
-      int shards,
-      Duration heartbeat,
-      long logBytes,
-      @Nullable TlsFiles tls,
-      Duration maxClockSkew) {
-    this(
-        founders,
-        host,
-        peerTransport,
-        listen,
-        peer,
-        shards,
-        heartbeat,
-        logBytes,
-        tls,
-        maxClockSkew,
-        "",
-        LayoutOptions.DEFAULTS.repairDelay(),
-        false);
-  }
-
-  /** Creates a configuration with the default bound on clock skew. */
-  public ClusterConfig(
-      Map<String, Endpoint> founders,
-      String host,
-      String peerTransport,
-      Endpoint listen,
-      Endpoint peer,
-      int shards,
-      Duration heartbeat,
-      long logBytes,
-      @Nullable TlsFiles tls) {
-    this(
-        founders,
-        host,
-        peerTransport,
-        listen,
-        peer,
-        shards,
-        heartbeat,
-        logBytes,
-        tls,
-        ClusterOptions.DEFAULT_MAX_CLOCK_SKEW);
-  }
-
-  /** Creates a configuration without TLS between nodes. */
-  public ClusterConfig(
-      Map<String, Endpoint> founders,
-      String host,
-      String peerTransport,
-      Endpoint listen,
-      Endpoint peer,
-      int shards,
-      Duration heartbeat,
-      long logBytes) {
-    this(founders, host, peerTransport, listen, peer, shards, heartbeat, logBytes, null);
-  }
-
   /** Returns null for a standalone node. */
   static @Nullable ClusterConfig read(String node, String zone, Settings settings) {
     Map<String, Endpoint> founders = founders(settings.block("founders"));
@@ -144,7 +77,7 @@ public record ClusterConfig(
     }
     boolean isTrusted = peers.flag("trusted-network");
     peers.rejectUnknown();
-    settings.name(NodeSettings.CONSENSUS);
+    settings.name("consensus");
     String host = settings.text("host");
     int shards = settings.number("shards", 1, MAX_SHARDS);
     Duration heartbeat =

@@ -26,12 +26,6 @@ public record ListenerConfig(
     settings = LocatedSettings.copyOf(settings);
   }
 
-  /** Creates a configuration without TLS. */
-  public ListenerConfig(
-      String name, String transport, ListenOptions options, Map<String, String> settings) {
-    this(name, transport, options, settings, null);
-  }
-
   static ListenerConfig read(String name, String clusterId, Settings settings) {
     ListenOptions options =
         ListenOptions.at(settings.endpoint("endpoint"))

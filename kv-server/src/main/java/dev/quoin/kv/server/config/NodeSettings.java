@@ -1,73 +1,47 @@
 package dev.quoin.kv.server.config;
 
-import com.typesafe.config.ConfigUtil;
-import dev.quoin.kv.spi.consensus.ConsensusFactory;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.HeapShare;
+import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.transport.Endpoint;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The validated settings of a node, for {@link dev.quoin.kv.server.NodeBuilder#settings}. Unlike a
- * {@link NodeConfig}, they record which values the user has set, so that a component chosen in code
- * can replace a default, and they include {@code quoin.cluster.consensus}. Immutable.
+ * {@link NodeConfig}, they keep their source, so that a node can derive sizes from its part of the
+ * heap, and report settings that have no effect. Immutable.
  *
  * <p>The factory methods throw a {@link dev.quoin.kv.KvException} with the code {@code
  * INVALID_ARGUMENT}, whose message gives the location, the value and what was expected.
  */
 public final class NodeSettings {
-  static final String CONSENSUS = "consensus";
-
-  /** A setting that a choice in code can replace. */
-  private record Replaceable(Object value, List<String> path) {
-    Replaceable(Object value, String... path) {
-      this(value, List.of(path));
-    }
-
-    String name() {
-      return Layers.ROOT + "." + String.join(".", path);
-    }
-  }
-
-  /** Derives the values that depend on the heap, and on the store if that is already open. */
-  private interface Reader {
-    NodeConfig apply(HeapShare heap, @Nullable StoreConfig served);
-  }
+  /**
+   * What settings were read from.
+   *
+   * @param file the configuration file, or null if they have none
+   */
+  private record Source(
+      Settings settings,
+      @Nullable Path file,
+      Map<String, String> environment,
+      List<String> misplaced,
+      List<String> unused) {}
 
   private final NodeConfig config;
-  private final Reader sized;
-  private final String consensus;
-  private final ExtraSettings extra;
-  private final Set<String> set = new HashSet<>();
-  private final List<String> misplaced = new ArrayList<>();
-  private final List<String> unused = new ArrayList<>();
+  private final LoggingConfig logging;
 
-  private NodeSettings(
-      Reader sized, String consensus, ExtraSettings extra, Predicate<Replaceable> isSet) {
-    this.extra = extra;
-    this.sized = sized;
-    this.config = sized.apply(HeapShare.WHOLE, null);
-    this.consensus = consensus;
-    List<Replaceable> all = new ArrayList<>();
-    all.add(new Replaceable(config.store().engine(), "store", "engine"));
-    all.add(new Replaceable(config.store().data(), "store", "data"));
-    all.add(new Replaceable(config.store().durability(), "store", "durability"));
-    all.add(new Replaceable(config.store().valueLimitBytes(), "store", "value-limit"));
-    config
-        .listeners()
-        .forEach(
-            it -> all.add(new Replaceable(it.transport(), "listeners", it.name(), "transport")));
-    all.add(new Replaceable(config.security().audit(), "security", "enabled"));
-    all.add(new Replaceable(consensus, "cluster", CONSENSUS));
-    if (config.cluster() != null) {
-      all.add(new Replaceable(config.cluster().peerTransport(), "cluster", "peer", "transport"));
-    }
-    all.stream().filter(isSet).forEach(it -> set.add(it.name()));
+  /** Null if the application has supplied a {@link NodeConfig}. */
+  private final @Nullable Source source;
+
+  private NodeSettings(NodeConfig config, LoggingConfig logging, @Nullable Source source) {
+    this.config = config;
+    this.logging = logging;
+    this.source = source;
   }
 
   /**
@@ -98,32 +72,22 @@ public final class NodeSettings {
     return of(Layers.values(values, origin), null, environment);
   }
 
-  /**
-   * Returns the settings of a configuration. A value counts as set unless it is a default that one
-   * of {@link NodeConfig}'s factory methods has filled in.
-   */
+  /** Returns the settings of a configuration. */
   public static NodeSettings of(NodeConfig config) {
-    return new NodeSettings(
-        (heap, served) -> config,
-        ConsensusFactory.DEFAULT_NAME,
-        ExtraSettings.DEFAULTS,
-        it -> !it.path.equals(List.of("cluster", CONSENSUS)) && !DefaultValues.contains(it.value));
+    return new NodeSettings(config, LoggingConfig.DEFAULTS, null);
   }
 
   private static NodeSettings of(
       Layers layers, @Nullable Path file, Map<String, String> environment) {
     Settings settings = layers.withEnvironment(environment);
-    NodeSettings read =
-        new NodeSettings(
-            (heap, served) -> NodeConfig.read(settings.unread(), environment, heap, served),
-            settings.unread().block("cluster").text(CONSENSUS),
-            ExtraSettings.read(settings.unread(), file, environment),
-            it -> settings.isSet(ConfigUtil.joinPath(it.path)));
-    read.misplaced.addAll(
-        MisplacedSettings.find(layers.outside(environment), settings, read.config));
-    read.unused.addAll(layers.missingIncludes());
-    read.unused.addAll(UnusedSettings.find(settings, read.config));
-    return read;
+    NodeConfig config = NodeConfig.read(settings.unread(), environment, HeapShare.WHOLE, null);
+    List<String> misplaced = MisplacedSettings.find(layers.outside(environment), settings, config);
+    List<String> unused = new ArrayList<>(layers.missingIncludes());
+    unused.addAll(UnusedSettings.find(settings, config));
+    return new NodeSettings(
+        config,
+        LoggingConfig.read(settings.unread().block("logging")),
+        new Source(settings, file, environment, List.copyOf(misplaced), List.copyOf(unused)));
   }
 
   /** Returns the values, with defaults for those that are not set. */
@@ -136,43 +100,57 @@ public final class NodeSettings {
    */
   public NodeConfig config(long memoryBytes) {
     HeapShare heap = new HeapShare(memoryBytes);
-    return heap.equals(HeapShare.WHOLE) ? config : sized.apply(heap, null);
+    return heap.equals(HeapShare.WHOLE) ? config : derive(heap, null);
   }
 
-  NodeConfig serving(StoreConfig store, HeapShare heap) {
-    return sized.apply(heap, store);
+  /** Derives the values that depend on the heap, and on the store if that is already open. */
+  NodeConfig derive(HeapShare heap, @Nullable StoreConfig served) {
+    return source == null
+        ? config
+        : NodeConfig.read(source.settings.unread(), source.environment, heap, served);
   }
 
-  ExtraSettings extra() {
-    return extra;
+  /** Returns {@code quoin.logging}. */
+  @Internal
+  public LoggingConfig logging() {
+    return logging;
   }
 
-  NodeSettings with(ExtraSettings other) {
-    NodeSettings copy = new NodeSettings(sized, consensus, other, it -> set.contains(it.name()));
-    copy.misplaced.addAll(misplaced);
-    copy.unused.addAll(unused);
-    return copy;
+  /** Returns a copy without {@code quoin.logging}, for a process that has applied it. */
+  @Internal
+  public NodeSettings withoutLogging() {
+    return new NodeSettings(config, LoggingConfig.DEFAULTS, source);
   }
 
-  /** Returns {@code quoin.cluster.consensus}. */
-  public String consensus() {
-    return consensus;
+  /** Lists all settings as they were read, without reading the file again. */
+  @Internal
+  public List<EffectiveSetting> effective() {
+    return source == null ? List.of() : source.settings.unread().effective();
   }
 
-  /**
-   * Returns whether the user has set a value that code can also choose: the engine, the directory,
-   * the durability, the value limit, a transport or the consensus. Also answers for {@code
-   * quoin.security.enabled}.
-   *
-   * @param path the setting's name, such as {@code quoin.store.engine}
-   */
-  public boolean isSet(String path) {
-    return set.contains(path);
+  /** Reads the founders from the configuration file again, and returns none without one. Blocks. */
+  @Internal
+  public Map<String, Endpoint> currentFounders() {
+    // A pipe cannot be read twice.
+    if (source == null || source.file == null || !Files.isRegularFile(source.file)) {
+      return Map.of();
+    }
+    try {
+      return ClusterConfig.founders(
+          Layers.file(source.file)
+              .withEnvironment(source.environment)
+              .block("cluster")
+              .block("founders"));
+    } catch (KvException e) {
+      System.getLogger(NodeSettings.class.getName())
+          .log(System.Logger.Level.WARNING, "cannot read the founders again: " + e.getMessage());
+      return Map.of();
+    }
   }
 
   /** Returns a message for each setting that is written outside the {@code quoin} block. */
   public List<String> misplaced() {
-    return List.copyOf(misplaced);
+    return source == null ? List.of() : source.misplaced;
   }
 
   /**
@@ -180,6 +158,6 @@ public final class NodeSettings {
    * included files that do not exist.
    */
   public List<String> unused() {
-    return List.copyOf(unused);
+    return source == null ? List.of() : source.unused;
   }
 }

@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record SecurityConfig(
     boolean enabled, String administrator, String password, Audit audit, Tokens tokens) {
-  /** Disables authentication. */
-  static final SecurityConfig OFF =
-      new SecurityConfig(false, "admin", "", new Audit(null, false, 1, 1));
 
   private static final int MAX_FILES = 1000;
 
@@ -42,6 +39,7 @@ public record SecurityConfig(
    * @param roles the name of the claim that lists the user's roles
    * @param jwks where to fetch the keys if there is no file, or null
    * @param subjects the roles of tokens by their {@code sub} claim, which replace any other roles
+   * @param types the types of tokens to accept besides the standard ones
    */
   public record Tokens(
       @Nullable Path keys,
@@ -49,30 +47,21 @@ public record SecurityConfig(
       String audience,
       String roles,
       @Nullable JwksConfig jwks,
-      Map<String, List<String>> subjects) {
-    static final Tokens NONE = new Tokens(null, "quoin", "quoin", "roles");
+      Map<String, List<String>> subjects,
+      List<String> types) {
 
-    /** Copies the subjects and their roles. */
+    /** Copies the collections. */
     public Tokens {
       Map<String, List<String>> copy = new HashMap<>();
       subjects.forEach((subject, names) -> copy.put(subject, List.copyOf(names)));
       subjects = Map.copyOf(copy);
-    }
-
-    /** Creates a configuration without a JWKS URL or subjects. */
-    public Tokens(@Nullable Path keys, String issuer, String audience, String roles) {
-      this(keys, issuer, audience, roles, null, Map.of());
+      types = List.copyOf(types);
     }
 
     /** Returns whether there is a key file or a JWKS URL. Otherwise, all tokens are rejected. */
     public boolean hasKeys() {
       return keys != null || jwks != null;
     }
-  }
-
-  /** Creates a configuration that accepts no tokens. */
-  public SecurityConfig(boolean enabled, String administrator, String password, Audit audit) {
-    this(enabled, administrator, password, audit, Tokens.NONE);
   }
 
   /** Returns whether no administrator password, audit file or token keys are configured. */
@@ -100,10 +89,6 @@ public record SecurityConfig(
             audit.size("max-size", 1 << 10, 1L << 40),
             audit.number("files", 1, MAX_FILES));
     audit.rejectUnknown();
-    if (!settings.isSet("enabled")) {
-      // A boolean has no identity, so this component carries its mark.
-      auditConfig = DefaultValues.mark(auditConfig);
-    }
     Settings tokens = settings.block("tokens");
     Tokens tokenConfig =
         new Tokens(
@@ -112,18 +97,14 @@ public record SecurityConfig(
             tokens.name("audience"),
             tokens.name("roles"),
             JwksConfig.read(tokens.block("jwks")),
-            subjects(tokens.block("subjects")));
-    tokenTypes(tokens);
+            subjects(tokens.block("subjects")),
+            tokens.words("types", "a list of token types in double quotes"));
     tokens.rejectUnknown();
     if (tokenConfig.keys() != null && tokenConfig.jwks() != null) {
       throw tokens.unexpected("keys", "no key file, because jwks.url is set; set only one of them");
     }
     settings.rejectUnknown();
     return new SecurityConfig(enabled, name, password, auditConfig, tokenConfig);
-  }
-
-  static List<String> tokenTypes(Settings tokens) {
-    return tokens.words("types", "a list of token types in double quotes");
   }
 
   private static Map<String, List<String>> subjects(Settings settings) {

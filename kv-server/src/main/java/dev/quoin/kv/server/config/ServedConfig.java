@@ -36,7 +36,7 @@ public final class ServedConfig {
     }
     StoreConfig store = describe(kv, settings);
     warnOfIgnored(settings, store);
-    NodeConfig config = settings.serving(store, heap);
+    NodeConfig config = settings.derive(heap, store);
     // Settings that were made from a NodeConfig cannot be read again, and come back unchanged.
     return new NodeConfig(
         config.name(),
@@ -48,7 +48,9 @@ public final class ServedConfig {
         dispatch(config.dispatch(), store),
         config.shutdownTimeout(),
         config.security(),
-        config.backup());
+        config.backup(),
+        config.consensus(),
+        config.defaulted());
   }
 
   private static DispatchOptions dispatch(DispatchOptions given, StoreConfig store) {
@@ -67,7 +69,7 @@ public final class ServedConfig {
 
   private static StoreConfig describe(EmbeddedKv kv, NodeSettings settings) {
     StorageEngine engine = NodeLink.engine(kv);
-    if (NodeLink.directory(kv).isEmpty() && !settings.isSet(DATA)) {
+    if (NodeLink.directory(kv).isEmpty() && !settings.config().isSet(DATA)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "engine %s does not report its directory; set %s to it or, if it has none, to a directory for the node's files"
@@ -78,7 +80,9 @@ public final class ServedConfig {
         engine.name(),
         NodeLink.directory(kv).orElse(settings.config().store().data()),
         options.durability(),
+        true,
         options.valueLimitBytes(),
+        StoreConfig.DEFAULT_KEYSPACE_LIMIT,
         Map.of());
   }
 
@@ -97,7 +101,7 @@ public final class ServedConfig {
     if (given.valueLimitBytes() != actual.valueLimitBytes()) {
       ignored.add("quoin.store.value-limit");
     }
-    ignored.removeIf(name -> !settings.isSet(name));
+    ignored.removeIf(name -> !settings.config().isSet(name));
     if (given.keyspaceLimit() != actual.keyspaceLimit()) {
       ignored.add("quoin.store.keyspaces");
     }

@@ -100,7 +100,7 @@ final class Settings {
       // If the locale cannot encode the working directory's name, Java resolves relative paths
       // against the wrong directory.
       if (path.isAbsolute() || System.getProperty("user.dir").indexOf(REPLACEMENT_CHAR) < 0) {
-        return markIfDefault(name, path);
+        return path;
       }
     } catch (InvalidPathException e) {
       // Reported below.
@@ -167,12 +167,7 @@ final class Settings {
     if (text.isBlank()) {
       throw unexpected(name, "a non-empty string");
     }
-    return markIfDefault(name, text);
-  }
-
-  /** Marks a default for {@link NodeSettings#of(NodeConfig)}. */
-  private <T> T markIfDefault(String name, T value) {
-    return isSet(quoted(name)) ? value : DefaultValues.mark(value);
+    return text;
   }
 
   /** Returns whether the user has set the value at a path below this block. */

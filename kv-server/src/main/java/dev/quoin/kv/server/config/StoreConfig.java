@@ -25,22 +25,13 @@ public record StoreConfig(
     int valueLimitBytes,
     int keyspaceLimit,
     Map<String, String> settings) {
+  static final int DEFAULT_KEYSPACE_LIMIT = 1000;
+
   private static final String AUTO = "auto";
-  private static final int DEFAULT_KEYSPACE_LIMIT = 1000;
 
   /** Copies the settings. */
   public StoreConfig {
     settings = LocatedSettings.copyOf(settings);
-  }
-
-  /** Creates a configuration with the default keyspace limit. */
-  public StoreConfig(
-      String engine,
-      Path data,
-      Durability durability,
-      int valueLimitBytes,
-      Map<String, String> settings) {
-    this(engine, data, durability, true, valueLimitBytes, DEFAULT_KEYSPACE_LIMIT, settings);
   }
 
   /** Reads the {@code store} block. In a cluster, the durability must be sync. */

@@ -15,6 +15,8 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.tck.Awaits;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +25,12 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class AccessControlTest {
   private static final SecurityConfig CONFIG =
-      new SecurityConfig(true, "boss", "secret", new SecurityConfig.Audit(null, false, 1, 1));
+      new SecurityConfig(
+          true,
+          "boss",
+          "secret",
+          new SecurityConfig.Audit(null, false, 1, 1),
+          new SecurityConfig.Tokens(null, "quoin", "quoin", "roles", null, Map.of(), List.of()));
 
   /** Stores accounts, and fails the first write. */
   private static final class Node extends FakeAccounts {

@@ -42,7 +42,6 @@ class FakeAccounts implements RequestService {
             directory == null ? null : directory.resolve("token-keys"),
             AccessControl.PASSWORD_HASH),
         config,
-        List.of(),
         platform,
         DispatchListener.NONE);
   }

@@ -67,7 +67,8 @@ class FetchedKeysTest {
             "quoin",
             "roles",
             new JwksConfig(server.url(), null, null, REFRESH, Duration.ofMinutes(1)),
-            Map.of(CART, List.of(Accounts.ADMIN), "boss", List.of()));
+            Map.of(CART, List.of(Accounts.ADMIN), "boss", List.of()),
+            List.of());
     control =
         store.start(
             new SecurityConfig(

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,13 @@ final class KnownAccountsTest {
         new SecurityConfig.Audit(directory.resolve("audit"), false, 1 << 20, 1);
     control =
         store.start(
-            new SecurityConfig(true, "ann", "", audit),
+            new SecurityConfig(
+                true,
+                "ann",
+                "",
+                audit,
+                new SecurityConfig.Tokens(
+                    null, "quoin", "quoin", "roles", null, Map.of(), List.of())),
             directory,
             time.platform().withFiles(Platform.system().files()));
   }

@@ -47,12 +47,16 @@ class TokensTest {
 
   private Tokens tokens(String content) throws IOException {
     Files.writeString(file(), content);
-    SecurityConfig.Tokens config = new SecurityConfig.Tokens(file(), "us", "quoin", "realm.roles");
-    return Tokens.open(
-        config,
-        List.of("application/VND.acme.access+jwt"),
-        new SavedCopy(null, Platform.system()),
-        Platform.system());
+    SecurityConfig.Tokens config =
+        new SecurityConfig.Tokens(
+            file(),
+            "us",
+            "quoin",
+            "realm.roles",
+            null,
+            Map.of(),
+            List.of("application/VND.acme.access+jwt"));
+    return Tokens.open(config, new SavedCopy(null, Platform.system()), Platform.system());
   }
 
   private static String publicKeys(JsonWebKey... keys) {
@@ -334,9 +338,8 @@ class TokensTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'', true", "quoin_user, true", "email_verified, false"})
-  void onlyATokenFromKvOfAnyReleaseGetsTheRolesOfTheStoredUser(String claim, boolean isLocal)
-      throws Exception {
+  @CsvSource({"'', false", "quoin_user, true", "email_verified, false"})
+  void onlyATokenFromKvGetsTheRolesOfTheStoredUser(String claim, boolean isLocal) throws Exception {
     PublicJsonWebKey key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
     Tokens tokens =
         tokens(

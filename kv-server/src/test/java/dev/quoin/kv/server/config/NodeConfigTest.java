@@ -51,7 +51,11 @@ class NodeConfigTest {
     assertThat(config.listeners())
         .containsExactly(
             new ListenerConfig(
-                "main", "netty", ListenOptions.at(new Endpoint("localhost", 7400)), Map.of()));
+                "main",
+                "netty",
+                ListenOptions.at(new Endpoint("localhost", 7400)),
+                Map.of(),
+                null));
     assertThat(config.dispatch().model()).isEqualTo("adaptive");
     assertThat(config.dispatch().threads()).isGreaterThanOrEqualTo(4);
     assertThat(config.dispatch().byteLimit())

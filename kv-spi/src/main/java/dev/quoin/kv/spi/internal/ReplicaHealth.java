@@ -47,10 +47,7 @@ public enum ReplicaHealth {
     }
   }
 
-  /**
-   * Reverses {@link #write}. The replicas of an earlier release, which has no such fact, are
-   * healthy.
-   */
+  /** Reverses {@link #write}. A replica without such a fact is healthy. */
   public static ReplicaHealth read(long group, Map<String, String> facts) {
     String text = facts.getOrDefault(FACT + group, HEALTHY.text());
     for (ReplicaHealth health : values()) {

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The typed form of the facts with which a node describes itself. A fact that an earlier release
- * does not report reads as null, 0 or empty.
+ * The typed form of the facts with which a node describes itself. A fact that the node does not
+ * report reads as null, 0 or empty.
  *
  * @param all the facts by name, in display order; empty if the node did not respond
  */
@@ -79,7 +79,7 @@ public record StatusFacts(Map<String, String> all) {
         registered);
   }
 
-  /** Returns why no node may stop now, or null if the node's release does not report that. */
+  /** Returns why no node may stop now, or null if the node has not reported that. */
   public @Nullable List<String> stopObstacles() {
     String text = all.get(STOP_OBSTACLES);
     return text == null ? null : text.equals(SAFE) ? List.of() : List.of(text.split("; ", -1));

@@ -28,8 +28,7 @@ public sealed interface Check {
 
   /**
    * Requires that an entry is a counter within bounds. An absent entry counts as 0, and a value
-   * that is not a 64-bit decimal integer fails the check. Nodes of earlier releases, and clusters
-   * below feature level 21, reject this check with {@code UNSUPPORTED}.
+   * that is not a 64-bit decimal integer fails the check.
    *
    * @param keyspace the name of the keyspace
    * @param key the key

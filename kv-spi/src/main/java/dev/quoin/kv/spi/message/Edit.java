@@ -154,21 +154,19 @@ public sealed interface Edit {
   /** The descriptor of each kind of edit. */
   @Internal
   enum Type {
-    INCREMENT(Increment.class, Feature.UPDATES, true),
-    APPEND(Append.class, Feature.UPDATES, true),
-    EXPIRE(Expire.class, Feature.UPDATES, false),
-    LEASE(Lease.class, Feature.LEASES, false);
+    INCREMENT(Increment.class, true),
+    APPEND(Append.class, true),
+    EXPIRE(Expire.class, false),
+    LEASE(Lease.class, false);
 
     private static final Map<Class<?>, Type> BY_CLASS =
         Stream.of(values()).collect(Collectors.toMap(type -> type.record, type -> type));
 
     private final Class<? extends Edit> record;
-    private final Feature feature;
     private final boolean revealsValue;
 
-    Type(Class<? extends Edit> record, Feature feature, boolean revealsValue) {
+    Type(Class<? extends Edit> record, boolean revealsValue) {
       this.record = record;
-      this.feature = feature;
       this.revealsValue = revealsValue;
     }
 
@@ -182,10 +180,6 @@ public sealed interface Edit {
         case APPEND -> ((Append) edit).suffix().length();
         case INCREMENT, EXPIRE, LEASE -> 0;
       };
-    }
-
-    Feature feature() {
-      return feature;
     }
 
     /**

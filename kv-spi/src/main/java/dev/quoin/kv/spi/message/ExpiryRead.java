@@ -4,7 +4,7 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 
 /**
- * Reads an entry's expiry as a part of a transaction, from {@link Feature#EXPIRY_READS}.
+ * Reads an entry's expiry as a part of a transaction.
  *
  * <p>A transaction can contain only gets and writes, and every transport must be able to carry its
  * parts. The read is therefore an edit whose condition never holds, and whose number is the expiry.

@@ -63,27 +63,10 @@ public sealed interface Request {
     return null;
   }
 
-  /**
-   * Returns whether the node must support expiry, increment and append. A transport must not send
-   * such a request to a node of feature level 1, which lacks them.
-   */
-  default boolean needsUpdates() {
-    return Feature.UPDATES.isNeededBy(this);
-  }
-
-  /** Returns whether the node must support transactions. */
-  default boolean needsTransactions() {
-    return Feature.TRANSACTIONS.isNeededBy(this);
-  }
-
-  /** Returns whether the node must support eventual pools. */
-  default boolean needsEventualPools() {
-    return Feature.EVENTUAL_POOLS.isNeededBy(this);
-  }
-
-  /** Returns whether the node must support {@link Edit.Lease}. */
-  default boolean needsLeases() {
-    return Feature.LEASES.isNeededBy(this);
+  /** Returns whether this request, or a part of it, is an {@link Edit.Lease}. */
+  default boolean editsLease() {
+    return (this instanceof Update update && update.edit() instanceof Edit.Lease)
+        || RequestType.parts(this).stream().anyMatch(Request::editsLease);
   }
 
   /** Returns the total size of this request's keys and values, in bytes. */
@@ -274,8 +257,7 @@ public sealed interface Request {
    *
    * <p>The node answers {@link #LEFT_OUT} for a write that is invalid, over its quota or locked, or
    * that repeats a key, and for all writes if their keys are in several shards. The client then
-   * sends that write by itself. A request without writes only asks whether the node and its cluster
-   * support this type.
+   * sends that write by itself.
    *
    * @param keyspace the name of the keyspace
    * @param writes the writes, each of which {@link #mayHave} accepts

@@ -50,34 +50,10 @@ public record RequestContext(
   /** The maximum number of times that a request is forwarded. */
   public static final int MAX_HOPS = 1;
 
-  /** Creates the context of a request that is neither stamped nor validated. */
-  public RequestContext(
-      long deadlineNanos,
-      long session,
-      long sequence,
-      long acknowledged,
-      @Nullable String principal,
-      @Nullable String trace,
-      @Nullable Bytes readToken,
-      long mapEpoch,
-      int hops) {
-    this(
-        deadlineNanos,
-        session,
-        sequence,
-        acknowledged,
-        principal,
-        trace,
-        readToken,
-        mapEpoch,
-        hops,
-        NO_STAMP,
-        false);
-  }
-
   /** Returns a context that has only a deadline. */
   public static RequestContext until(long deadlineNanos) {
-    return new RequestContext(deadlineNanos, NO_SESSION, 0, 0, null, null, null, 0, 0);
+    return new RequestContext(
+        deadlineNanos, NO_SESSION, 0, 0, null, null, null, 0, 0, NO_STAMP, false);
   }
 
   /** Returns a copy with the given deadline. */

@@ -29,43 +29,34 @@ public enum RequestType {
   GET(Request.Get.class, Scope.KEY, Access.READ, Cost.SHORT),
   GET_ALL(Request.GetAll.class, Scope.KEYS, Access.READ, Cost.SHORT),
   PUT(Request.Put.class, Scope.KEY, Access.WRITE, Cost.SHORT),
-  GET_EXPIRY(Request.GetExpiry.class, Scope.KEY, Access.READ, Cost.SHORT, Feature.UPDATES),
-  UPDATE(Request.Update.class, Scope.KEY, Access.WRITE, Cost.SHORT, Feature.UPDATES),
+  GET_EXPIRY(Request.GetExpiry.class, Scope.KEY, Access.READ, Cost.SHORT),
+  UPDATE(Request.Update.class, Scope.KEY, Access.WRITE, Cost.SHORT),
   DELETE(Request.Delete.class, Scope.KEY, Access.WRITE, Cost.SHORT),
   DELETE_RANGE(Request.DeleteRange.class, Scope.RANGE, Access.WRITE, Cost.LONG),
   BATCH(Request.Batch.class, Scope.KEYS, Access.WRITE, Cost.SHORT),
   SCAN(Request.Scan.class, Scope.RANGE, Access.READ, Cost.LONG),
   COUNT(Request.Count.class, Scope.RANGE, Access.READ, Cost.LONG),
   MANY(Request.Many.class, Scope.PARTS, Access.OF_PARTS, Cost.SHORT),
-  TRANSACT(Request.Transact.class, Scope.PARTS, Access.OF_PARTS, Cost.LONG, Feature.TRANSACTIONS),
-  WATCH(Request.Watch.class, Scope.RANGE, Access.READ, Cost.LONG_POLL, Feature.WATCHES),
+  TRANSACT(Request.Transact.class, Scope.PARTS, Access.OF_PARTS, Cost.LONG),
+  WATCH(Request.Watch.class, Scope.RANGE, Access.READ, Cost.LONG_POLL),
   GET_SHARD_MAP(Request.GetShardMap.class, Scope.STORE, Access.ANY_USER, Cost.SHORT),
   LIST_REPLICAS(Request.ListReplicas.class, Scope.NODE, Access.ANY_USER, Cost.LONG),
   GET_OVERVIEW(Request.GetOverview.class, Scope.STORE, Access.ADMIN, Cost.LONG),
-  CREATE_POOL(
-      Request.CreatePool.class, Scope.STORE, Access.ADMIN, Cost.SHORT, Feature.EVENTUAL_POOLS),
+  CREATE_POOL(Request.CreatePool.class, Scope.STORE, Access.ADMIN, Cost.SHORT),
   CREATE_KEYSPACE(Request.CreateKeyspace.class, Scope.STORE, Access.KEYSPACE_ADMIN, Cost.SHORT),
   DROP_KEYSPACE(Request.DropKeyspace.class, Scope.STORE, Access.KEYSPACE_ADMIN, Cost.LONG),
   CHANGE_NODE(Request.ChangeNode.class, Scope.STORE, Access.ADMIN, Cost.SHORT),
-  FINISH_UPGRADE(
-      Request.FinishUpgrade.class, Scope.STORE, Access.ADMIN, Cost.SHORT, Feature.UPDATES),
-  EXPORT(Request.Export.class, Scope.STORE, Access.ADMIN, Cost.LONG, Feature.EXPORTS),
-  ADMINISTER(
-      Request.Administer.class, Scope.STORE, Access.ADMIN, Cost.SHORT, Feature.ELASTIC_POOLS),
-  GET_CAPACITY(
-      Request.GetCapacity.class, Scope.STORE, Access.ANY_USER, Cost.SHORT, Feature.CAPACITIES),
-  SET_CAPACITY(
-      Request.SetCapacity.class, Scope.STORE, Access.KEYSPACE_ADMIN, Cost.LONG, Feature.CAPACITIES),
-  OPEN_SNAPSHOT(
-      Request.OpenSnapshot.class, Scope.STORE, Access.READ_SOME, Cost.LONG, Feature.SNAPSHOTS),
-  READ_SNAPSHOT(
-      Request.ReadSnapshot.class, Scope.PARTS, Access.OF_PARTS, Cost.LONG, Feature.SNAPSHOTS),
-  CLOSE_SNAPSHOT(
-      Request.CloseSnapshot.class, Scope.STORE, Access.ANY_USER, Cost.LONG, Feature.SNAPSHOTS),
-  LOAD(Request.Load.class, Scope.KEY, Access.READ, Cost.SHORT, Feature.NEAR_CACHES),
-  REVALIDATE(
-      Request.Revalidate.class, Scope.STORE, Access.READ_SOME, Cost.LONG, Feature.NEAR_CACHES),
-  WRITE_ALL(Request.WriteAll.class, Scope.PARTS, Access.OF_PARTS, Cost.SHORT, Feature.WRITE_ALL);
+  FINISH_UPGRADE(Request.FinishUpgrade.class, Scope.STORE, Access.ADMIN, Cost.SHORT),
+  EXPORT(Request.Export.class, Scope.STORE, Access.ADMIN, Cost.LONG),
+  ADMINISTER(Request.Administer.class, Scope.STORE, Access.ADMIN, Cost.SHORT),
+  GET_CAPACITY(Request.GetCapacity.class, Scope.STORE, Access.ANY_USER, Cost.SHORT),
+  SET_CAPACITY(Request.SetCapacity.class, Scope.STORE, Access.KEYSPACE_ADMIN, Cost.LONG),
+  OPEN_SNAPSHOT(Request.OpenSnapshot.class, Scope.STORE, Access.READ_SOME, Cost.LONG),
+  READ_SNAPSHOT(Request.ReadSnapshot.class, Scope.PARTS, Access.OF_PARTS, Cost.LONG),
+  CLOSE_SNAPSHOT(Request.CloseSnapshot.class, Scope.STORE, Access.ANY_USER, Cost.LONG),
+  LOAD(Request.Load.class, Scope.KEY, Access.READ, Cost.SHORT),
+  REVALIDATE(Request.Revalidate.class, Scope.STORE, Access.READ_SOME, Cost.LONG),
+  WRITE_ALL(Request.WriteAll.class, Scope.PARTS, Access.OF_PARTS, Cost.SHORT);
 
   /** The data that a request addresses. */
   public enum Scope {
@@ -115,24 +106,13 @@ public enum RequestType {
   private final Scope scope;
   private final Access access;
   private final Cost cost;
-  private final @Nullable Feature feature;
   private final String label = name().toLowerCase(Locale.ROOT);
 
   RequestType(Class<? extends Request> record, Scope scope, Access access, Cost cost) {
-    this(record, scope, access, cost, null);
-  }
-
-  RequestType(
-      Class<? extends Request> record,
-      Scope scope,
-      Access access,
-      Cost cost,
-      @Nullable Feature feature) {
     this.record = record;
     this.scope = scope;
     this.access = access;
     this.cost = cost;
-    this.feature = feature;
   }
 
   public static RequestType of(Request request) {
@@ -152,11 +132,6 @@ public enum RequestType {
 
   public Access access() {
     return access;
-  }
-
-  /** Returns the feature that every request of this type needs, or null. */
-  @Nullable Feature feature() {
-    return feature;
   }
 
   /** Returns the name used in metrics, traces and the audit log, such as {@code get_all}. */
@@ -275,6 +250,6 @@ public enum RequestType {
 
   /** Returns whether a request belongs to a lease or its locks, which a burst must not delay. */
   public static boolean isOfLease(Request request) {
-    return request.needsLeases() || LEASE_KEYSPACE.equals(request.keyspace());
+    return request.editsLease() || LEASE_KEYSPACE.equals(request.keyspace());
   }
 }

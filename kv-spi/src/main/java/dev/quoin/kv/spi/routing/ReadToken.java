@@ -12,7 +12,7 @@ import java.util.Map;
  *
  * <p>Every cluster numbers its groups and log entries from the start, so a token also names its
  * {@linkplain #history history}. That number takes the place of the index of group 0, the catalog,
- * which holds no keys. Earlier releases therefore pass it on, and otherwise ignore it.
+ * which holds no keys.
  *
  * @param seen the highest log index observed, for each replica group
  */
@@ -23,7 +23,10 @@ public record ReadToken(Map<Long, Long> seen) {
   /** The group whose index is the token's history. */
   public static final long HISTORY_GROUP = 0;
 
-  /** The history of a token that names none, such as one from a node of an earlier release. */
+  /**
+   * The history of a token that names none, such as a watch token that an earlier release has
+   * issued.
+   */
   public static final long NO_HISTORY = 0;
 
   private static final int FORMAT = 1;

@@ -41,9 +41,8 @@ public interface ClientTransport extends AutoCloseable {
   }
 
   /**
-   * Returns whether the connections carry {@link dev.quoin.kv.spi.message.Request.WriteAll}, and
-   * fail it with {@code UNSUPPORTED} if the node cannot read it. Otherwise, as by default, the
-   * client sends each put and delete by itself.
+   * Returns whether the connections carry {@link dev.quoin.kv.spi.message.Request.WriteAll}.
+   * Otherwise, as by default, the client sends each put and delete by itself.
    */
   default boolean carriesWriteAll() {
     return false;

@@ -42,24 +42,6 @@ public record ListenOptions(
     positive("writeStallTimeout", writeStallTimeout.toNanos());
   }
 
-  /** Creates options without TLS. */
-  public ListenOptions(
-      Endpoint endpoint,
-      String clusterId,
-      int maxFrameBytes,
-      int maxConnections,
-      Duration handshakeTimeout,
-      Duration writeStallTimeout) {
-    this(
-        endpoint,
-        clusterId,
-        maxFrameBytes,
-        maxConnections,
-        handshakeTimeout,
-        writeStallTimeout,
-        null);
-  }
-
   private static void positive(String name, long value) {
     if (value <= 0) {
       throw new IllegalArgumentException(name + ": " + value + " (expected: > 0)");
@@ -74,7 +56,8 @@ public record ListenOptions(
         DEFAULT_MAX_FRAME_BYTES,
         16_384,
         Duration.ofSeconds(10),
-        Duration.ofSeconds(30));
+        Duration.ofSeconds(30),
+        null);
   }
 
   /** Returns a copy of these options with the given cluster ID. */

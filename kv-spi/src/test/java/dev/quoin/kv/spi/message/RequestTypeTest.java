@@ -2,12 +2,7 @@ package dev.quoin.kv.spi.message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.Acknowledgement;
-import dev.quoin.kv.Bytes;
-import dev.quoin.kv.DeleteOptions;
-import dev.quoin.kv.PutOptions;
-import java.time.Duration;
-import java.util.List;
+import dev.quoin.kv.Scan;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -33,20 +28,10 @@ final class RequestTypeTest {
   }
 
   @Test
-  void requestRequiresTheProtocolFeaturesThatItsNestedOperationsUse() {
-    Bytes key = Bytes.utf8("k");
-    Request plain = new Request.Put("a", key, key, PutOptions.ALWAYS);
-    Request expiring =
-        new Request.Put("a", key, key, PutOptions.ALWAYS.expiresAfter(Duration.ofDays(1)));
-    Request strong =
-        new Request.Delete("a", key, DeleteOptions.ALWAYS.acknowledged(Acknowledgement.STRONG));
-    Request lease = new Request.Update("a", key, new Edit.Lease(Edit.Lease.Action.RENEW, 1, 1));
-
-    assertThat(features(plain)).isEmpty();
-    assertThat(features(new Request.Many(List.of(plain, expiring, strong))))
-        .containsExactly(Feature.UPDATES, Feature.EVENTUAL_POOLS);
-    assertThat(features(new Request.Transact(List.of(), List.of(expiring), List.of(lease))))
-        .containsExactly(Feature.TRANSACTIONS, Feature.LEASES);
+  void requestRequiresTheFeaturesThatItUses() {
+    assertThat(features(new Request.Scan("a", Scan.all(), 1, false))).isEmpty();
+    assertThat(features(new Request.Scan("a", Scan.all(), 1, true)))
+        .containsExactly(Feature.SCANNED_EXPIRIES);
   }
 
   private static Stream<Feature> features(Request request) {

@@ -61,7 +61,8 @@ class EndpointTest {
                 7,
                 8,
                 Duration.ofSeconds(1),
-                Duration.ofSeconds(2)));
+                Duration.ofSeconds(2),
+                null));
     assertThatThrownBy(() -> options.maxFrameBytes(0))
         .hasMessage("maxFrameBytes: 0 (expected: > 0)");
     assertThatThrownBy(() -> options.maxConnections(-1))

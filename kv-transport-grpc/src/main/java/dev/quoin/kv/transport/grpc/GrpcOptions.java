@@ -46,17 +46,6 @@ public record GrpcOptions(
     positive("defaultTimeout", defaultTimeout.toNanos());
   }
 
-  /** Creates options without TLS. */
-  public GrpcOptions(
-      Platform platform,
-      int threads,
-      int maxFrameBytes,
-      String clusterId,
-      Duration keepAlive,
-      Duration defaultTimeout) {
-    this(platform, threads, maxFrameBytes, clusterId, keepAlive, defaultTimeout, null);
-  }
-
   private static void positive(String name, long value) {
     if (value <= 0) {
       throw new IllegalArgumentException(name + ": " + value + " (expected: > 0)");
@@ -71,7 +60,8 @@ public record GrpcOptions(
         ListenOptions.DEFAULT_MAX_FRAME_BYTES,
         "",
         Duration.ofSeconds(30),
-        Duration.ofSeconds(10));
+        Duration.ofSeconds(10),
+        null);
   }
 
   /** Returns a copy with the given platform. */

@@ -60,11 +60,9 @@ final class EntryCalls {
     return millis == 0 ? reply : reply.with(EXPIRES, Instant.ofEpochMilli(millis).toString());
   }
 
-  /** Adds the expiry header. A cluster that does not support expiry yet has no expiring entries. */
+  /** Adds the expiry header. */
   private static HttpReply withExpiry(HttpReply reply, Response response) {
-    if (response instanceof Response.Failed failed && failed.code() == ErrorCode.UNSUPPORTED) {
-      return reply;
-    }
+
     if (!(response instanceof Response.Lifetime lifetime)) {
       return Problem.of(response);
     }

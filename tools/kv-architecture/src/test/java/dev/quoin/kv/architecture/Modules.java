@@ -37,7 +37,7 @@ final class Modules {
     module("kv-log", "dev.quoin.kv.storage.mmap.log..", "kv-spi");
     module("kv-storage-rocks", "dev.quoin.kv.storage.rocks..", "kv-spi");
     module("kv-storage-lmdb", "dev.quoin.kv.storage.lmdb..", "kv-spi");
-    module("kv-storage-mmap", "dev.quoin.kv.storage.mmap..", "kv-spi", "kv-log");
+    module("kv-storage-mmap", "dev.quoin.kv.storage.mmap..", "kv-spi");
     module("kv-netty", "dev.quoin.kv.netty..", "kv-spi");
     module("kv-resp", "dev.quoin.kv.resp..", "kv-netty");
     module("kv-transport-netty", "dev.quoin.kv.transport.netty..", "kv-spi", "kv-netty", "kv-resp");

@@ -34,7 +34,6 @@ final class SurfaceTest {
     TypeSurface types = new TypeSurface(MainClasses.ALL, names);
     SortedSet<String> actual = types.lines();
     actual.addAll(CommandSurface.lines());
-    actual.addAll(OutputSurface.lines());
 
     Set<String> newAbstractMethods = without(types.obligations(), promised);
     newAbstractMethods.removeIf(line -> !promised.contains(typeOf(line) + " is an interface"));
@@ -55,9 +54,8 @@ final class SurfaceTest {
         .isEmpty();
     assertThat(types.leaks())
         .as(
-            "promised signatures use unpromised types; hide the member, or run with"
-                + " -Dquoin.surface.promise=NAME,NAME. For an @Internal type, that promises only"
-                + " the name")
+            "promised signatures use unpromised types; mark the member @Internal, or run with"
+                + " -Dquoin.surface.promise=NAME,NAME")
         .isEmpty();
 
     if (Boolean.getBoolean("quoin.surface.write") || !added.isEmpty()) {

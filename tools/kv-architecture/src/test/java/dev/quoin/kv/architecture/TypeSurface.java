@@ -5,6 +5,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -13,7 +14,6 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
@@ -75,14 +75,16 @@ final class TypeSurface {
           "dev.quoin.kv.tck.internal..",
           "dev.quoin.kv.tck.search");
 
+  private static final Set<String> USUAL_METHODS = Set.of("equals", "hashCode", "toString");
+
   private static final Pattern DECLARATION =
-      Pattern.compile("(\\S+) is (an annotation|an interface|an enum|a record|a class|opaque)");
+      Pattern.compile("(\\S+) is (an annotation|an interface|an enum|a record|a class)");
 
   /** Types whose members are promised. */
   private final List<Class<?>> types = new ArrayList<>();
 
-  /** Types whose name alone is promised, because they are {@link Internal}. */
-  private final List<Class<?>> opaque = new ArrayList<>();
+  /** The types and methods that are marked {@link Internal}, which reflection cannot see. */
+  private final Set<AnnotatedElement> internal = new HashSet<>();
 
   private final SortedSet<String> undecided = new TreeSet<>();
 
@@ -91,11 +93,15 @@ final class TypeSurface {
     for (JavaClass type : classes) {
       if (isReachable(type)) {
         String name = type.getName().replace('$', '.');
-        if (promised.contains(name)) {
-          (isInternal(type) ? opaque : types).add(type.reflect());
+        if (isInternal(type)) {
+          internal.add(type.reflect());
+        } else if (promised.contains(name)) {
+          types.add(type.reflect());
+          type.getMethods().stream()
+              .filter(method -> method.isAnnotatedWith(Internal.class))
+              .forEach(method -> internal.add(method.reflect()));
         } else if (isIn(type.getPackageName(), PACKAGES)
-            && !isIn(type.getPackageName(), INTERNAL_PACKAGES)
-            && !isInternal(type)) {
+            && !isIn(type.getPackageName(), INTERNAL_PACKAGES)) {
           undecided.add(name);
         }
       }
@@ -158,8 +164,7 @@ final class TypeSurface {
     for (Type one : mentioned) {
       if (one instanceof Class<?> type
           && type.getName().startsWith("dev.quoin.")
-          && !types.contains(type)
-          && !opaque.contains(type)) {
+          && !types.contains(type)) {
         leaks.add(user + " uses " + type.getCanonicalName());
       }
     }
@@ -189,26 +194,29 @@ final class TypeSurface {
 
   SortedSet<String> lines() {
     SortedSet<String> lines = new TreeSet<>();
-    opaque.forEach(type -> lines.add(type.getCanonicalName() + " is opaque"));
     for (Class<?> type : types) {
       String name = type.getCanonicalName();
       lines.add(name + " is " + kind(type));
-      if (type.isRecord()) {
-        // One line for all components, because an added one breaks record patterns.
-        lines.add(
-            name
-                + " has components "
-                + Arrays.stream(type.getRecordComponents()).map(RecordComponent::getName).toList());
-      }
       supertypes(type).forEach(above -> lines.add(name + " is a " + above.getCanonicalName()));
       for (Executable member : callable(type)) {
-        lines.add(signature(type, member) + " returns " + returned(member));
+        if (isListedWith(type, member)) {
+          lines.add(signature(type, member) + " returns " + returned(member));
+        }
       }
       for (Field field : type.getFields()) {
-        lines.add(name + "." + field.getName() + " holds " + field.getType().getCanonicalName());
+        if (isListedWith(type, field)) {
+          lines.add(name + "." + field.getName() + " holds " + field.getType().getCanonicalName());
+        }
       }
     }
     return lines;
+  }
+
+  /** An inherited member is listed with its own type, if that is promised. */
+  private boolean isListedWith(Class<?> type, Member member) {
+    Class<?> owner = member.getDeclaringClass();
+    return !USUAL_METHODS.contains(member.getName())
+        && (owner == type || (owner.getName().startsWith("dev.quoin.") && !types.contains(owner)));
   }
 
   /** Returns the abstract methods that an implementation of a promised type must provide. */
@@ -217,7 +225,7 @@ final class TypeSurface {
     for (Class<?> type : types) {
       if (!type.isSealed() && !type.isEnum()) {
         for (Method method : type.getMethods()) {
-          if (Modifier.isAbstract(method.getModifiers())) {
+          if (Modifier.isAbstract(method.getModifiers()) && isListedWith(type, method)) {
             lines.add(signature(type, method) + " returns " + returned(method));
           }
         }
@@ -226,7 +234,7 @@ final class TypeSurface {
     return lines;
   }
 
-  private static List<Executable> callable(Class<?> type) {
+  private List<Executable> callable(Class<?> type) {
     List<Executable> members = new ArrayList<>();
     for (Method method : type.getMethods()) {
       if (!method.isSynthetic() && method.getDeclaringClass() != Object.class) {
@@ -242,6 +250,8 @@ final class TypeSurface {
         addIfReachable(declared, extendable, members);
       }
     }
+    members.removeIf(
+        member -> internal.contains(member) || internal.contains(member.getDeclaringClass()));
     return members;
   }
 
@@ -270,7 +280,7 @@ final class TypeSurface {
   }
 
   /** Returns the public direct supertypes, and the indirect ones that belong to Quoin. */
-  private static Set<Class<?>> supertypes(Class<?> type) {
+  private Set<Class<?>> supertypes(Class<?> type) {
     List<Class<?>> direct = new ArrayList<>(Arrays.asList(type.getInterfaces()));
     if (type.getSuperclass() != null && type.getSuperclass() != Object.class) {
       direct.add(type.getSuperclass());
@@ -281,7 +291,7 @@ final class TypeSurface {
           .filter(it -> it.getName().startsWith("dev.quoin."))
           .forEach(above::add);
     }
-    above.removeIf(one -> !Modifier.isPublic(one.getModifiers()));
+    above.removeIf(one -> !Modifier.isPublic(one.getModifiers()) || internal.contains(one));
     return above;
   }
 

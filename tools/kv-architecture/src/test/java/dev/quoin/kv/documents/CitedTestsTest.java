@@ -46,7 +46,9 @@ final class CitedTestsTest {
   @Test
   void manualCitesOnlyExistingTests() throws IOException {
     for (Path page : LinksTest.pages().toList()) {
-      assertThat(missing(String.join("\n", Block.lines(page)))).as("cited by %s", page).isEmpty();
+      assertThat(missing(String.join("\n", Manual.CURRENT.lines(page))))
+          .as("cited by %s", page)
+          .isEmpty();
     }
   }
 

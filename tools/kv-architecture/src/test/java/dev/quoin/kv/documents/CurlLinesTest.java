@@ -29,7 +29,7 @@ final class CurlLinesTest {
         "quoin { store.data = \"%s\", listeners.web { transport = http, endpoint = \"localhost:0\" } }"
             .formatted(directory);
     List<String> lines =
-        Block.lines(DOCUMENT).stream().filter(line -> line.startsWith("curl ")).toList();
+        Manual.CURRENT.lines(DOCUMENT).stream().filter(line -> line.startsWith("curl ")).toList();
     assertThat(lines).isNotEmpty();
     try (Node node = Node.start(NodeConfig.parse(config, "test", Map.of()))) {
       String port = String.valueOf(node.endpoints().get("web").port());

@@ -20,7 +20,7 @@ final class ErrorCodesPageTest {
   @Test
   void manualListsEveryErrorCodeWithItsNumberAndRetryability() {
     List<String> rows =
-        Block.lines(PAGE).stream()
+        Manual.CURRENT.lines(PAGE).stream()
             .map(ROW::matcher)
             .filter(Matcher::lookingAt)
             .map(Matcher::group)

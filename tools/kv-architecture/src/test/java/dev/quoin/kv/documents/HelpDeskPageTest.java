@@ -20,10 +20,11 @@ final class HelpDeskPageTest {
   void pageShowsEveryFileOfTheApplicationAsItIs() throws IOException {
     List<Path> shown = new ArrayList<>();
     for (String language : List.of("java", "xml", "properties")) {
-      for (Block block : Block.in(language)) {
+      for (Block block : Manual.CURRENT.blocks(language)) {
         if (block.document().equals(PAGE)) {
           // The name stands above the fence and an empty line, as in `pom.xml`:
-          Path file = EXAMPLE.resolve(Block.lines(PAGE).get(block.line() - 4).split("`", -1)[1]);
+          Path file =
+              EXAMPLE.resolve(Manual.CURRENT.lines(PAGE).get(block.line() - 4).split("`", -1)[1]);
           assertThat(file).as("%s", block).hasContent(block.text());
           shown.add(file);
         }

@@ -106,10 +106,25 @@ final class JavaBlocksTest {
   }
 
   static List<Block> blocks() {
+    return blocksOf(Manual.CURRENT);
+  }
+
+  static List<Block> releasedBlocks() {
+    return blocksOf(Manual.released());
+  }
+
+  private static List<Block> blocksOf(Manual manual) {
     // Those are the files of an application, which has its own tests.
-    return Block.in("java").stream()
+    return manual.blocks("java").stream()
         .filter(block -> !block.document().equals(HelpDeskPageTest.PAGE))
         .toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasedBlocks")
+  @Tag("compatibility")
+  void javaExampleOfTheLatestReleaseCompilesAndRuns(Block block) throws Exception {
+    javaExampleInTheManualCompilesAndRuns(block);
   }
 
   @ParameterizedTest
@@ -199,7 +214,7 @@ final class JavaBlocksTest {
 
   /** Returns the blocks of the page, up to and including this one. */
   private static List<Block> blocksUpTo(Block block) {
-    return blocks().stream()
+    return blocksOf(block.manual()).stream()
         .filter(one -> one.document().equals(block.document()) && one.line() <= block.line())
         .toList();
   }

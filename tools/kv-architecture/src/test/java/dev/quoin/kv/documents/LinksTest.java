@@ -25,7 +25,7 @@ final class LinksTest {
 
   static Stream<Path> pages() {
     return Stream.concat(
-        Block.documents().stream(),
+        Manual.CURRENT.pages().keySet().stream(),
         Stream.of("CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md").map(Path::of));
   }
 
@@ -46,7 +46,10 @@ final class LinksTest {
   @Test
   void manualIndexListsEveryPage() {
     assertThat(links(INDEX).stream().map(link -> target(INDEX, link)))
-        .containsAll(Block.documents().stream().filter(page -> page.getNameCount() > 2).toList());
+        .containsAll(
+            Manual.CURRENT.pages().keySet().stream()
+                .filter(page -> page.getNameCount() > 2)
+                .toList());
   }
 
   @Test
@@ -74,7 +77,7 @@ final class LinksTest {
   }
 
   private static List<MatchResult> links(Path page) {
-    return LINK.matcher(String.join("\n", Block.lines(page))).results().toList();
+    return LINK.matcher(String.join("\n", Manual.CURRENT.lines(page))).results().toList();
   }
 
   private static Path target(Path page, MatchResult link) {
@@ -83,7 +86,7 @@ final class LinksTest {
 
   /** Returns the anchors that GitHub derives from the headings of a page. */
   private static List<String> anchors(Path page) {
-    return Block.lines(page).stream()
+    return Manual.CURRENT.lines(page).stream()
         .filter(line -> line.matches("#+ .*"))
         .map(
             line -> line.replaceAll("^#+ |[^\\w -]", "").replace(' ', '-').toLowerCase(Locale.ROOT))

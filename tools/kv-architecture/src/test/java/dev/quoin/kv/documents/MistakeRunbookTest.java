@@ -197,7 +197,7 @@ final class MistakeRunbookTest {
   }
 
   private static List<String> entry() {
-    return Block.lines(Path.of("docs/guides/operations.md")).stream()
+    return Manual.CURRENT.lines(Path.of("docs/guides/operations.md")).stream()
         .dropWhile(line -> !line.startsWith("## 4. "))
         .takeWhile(line -> !line.startsWith("## 5. "))
         .toList();

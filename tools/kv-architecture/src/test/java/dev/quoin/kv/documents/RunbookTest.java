@@ -70,7 +70,9 @@ final class RunbookTest {
 
   @Test
   void everyRunbookEntryHasATest() {
-    assertThat(Block.lines(RUNBOOK)).filteredOn(line -> line.matches("## \\d+\\. .*")).hasSize(19);
+    assertThat(Manual.CURRENT.lines(RUNBOOK))
+        .filteredOn(line -> line.matches("## \\d+\\. .*"))
+        .hasSize(19);
   }
 
   @Test
@@ -465,7 +467,7 @@ final class RunbookTest {
   }
 
   private void read(int entry) {
-    Block.lines(RUNBOOK).stream()
+    Manual.CURRENT.lines(RUNBOOK).stream()
         .dropWhile(line -> !line.startsWith("## " + entry + ". "))
         .skip(1)
         .takeWhile(line -> !line.startsWith("## "))

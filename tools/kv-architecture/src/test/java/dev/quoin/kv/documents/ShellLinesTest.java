@@ -90,9 +90,13 @@ final class ShellLinesTest {
   }
 
   static List<Call> calls() {
+    return callsOf(Manual.CURRENT);
+  }
+
+  private static List<Call> callsOf(Manual manual) {
     List<Call> calls = new ArrayList<>();
-    for (Path document : Block.documents()) {
-      List<String> lines = Block.lines(document);
+    for (Path document : manual.pages().keySet()) {
+      List<String> lines = manual.lines(document);
       for (int i = 0; i < lines.size(); i++) {
         for (MatchResult found : CALL.matcher(lines.get(i)).results().toList()) {
           calls.add(new Call(document, i + 1, found.group(1).strip()));
@@ -117,9 +121,30 @@ final class ShellLinesTest {
   }
 
   @Test
+  @Tag("integration")
+  @Tag("compatibility")
+  void commandsAndOptionsOfTheLatestReleaseRemainUnlessTheChangelogRemovesThem()
+      throws IOException {
+    Manual released = Manual.released();
+    assertThat(callsOf(released))
+        .isNotEmpty()
+        .allSatisfy(this::everyCliExampleInTheManualParsesWithoutError);
+
+    Set<String> missing = new TreeSet<>();
+    released.lines(REFERENCE).stream()
+        .filter(line -> line.startsWith("| "))
+        .forEach(row -> missing.addAll(options(row)));
+    Set<String> flags = new TreeSet<>();
+    collectFlags(ALL.getCommandSpec(), flags);
+    missing.removeAll(flags);
+    String changelog = Files.readString(Path.of("../../CHANGELOG.md"));
+    assertThat(missing).allMatch(flag -> changelog.contains("Remove `" + flag + "`"));
+  }
+
+  @Test
   void commandReferenceListsEveryCommandWithValidOptions() {
     Set<String> listed = new TreeSet<>();
-    for (String line : Block.lines(REFERENCE)) {
+    for (String line : Manual.CURRENT.lines(REFERENCE)) {
       Matcher row = COMMAND_ROW.matcher(line);
       if (row.lookingAt()) {
         String[] names = words(row.group(1));
@@ -140,7 +165,7 @@ final class ShellLinesTest {
   void commandReferenceMentionsOnlyExistingOptions() {
     Set<String> flags = new TreeSet<>();
     collectFlags(ALL.getCommandSpec(), flags);
-    assertThat(Block.lines(REFERENCE))
+    assertThat(Manual.CURRENT.lines(REFERENCE))
         .filteredOn(line -> line.startsWith("| "))
         .allSatisfy(row -> assertThat(options(row)).as(row).isSubsetOf(flags));
   }
@@ -157,15 +182,26 @@ final class ShellLinesTest {
         .forEach(subcommand -> collectFlags(subcommand.getCommandSpec(), flags));
   }
 
-  /** Runs the README's shell commands, on free ports. */
   @Test
   @Tag("integration")
   void readmeCommandsSucceed() throws Exception {
+    runReadme(Manual.CURRENT);
+  }
+
+  @Test
+  @Tag("integration")
+  @Tag("compatibility")
+  void readmeCommandsOfTheLatestReleaseSucceed() throws Exception {
+    runReadme(Manual.released());
+  }
+
+  /** Runs the README's shell commands, on free ports. */
+  private void runReadme(Manual manual) throws Exception {
     int port = FreePorts.next(PORTS_OF_DEV);
     script("kv", KV.formatted(port, port));
     script("redis-cli", REDIS_CLI);
     List<String> lines =
-        Block.in("").stream()
+        manual.blocks("").stream()
             .filter(block -> block.document().equals(Path.of("README.md")))
             .flatMap(block -> block.text().replace("7400", "" + port).lines())
             .filter(line -> !line.startsWith(BUILD))

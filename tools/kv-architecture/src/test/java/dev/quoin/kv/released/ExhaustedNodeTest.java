@@ -10,11 +10,9 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
-import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.tck.internal.TestJvm;
-import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,22 +49,15 @@ class ExhaustedNodeTest {
   @Test
   void afterATransactionThatReadsMoreThanTheHeap() throws Exception {
     Process old = startOld();
-    TransactionRequest.Builder reads = TransactionRequest.builder();
-    try (Kv kv = connect()) {
-      for (int i = 0; i < DOCUMENTS; i++) {
-        kv.keyspace("shop").put(utf8("doc" + i), document(i));
-        reads.then(Operation.get("shop", utf8("doc" + i)));
-      }
-      assertThatThrownBy(() -> kv.transact(reads.build())).isInstanceOf(KvException.class);
-    }
+    runOld("reads");
     assertRunsOutOfMemory(old);
     assertRunsOutOfMemory(startOld());
 
     startCurrent();
-    try (Kv kv = connect()) {
+    try (Kv kv = OldLoad.connect(port)) {
       for (int i = 0; i < DOCUMENTS; i++) {
         assertThat(kv.keyspace("shop").get(utf8("doc" + i)).map(Entry::value))
-            .contains(document(i));
+            .contains(OldLoad.document(i));
       }
     }
   }
@@ -74,37 +65,83 @@ class ExhaustedNodeTest {
   @Test
   void afterShortClientsWhoseResultsFillTheHeap() throws Exception {
     Process old = startOld();
-    TransactionRequest job =
-        TransactionRequest.builder()
-            .then(Operation.increment("shop", utf8("runs"), 1), Operation.get("shop", utf8("doc")))
-            .build();
-    try (Kv kv = connect()) {
-      kv.keyspace("shop").put(utf8("doc"), document(0));
-    }
-    List<Boolean> acknowledged = new ArrayList<>();
-    assertThatThrownBy(
-            () -> {
-              while (acknowledged.size() < DOCUMENTS) {
-                try (Kv kv = connect()) {
-                  acknowledged.add(kv.transact(job).succeeded());
-                }
-              }
-            })
-        .isInstanceOf(KvException.class);
+    long acknowledged = runOld("jobs").lines().filter("done"::equals).count();
     assertRunsOutOfMemory(old);
 
     startCurrent();
-    try (Kv kv = connect()) {
+    try (Kv kv = OldLoad.connect(port)) {
       long runs = kv.keyspace("shop").increment(utf8("runs"), 0);
-      assertThat(runs - acknowledged.size()).as("the last job was in doubt").isBetween(0L, 1L);
-      assertThat(kv.transact(job).succeeded()).isTrue();
+      assertThat(runs - acknowledged).as("the last job was in doubt").isBetween(0L, 1L);
+      assertThat(kv.transact(OldLoad.job()).succeeded()).isTrue();
     }
   }
 
-  private static Bytes document(int number) {
-    byte[] content = new byte[250_000];
-    Arrays.fill(content, (byte) number);
-    return Bytes.copyOf(content);
+  private String runOld(String load) throws Exception {
+    Path output = directory.resolve("load.log");
+    Process client = Release.SIXTH.run(OldLoad.class, output, "" + port, load);
+    processes.add(client);
+    assertThat(client.waitFor()).as(Files.readString(output)).isZero();
+    return Files.readString(output);
+  }
+
+  /** Runs on the jars of preview 6, until the node fails a call. */
+  static final class OldLoad {
+    private OldLoad() {}
+
+    public static void main(String[] arguments) {
+      int port = Integer.parseInt(arguments[0]);
+      if (arguments[1].equals("reads")) {
+        readAllDocuments(port);
+      } else {
+        runJobs(port);
+      }
+      System.exit(0);
+    }
+
+    private static void readAllDocuments(int port) {
+      TransactionRequest.Builder reads = TransactionRequest.builder();
+      try (Kv kv = connect(port)) {
+        for (int i = 0; i < DOCUMENTS; i++) {
+          kv.keyspace("shop").put(utf8("doc" + i), document(i));
+          reads.then(Operation.get("shop", utf8("doc" + i)));
+        }
+        assertThatThrownBy(() -> kv.transact(reads.build())).isInstanceOf(KvException.class);
+      }
+    }
+
+    private static void runJobs(int port) {
+      try (Kv kv = connect(port)) {
+        kv.keyspace("shop").put(utf8("doc"), document(0));
+      }
+      assertThatThrownBy(
+              () -> {
+                for (int i = 0; i < DOCUMENTS; i++) {
+                  try (Kv kv = connect(port)) {
+                    System.out.println(kv.transact(job()).succeeded() ? "done" : "skipped");
+                  }
+                }
+              })
+          .isInstanceOf(KvException.class);
+    }
+
+    static TransactionRequest job() {
+      return TransactionRequest.builder()
+          .then(Operation.increment("shop", utf8("runs"), 1), Operation.get("shop", utf8("doc")))
+          .build();
+    }
+
+    static Bytes document(int number) {
+      byte[] content = new byte[250_000];
+      Arrays.fill(content, (byte) number);
+      return Bytes.copyOf(content);
+    }
+
+    static Kv connect(int port) {
+      return ClusterAddress.parse("127.0.0.1:" + port)
+          .client()
+          .timeout(Duration.ofSeconds(15))
+          .build();
+    }
   }
 
   private Process startOld() throws IOException {
@@ -136,13 +173,5 @@ class ExhaustedNodeTest {
         """
             .formatted(directory.resolve("n1"), port, port + 1);
     return Files.writeString(directory.resolve("node.conf"), text);
-  }
-
-  private Kv connect() {
-    return KvClient.builder()
-        .transport(NettyTransport.client())
-        .endpoints("127.0.0.1:" + port)
-        .timeout(Duration.ofSeconds(15))
-        .build();
   }
 }

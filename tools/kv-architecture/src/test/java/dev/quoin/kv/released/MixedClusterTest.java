@@ -3,11 +3,7 @@ package dev.quoin.kv.released;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quoin.kv.Batch;
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
@@ -52,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("integration")
 @Tag("compatibility")
-class MixedClusterTest {
+final class MixedClusterTest {
 
   private static final int NODES = 3;
   private static final int ENTRIES = 50;
@@ -61,7 +57,7 @@ class MixedClusterTest {
   private static final int REPLACED = Integer.getInteger("quoin.upgrade.nodes", 1);
 
   @TempDir Path directory;
-  Release release = Release.LATEST;
+  private final Release release = Release.LATEST;
 
   private SecureSetup security;
   private final int port = FreePorts.next(2 * NODES);
@@ -71,11 +67,6 @@ class MixedClusterTest {
   @BeforeEach
   void createCertificates() throws IOException {
     security = new SecureSetup(directory.resolve("certs")).create();
-  }
-
-  /** Preview 1 has neither TLS nor users. */
-  private boolean isSecure() {
-    return release != Release.FIRST;
   }
 
   @AfterEach
@@ -98,16 +89,7 @@ class MixedClusterTest {
     try (KvClient kv = connect()) {
       Keyspace keyspace = kv.keyspace("default");
       exchange(keyspace, "a");
-      if (release.featureLevel < Feature.SNAPSHOTS.level()) {
-        for (int attempt = 0; attempt < NODES; attempt++) {
-          assertThatThrownBy(() -> kv.read(Set.of("default"), view -> 1))
-              .isInstanceOfSatisfying(
-                  KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
-        }
-      }
-      if (release.featureLevel >= Feature.SNAPSHOTS.level()) {
-        readOneShardAtOneInstant(kv);
-      }
+      readOneShardAtOneInstant(kv);
       if (!hasLatestLevel()) {
         // The request goes to each node in turn, and an old node would accept it.
         for (int attempt = 0; attempt < NODES; attempt++) {
@@ -120,14 +102,11 @@ class MixedClusterTest {
         exchange(keyspace, "after-" + node + "-");
       }
       await(kv, UpgradeStatus::canFinish);
-      if (hasTransactions() && release.featureLevel < Feature.COUNTER_CHECKS.level()) {
-        assertThat(TransferLoad.attemptsBesideACredit(kv)).isEqualTo(2);
-      }
       kv.admin().finishUpgrade();
       assertThat(await(kv, UpgradeStatus::isFinished).featureLevel())
           .isEqualTo(Feature.LATEST_LEVEL);
       readOneShardAtOneInstant(kv);
-      poll(() -> TransferLoad.attemptsBesideACredit(kv), attempts -> attempts == 1);
+      assertThat(TransferLoad.attemptsBesideACredit(kv)).isOne();
       for (String prefix : List.of("a", "after-1-", "after-2-")) {
         check(keyspace, "new-" + prefix);
         check(keyspace, "old-" + prefix);
@@ -137,7 +116,7 @@ class MixedClusterTest {
 
   @Test
   void oldAndNewClientsAndNodesAcceptTokensWithAndWithoutAHistory() throws Exception {
-    assumeTrue(release != Release.FIRST, "only for releases with watches");
+
     for (int node = 1; node < NODES; node++) {
       startOld(node);
     }
@@ -178,18 +157,18 @@ class MixedClusterTest {
 
   @Test
   @SuppressWarnings("try") // The transfers only need closing.
-  void noClientCallFailsDuringARollingUpgradeAndRollback() throws Exception {
+  void noClientCallFailsDuringARollingUpgradeItsRollbackAndTheNextUpgrade() throws Exception {
     for (int node = 0; node < NODES; node++) {
       startOld(node);
     }
     awaitLogins();
     try (KvClient kv = connect()) {
-      awaitHealthyOldCluster(kv);
+      await(kv, UpgradeStatus::canStop);
       Path output = directory.resolve("load.log");
       Process oldLoad =
           release.run(UpgradeLoad.class, output, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
       try (UpgradeLoad load = new UpgradeLoad(endpoints(), "new", UpgradeLoad.PACE_MILLIS);
-          TransferLoad transfers = hasTransactions() ? new TransferLoad(kv) : null) {
+          TransferLoad transfers = new TransferLoad(kv)) {
         awaitFirstWrites(kv.keyspace("default"));
 
         replaceNodes(kv, load);
@@ -198,10 +177,9 @@ class MixedClusterTest {
                 await(kv, now -> now.featureLevel() > 0 && now.canFinish() == canFinish)
                     .featureLevel())
             .isEqualTo(release.featureLevel);
-        useNewerFeatures(kv);
+        useOtherFeatures(kv);
         replaceNodes(kv, load);
-        awaitHealthyOldCluster(kv);
-
+        replaceNodes(kv, load);
         end(oldLoad);
         assertThat(oldLoad.exitValue()).as(Files.readString(output)).isZero();
         System.out.print(Files.readString(output));
@@ -212,28 +190,36 @@ class MixedClusterTest {
   }
 
   @Test
-  void noCallOfOldOrNewClientsFailsDuringShardSplits() throws Exception {
-    assumeTrue(
-        release.featureLevel < Feature.ELASTIC_POOLS.level(),
-        "only for clients that predate splits");
+  void noClientCallFailsDuringARollingUpgradeOfAClusterWhoseLastUpgradeWasNotFinished()
+      throws Exception {
     for (int node = 0; node < NODES; node++) {
-      startCurrent(node);
+      start(Release.SIXTH, node);
     }
+    Process founder =
+        Release.SIXTH.run(
+            OldClient.class, directory.resolve("founder.log"), endpoints(), "a", "a", "1");
+    assertThat(founder.waitFor()).as(Files.readString(directory.resolve("founder.log"))).isZero();
+    for (int node = 0; node < NODES; node++) {
+      end(old[node]);
+    }
+    for (int node = 0; node < NODES; node++) {
+      startOld(node);
+    }
+    awaitLogins();
     try (KvClient kv = connect()) {
-      await(kv, UpgradeStatus::canStop);
+      assertThat(await(kv, UpgradeStatus::canStop).featureLevel())
+          .isEqualTo(Release.SIXTH.featureLevel);
       Path output = directory.resolve("load.log");
       Process oldLoad =
           release.run(UpgradeLoad.class, output, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
       try (UpgradeLoad load = new UpgradeLoad(endpoints(), "new", UpgradeLoad.PACE_MILLIS)) {
         awaitFirstWrites(kv.keyspace("default"));
-        for (int shards : List.of(3, 6)) {
-          kv.admin().splitPool("default", shards);
-          poll(
-              () -> kv.admin().map().pools().get("default").shards().size(),
-              now -> now == 2 * shards);
-          long writes = load.writes() + UpgradeLoad.CLIENTS;
-          poll(load::writes, now -> now >= writes);
+        for (int node = 0; node < NODES; node++) {
+          replaceNode(kv, load, node);
         }
+        await(kv, status -> status.featureLevel() == Feature.MIN_LEVEL);
+        replaceNode(kv, load, 0);
+        useOtherFeatures(kv);
         end(oldLoad);
         assertThat(oldLoad.exitValue()).as(Files.readString(output)).isZero();
       } finally {
@@ -255,7 +241,7 @@ class MixedClusterTest {
     }
   }
 
-  /** A new node of previews 2 to 4 calls the password wrong until it has loaded the first user. */
+  /** Waits until every node listens and has loaded the first user. */
   private void awaitLogins() throws InterruptedException {
     String certs = ClusterAddress.parse(endpoints()).certs();
     for (int node = 0; node < NODES; node++) {
@@ -274,12 +260,6 @@ class MixedClusterTest {
     }
   }
 
-  private void awaitHealthyOldCluster(KvClient kv) throws InterruptedException {
-    // Nodes of preview 1 do not report the feature level.
-    assertThat(await(kv, UpgradeStatus::canStop).featureLevel())
-        .isEqualTo(release == Release.FIRST ? 0 : release.featureLevel);
-  }
-
   /**
    * Returns whether the release has today's feature level, so that any mix of nodes agrees on it.
    */
@@ -287,28 +267,9 @@ class MixedClusterTest {
     return release.featureLevel == Feature.LATEST_LEVEL;
   }
 
-  private boolean hasTransactions() {
-    return release.featureLevel >= Feature.TRANSACTIONS.level();
-  }
-
   /** Nothing here may put a command into the log that the earlier build cannot read. */
-  private void useNewerFeatures(KvClient kv) throws InterruptedException {
-    if (release.featureLevel < Feature.EXPIRING_BATCHES.level()) {
-      Batch expiring = Batch.builder().put(utf8("a"), utf8("1"), Expiry.KEPT).build();
-      assertThatThrownBy(() -> kv.keyspace("default").batch(expiring))
-          .isInstanceOfSatisfying(
-              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
-      assertThatThrownBy(() -> kv.admin().splitPool("default", 3))
-          .isInstanceOfSatisfying(
-              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
-    }
-    if (release == Release.FIRST) {
-      assertThatThrownBy(() -> kv.keyspace("default").increment(utf8("n"), 1))
-          .isInstanceOfSatisfying(
-              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
-      return;
-    }
-    // Leaves stale expiry records, which only a finished upgrade may remove early.
+  private void useOtherFeatures(KvClient kv) throws InterruptedException {
+    // Leaves stale expiry records, whose removal goes through the log.
     for (int hours = 1; hours <= ENTRIES; hours++) {
       kv.keyspace("default")
           .put(utf8("renewed"), utf8("1"), PutOptions.ALWAYS.expiresAfter(Duration.ofHours(hours)));
@@ -325,22 +286,26 @@ class MixedClusterTest {
     poll(() -> kv.keyspace("carts").get(utf8("a")), Optional::isPresent);
   }
 
-  /** Restarts nodes on the build that they do not run now, as docs/guides/upgrade.md describes. */
   private void replaceNodes(KvClient kv, UpgradeLoad load) throws Exception {
     for (int node = 0; node < REPLACED; node++) {
-      Node running = current.remove(node);
-      if (running == null) {
-        end(old[node]);
-        startCurrent(node);
-      } else {
-        running.close();
-        startOld(node);
-      }
-      long writes = load.writes() + UpgradeLoad.CLIENTS / 5;
-      UpgradeStatus status = await(kv, now -> now.canStop() && load.writes() >= writes);
-      if (!current.isEmpty() && current.size() < NODES) {
-        assertThat(status.canFinish()).as("%s", status).isEqualTo(hasLatestLevel());
-      }
+      replaceNode(kv, load, node);
+    }
+  }
+
+  /** Restarts a node on the build that it does not run now, as docs/guides/upgrade.md describes. */
+  private void replaceNode(KvClient kv, UpgradeLoad load, int node) throws Exception {
+    Node running = current.remove(node);
+    if (running == null) {
+      end(old[node]);
+      startCurrent(node);
+    } else {
+      running.close();
+      startOld(node);
+    }
+    long writes = load.writes() + UpgradeLoad.CLIENTS / 5;
+    UpgradeStatus status = await(kv, now -> now.canStop() && load.writes() >= writes);
+    if (!current.isEmpty() && current.size() < NODES) {
+      assertThat(status.canFinish()).as("%s", status).isEqualTo(hasLatestLevel());
     }
   }
 
@@ -401,8 +366,11 @@ class MixedClusterTest {
   }
 
   private void startOld(int node) throws IOException {
-    old[node] =
-        release.run(OldNode.class, directory.resolve(node + ".log"), config(node).toString());
+    start(release, node);
+  }
+
+  private void start(Release build, int node) throws IOException {
+    old[node] = build.run(OldNode.class, directory.resolve(node + ".log"), config(node).toString());
   }
 
   private void startCurrent(int node) throws IOException {
@@ -426,8 +394,7 @@ class MixedClusterTest {
             .formatted(
                 node, String.join(", ", founders), directory.resolve("n" + node), port + node);
     return Files.writeString(
-        directory.resolve("n" + node + ".conf"),
-        isSecure() ? text + security.settings(List.of("main")) : text);
+        directory.resolve("n" + node + ".conf"), text + security.settings(List.of("main")));
   }
 
   private String endpoints() {
@@ -435,6 +402,6 @@ class MixedClusterTest {
     for (int i = 0; i < NODES; i++) {
       endpoints.add("localhost:" + (port + i));
     }
-    return String.join(",", endpoints) + (isSecure() ? "@" + security.certs() : "");
+    return String.join(",", endpoints) + "@" + security.certs();
   }
 }

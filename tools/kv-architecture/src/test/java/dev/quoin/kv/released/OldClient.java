@@ -4,6 +4,7 @@ import static dev.quoin.kv.Bytes.utf8;
 
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
+import java.time.Duration;
 
 /**
  * A client that runs on the jars of an earlier build, writes entries and reads another client's.
@@ -18,7 +19,8 @@ final class OldClient {
    *     read, and the number of keys
    */
   public static void main(String[] arguments) {
-    try (Kv kv = ClusterAddress.parse(arguments[0]).client().build()) {
+    try (Kv kv =
+        ClusterAddress.parse(arguments[0]).client().timeout(Duration.ofSeconds(30)).build()) {
       Keyspace keyspace = kv.keyspace("default");
       for (int i = 0; i < Integer.parseInt(arguments[3]); i++) {
         keyspace.put(utf8(arguments[1] + i), utf8("" + i));

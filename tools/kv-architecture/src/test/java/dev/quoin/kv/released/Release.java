@@ -45,7 +45,7 @@ public enum Release {
   TWELFTH("22d3d335", 21),
   THIRTEENTH("85f17b771", 21);
 
-  static final Release LATEST = values()[values().length - 1];
+  public static final Release LATEST = values()[values().length - 1];
 
   private static final List<String> FLAGS =
       List.of("-Xmx600m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
@@ -56,6 +56,10 @@ public enum Release {
   Release(String commit, int featureLevel) {
     this.featureLevel = featureLevel;
     this.commit = commit;
+  }
+
+  public String commit() {
+    return commit;
   }
 
   /** Unpacks the files whose names begin with {@code name}. */

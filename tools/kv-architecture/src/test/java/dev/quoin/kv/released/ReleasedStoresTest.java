@@ -89,9 +89,11 @@ final class ReleasedStoresTest {
             Files.readString(file).replace("cluster-mmap/n", directory + "/cluster-mmap/n");
         nodes.add(Node.start(NodeConfig.parse(config, file.toString(), Map.of())));
       }
-      try (Kv kv = client(nodes.get(0).endpoints().get("main").toString())) {
+      try (KvClient kv = client(nodes.get(0).endpoints().get("main").toString())) {
         check(kv, expected);
         assertThat(Release.contents(kv.keyspace("orders"))).isNotEmpty();
+        CurrentFeatures.use(kv);
+        CurrentFeatures.awaitMinimumLevel(kv);
       }
     } finally {
       nodes.forEach(Node::close);
@@ -155,6 +157,8 @@ final class ReleasedStoresTest {
               .isEqualTo(expected);
           checkExpiries(restored.keyspace(name), dump);
         }
+        CurrentFeatures.use(kv);
+        CurrentFeatures.awaitMinimumLevel(kv);
       }
     } finally {
       nodes.parallelStream().forEach(Node::close);

@@ -55,7 +55,7 @@ final class StoppedClusterTest {
   @TempDir Path directory;
 
   private final int port = FreePorts.next(2);
-  private final Map<Bytes, Bytes> acknowledged = new TreeMap<>();
+  private final Map<Bytes, Bytes> acknowledged = documents();
 
   @ParameterizedTest
   @EnumSource
@@ -74,9 +74,10 @@ final class StoppedClusterTest {
                 .formatted(port + 1, directory.resolve("n"), port));
     Process old =
         Release.FIFTH.run(OldNode.class, directory.resolve("first.log"), config.toString());
-    try (KvClient kv = connect()) {
-      fill(kv);
-      provoke(cause, kv);
+    try {
+      Path output = directory.resolve("load.log");
+      Process load = Release.FIFTH.run(StoppedClusterTest.class, output, "" + port, cause.name());
+      assertThat(load.waitFor()).as(Files.readString(output)).isZero();
     } finally {
       old.destroyForcibly().waitFor();
     }
@@ -91,32 +92,45 @@ final class StoppedClusterTest {
 
     for (int start = 0; start < 2; start++) {
       try (Node node = Node.start(NodeConfig.read(config, Map.of()));
-          KvClient kv = connect()) {
+          KvClient kv = connect(port)) {
         assertThat(Release.contents(kv.keyspace(DEFAULT))).isEqualTo(acknowledged);
         assertThat(Release.contents(kv.keyspace("eventual"))).containsOnlyKeys(LARGE);
         assertThat(kv.keyspace("single").count(KeyRange.all()))
             .isEqualTo(cause == Cause.EXPIRING_BATCH ? 23_000 : 0);
-        put(kv, utf8("after-" + start), 1);
+        kv.keyspace(DEFAULT).put(utf8("after-" + start), LARGE);
+        acknowledged.put(utf8("after-" + start), LARGE);
         assertThat(node.deviceFailure().toCompletableFuture()).isNotDone();
       }
     }
   }
 
-  private void fill(KvClient kv) {
-    put(kv, LARGE, 200_000);
-    for (int i = 0; i < 110; i++) {
-      put(kv, utf8("document/" + i), 10_000);
+  /**
+   * Fills and stops a node, on the jars of preview 5.
+   *
+   * @param arguments the port and the cause
+   */
+  public static void main(String[] arguments) {
+    try (KvClient kv = connect(Integer.parseInt(arguments[0]))) {
+      fill(kv);
+      provoke(Cause.valueOf(arguments[1]), kv);
     }
+    System.exit(0);
+  }
+
+  private static Map<Bytes, Bytes> documents() {
+    Map<Bytes, Bytes> documents = new TreeMap<>(Map.of(LARGE, utf8("x".repeat(200_000))));
+    for (int i = 0; i < 110; i++) {
+      documents.put(utf8("document/" + i), utf8("x".repeat(10_000)));
+    }
+    return documents;
+  }
+
+  private static void fill(KvClient kv) {
+    documents().forEach((key, value) -> kv.keyspace(DEFAULT).put(key, value));
     kv.admin().createKeyspace("single", "default", RouteRule.single());
     kv.admin().createPool("loose", PoolMode.EVENTUAL, 1, "");
     kv.admin().createKeyspace("eventual", "loose", RouteRule.single());
     kv.keyspace("eventual").put(LARGE, LARGE);
-  }
-
-  private void put(Kv kv, Bytes key, int bytes) {
-    Bytes value = utf8("x".repeat(bytes));
-    kv.keyspace(DEFAULT).put(key, value);
-    acknowledged.put(key, value);
   }
 
   private static void provoke(Cause cause, KvClient kv) {
@@ -166,7 +180,7 @@ final class StoppedClusterTest {
     }
   }
 
-  private KvClient connect() {
+  private static KvClient connect(int port) {
     return KvClient.builder()
         .transport(NettyTransport.client())
         .endpoints("localhost:" + port)

@@ -2,11 +2,11 @@ package dev.quoin.kv.tck;
 
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.ForwardingFiles;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.StorageFile;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
-import dev.quoin.kv.tck.fault.ForwardingFiles;
 import dev.quoin.kv.tck.reference.ReferenceEngine;
 import java.io.IOException;
 import java.nio.ByteBuffer;

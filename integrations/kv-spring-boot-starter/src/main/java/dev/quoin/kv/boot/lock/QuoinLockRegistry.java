@@ -5,13 +5,9 @@ import dev.quoin.kv.Hold;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
-import dev.quoin.kv.spi.internal.serialization.CanonicalForm;
+import dev.quoin.kv.spi.codec.ObjectKeys;
 import dev.quoin.kv.spi.lease.SharedLease;
-import dev.quoin.kv.spi.runtime.Clock;
-import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,11 +37,7 @@ public final class QuoinLockRegistry implements LockRegistry, AutoCloseable {
   private record Owner(String name, Thread thread) {}
 
   /** A count of 0 means that the loss of the hold has been reported by {@code tryLock}. */
-  private record Held(List<Hold> holds, int count) {
-    boolean isValid() {
-      return holds.stream().allMatch(Hold::isValid);
-    }
-  }
+  private record Held(Hold hold, int count) {}
 
   private final SharedLease lease;
   private final Duration leaseTime;
@@ -76,10 +68,7 @@ public final class QuoinLockRegistry implements LockRegistry, AutoCloseable {
     // Printable ASCII without braces, which would form a hash tag.
     boolean isName =
         key instanceof String name && name.length() <= MAX_NAME_BYTES && name.matches("[ -z|~]+");
-    return new NamedLock(
-        isName
-            ? List.of((String) key)
-            : CanonicalForm.digests(key).stream().map(digest -> "#" + digest).toList());
+    return new NamedLock(isName ? (String) key : "#" + ObjectKeys.digest(key));
   }
 
   /** Releases all locks of this registry. */
@@ -121,12 +110,8 @@ public final class QuoinLockRegistry implements LockRegistry, AutoCloseable {
   private final class NamedLock implements Lock {
     private final String name;
 
-    /** The name, and any others by which an instance of an earlier release locks the same key. */
-    private final List<String> names;
-
-    NamedLock(List<String> names) {
-      this.name = names.get(0);
-      this.names = names;
+    NamedLock(String name) {
+      this.name = name;
     }
 
     private Owner owner() {
@@ -194,42 +179,20 @@ public final class QuoinLockRegistry implements LockRegistry, AutoCloseable {
       }
       Held before = held.get(owner());
       if (before != null && before.count() > 0) {
-        boolean isValid = before.isValid();
-        held.put(owner(), new Held(before.holds(), isValid ? before.count() + 1 : 0));
+        boolean isValid = before.hold().isValid();
+        held.put(owner(), new Held(before.hold(), isValid ? before.count() + 1 : 0));
         return isValid;
       }
       try {
-        boolean isAcquired = acquireAll(timeout);
+        Optional<Hold> hold = lease.tryLock(name, timeout);
+        hold.ifPresent(acquired -> held.put(owner(), new Held(acquired, 1)));
         var unused = releases.get();
-        return isAcquired;
+        return hold.isPresent();
       } catch (KvException e) {
         if (e.code() == ErrorCode.CANCELLED && Thread.interrupted()) {
           throw new InterruptedException("Interrupted while waiting for lock '" + name + "'");
         }
         throw e;
-      }
-    }
-
-    /** Every instance takes the current name first, so two of them cannot deadlock. */
-    private boolean acquireAll(Duration timeout) {
-      Clock clock = Platform.system().clock();
-      long beganNanos = clock.nanos();
-      List<Hold> holds = new ArrayList<>();
-      try {
-        for (String each : names) {
-          Duration left = timeout.minusNanos(clock.nanos() - beganNanos);
-          Optional<Hold> hold = lease.tryLock(each, left.isNegative() ? Duration.ZERO : left);
-          if (hold.isEmpty()) {
-            return false;
-          }
-          holds.add(hold.get());
-        }
-        held.put(owner(), new Held(holds, 1));
-        return true;
-      } finally {
-        if (holds.size() < names.size()) {
-          holds.forEach(SharedLease::release);
-        }
       }
     }
 
@@ -240,14 +203,14 @@ public final class QuoinLockRegistry implements LockRegistry, AutoCloseable {
         throw new IllegalMonitorStateException(
             "The current thread does not hold lock '" + name + "'");
       }
-      boolean isValid = before.isValid();
+      boolean isValid = before.hold().isValid();
       if (before.count() > 1) {
-        held.put(owner(), new Held(before.holds(), before.count() - 1));
+        held.put(owner(), new Held(before.hold(), before.count() - 1));
       } else {
         try {
           if (isValid) {
             releases.incrementAndGet();
-            before.holds().forEach(SharedLease::release);
+            SharedLease.release(before.hold());
           }
         } finally {
           held.remove(owner());

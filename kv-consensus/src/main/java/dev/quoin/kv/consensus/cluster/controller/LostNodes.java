@@ -2,12 +2,12 @@ package dev.quoin.kv.consensus.cluster.controller;
 
 import dev.quoin.kv.consensus.catalog.CatalogCommand.SetLost;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.Levels;
 import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.cluster.routing.CatalogClient;
 import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -45,7 +45,7 @@ final class LostNodes {
 
   void tick(CatalogState state, boolean leadsCatalog) {
     long now = clock.nanos();
-    if (now - nextNanos < 0 || state.featureLevel() < Feature.ELASTIC_POOLS.level()) {
+    if (now - nextNanos < 0 || state.featureLevel() < Levels.ELASTIC_POOLS) {
       return;
     }
     nextNanos = now + PERIOD.toNanos();

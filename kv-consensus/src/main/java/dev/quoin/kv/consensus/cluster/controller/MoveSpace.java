@@ -62,7 +62,7 @@ final class MoveSpace {
     CompletableFuture<@Nullable Usage> report = reports.get(new NodeId(move.add()).name());
     Usage target = report == null ? null : report.join();
     if (target == null) {
-      // A node of an earlier release does not report how full it is.
+      // The node has not reported how full it is.
       return !mustGiveWay(move, state);
     }
     String shortage =

@@ -53,7 +53,6 @@ record Usage(
     BinaryWriter out = new BinaryWriter().number(spareBytes);
     write(liveBytes, out);
     write(admittedBytes, out.number(lastIndex));
-    // Earlier releases ignore the rest.
     write(diskBytes, out);
     write(indexBytes, out);
     out.list(fullness == null ? List.<Long>of() : fullness.numbers(), out::number);
@@ -71,9 +70,9 @@ record Usage(
         read(in),
         in.number(),
         read(in),
-        in.remaining() == 0 ? Map.of() : read(in),
-        in.remaining() == 0 ? Map.of() : read(in),
-        in.remaining() == 0 ? null : Fullness.of(in.list("fullness", BinaryReader::number)));
+        read(in),
+        read(in),
+        Fullness.of(in.list("fullness", BinaryReader::number)));
   }
 
   private static Map<Long, Long> read(BinaryReader in) {

@@ -183,11 +183,7 @@ public final class EventualRing implements PeerDirectory {
   }
 
   private static ReplicaHealth health(NodeHeartbeat heartbeat, long group) {
-    // Earlier releases report a replica only as catching up.
-    boolean isCatchingUp = heartbeat.catchingUp().containsKey(group);
-    return heartbeat
-        .health()
-        .getOrDefault(group, isCatchingUp ? ReplicaHealth.CATCHING_UP : ReplicaHealth.HEALTHY);
+    return heartbeat.health().getOrDefault(group, ReplicaHealth.HEALTHY);
   }
 
   @Override

@@ -145,8 +145,7 @@ public final class Replication implements AutoCloseable {
               options.snapshotEvery(),
               ReplicaOptions.defaults(options.heap())
                   .sessions(options.sessions().idle(), options.sessions().limit()),
-              replicaListener(given),
-              () -> context.view().state().featureLevel());
+              replicaListener(given));
       this.eventual =
           new EventualGroups(
               options.node(),
@@ -486,15 +485,6 @@ public final class Replication implements AutoCloseable {
         }
       }
     }
-    eventual
-        .health()
-        .forEach(
-            (group, health) -> {
-              // Earlier releases choose the coordinator by this alone.
-              if (health == ReplicaHealth.CATCHING_UP || health == ReplicaHealth.DAMAGED) {
-                catchingUp.put(group, 0L);
-              }
-            });
     return catchingUp;
   }
 

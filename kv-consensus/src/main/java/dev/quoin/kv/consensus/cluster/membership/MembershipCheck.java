@@ -76,7 +76,7 @@ public final class MembershipCheck {
     Set<String> omitted = new TreeSet<>(founding.disks().keySet());
     omitted.removeIf(name -> options.founders().containsKey(name) || isLeaving(stored, name));
     if (!omitted.isEmpty()) {
-      // A server keeps starting, as it did in earlier releases. Its catalog has the addresses.
+      // The node can still start, because its catalog has the addresses.
       omission =
           ("directory %s belongs to a cluster that was founded by %s, but the configured founders"
                   + " %s omit %s; list each founder until it has been drained, or correct the"

@@ -6,7 +6,6 @@ import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.internal.ReplicaHealth;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -104,9 +103,7 @@ public record NodeHeartbeat(
     out.number(epoch).number(leaving ? 1 : 0).number(leads.size());
     leads.forEach((group, term) -> out.number(group).number(term));
     Map<Long, Long> fields = new TreeMap<>(catchingUp);
-    if (featureLevel != Feature.FIRST_LEVEL) {
-      fields.put(FEATURE_LEVEL, (long) featureLevel);
-    }
+    fields.put(FEATURE_LEVEL, (long) featureLevel);
     if (time != null) {
       fields.put(SYSTEM_MILLIS, time.systemMillis());
       fields.put(LEAD_MILLIS, time.leadMillis());
@@ -151,7 +148,7 @@ public record NodeHeartbeat(
     }
     in.end();
     Long level = catchingUp.remove(FEATURE_LEVEL);
-    int featureLevel = level == null ? Feature.FIRST_LEVEL : Math.toIntExact(level);
+    int featureLevel = level == null ? 1 : Math.toIntExact(level);
     Long system = catchingUp.remove(SYSTEM_MILLIS);
     Long lead = catchingUp.remove(LEAD_MILLIS);
     Long skew = catchingUp.remove(SKEW_MILLIS);

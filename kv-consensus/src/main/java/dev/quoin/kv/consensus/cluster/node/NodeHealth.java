@@ -44,7 +44,7 @@ record NodeHealth(
     Map<String, Redundancy.Report> reports = new HashMap<>();
     for (NodeHeartbeat node : running().values()) {
       Map<Long, ReplicaHealth> health = new HashMap<>(node.health());
-      // Earlier releases report some replicas only here.
+      // A learner is reported only here.
       node.catchingUp()
           .keySet()
           .forEach(group -> health.putIfAbsent(group, ReplicaHealth.CATCHING_UP));

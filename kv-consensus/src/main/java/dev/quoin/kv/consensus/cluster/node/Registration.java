@@ -4,6 +4,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.Levels;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.membership.NodeAddresses;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
@@ -129,7 +130,7 @@ final class Registration {
   private boolean lacksZone(CatalogState state, NodeIdentity identity) {
     CatalogState.Node known = state.nodes().get(identity.node());
     return known != null
-        && state.featureLevel() >= Feature.ELASTIC_POOLS.level()
+        && state.featureLevel() >= Levels.ELASTIC_POOLS
         && !known.traits().zone().equals(zone);
   }
 

@@ -13,7 +13,6 @@ import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.core.operation.Query;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
@@ -69,9 +68,7 @@ record AtomicReads(
    */
   CompletableFuture<Answer> getAll(RoutingContext routing, Request.GetAll all) {
     KeyspaceRoute keyspace = routing.keyspace(all.keyspace());
-    if (!spansShards(routing, keyspace, all.keys())
-        || shards.isEventual(keyspace.pool())
-        || !shards.has(Feature.NEAR_CACHES)) {
+    if (!spansShards(routing, keyspace, all.keys()) || shards.isEventual(keyspace.pool())) {
       return reads.getAll(routing, all);
     }
     // Only a context with a read token gets the shards' indexes.

@@ -11,7 +11,6 @@ import dev.quoin.kv.consensus.replica.Completion;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.WriteAllOperation;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -59,7 +58,7 @@ record KeyWrites(Shards shards, UnknownKeyspaces unknown) {
 
   private Operation admit(RoutingContext routing, KeyspaceRoute keyspace, Request request) {
     if (request instanceof Request.WriteAll all) {
-      shards.checkOrdered(keyspace, Feature.WRITE_ALL.description());
+      shards.checkOrdered(keyspace, "batched puts and deletes");
       return WriteAllOperation.of(
           keyspace, all, (part, write) -> shards.countTowardQuota(keyspace, part, write) == null);
     }

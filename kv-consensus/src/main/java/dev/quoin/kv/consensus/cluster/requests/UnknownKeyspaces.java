@@ -51,7 +51,7 @@ final class UnknownKeyspaces {
     for (String name : TransactionPlan.keyspaces(request)) {
       if (!routing.map().keyspaces().containsKey(name)) {
         // Renewing a lease must not bring a dropped keyspace back.
-        if (request.needsLeases() && request.parts().stream().noneMatch(Request::makesKeyspace)) {
+        if (request.editsLease() && request.parts().stream().noneMatch(Request::makesKeyspace)) {
           return request.parts().get(0);
         }
         return new Request.Batch(name, Batch.builder().build());

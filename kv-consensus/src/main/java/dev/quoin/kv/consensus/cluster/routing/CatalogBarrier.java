@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  *   <li>before each round of evictions, because a client may have removed the capacity and then
  *       written more.
  *   <li>before it reports that the cluster lacks a feature, because clients remember the answer.
- *       The exception is an expiry read in a transaction, whose caller falls back each time.
  *   <li>for each layout that it exports, which decides the keyspaces of a backup.
  *   <li>before an operator's commands for maintenance, recoveries, quotas and capacities.
  * </ul>

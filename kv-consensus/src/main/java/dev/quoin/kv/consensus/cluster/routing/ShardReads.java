@@ -6,7 +6,6 @@ import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.spi.internal.Burst;
-import dev.quoin.kv.spi.message.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +17,7 @@ import java.util.function.LongFunction;
 /**
  * Reads from several Raft shards at once. The local replicas share one quorum round, and each node
  * that leads some of the other shards gets one request. A read that fails there is repeated alone.
- * Thread-safe. Needs {@link Feature#SHARED_READS}.
+ * Thread-safe.
  */
 public record ShardReads(RoutedShard.Context context, LongFunction<Shard> shards) {
   /** Implements {@link Cluster#read}. */

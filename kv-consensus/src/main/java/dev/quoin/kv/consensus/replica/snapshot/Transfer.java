@@ -37,7 +37,7 @@ abstract class Transfer {
       Throttle throttle,
       Scheduler scheduler,
       long index,
-      SnapshotInstall.Policy policy,
+      long minFreeBytes,
       SnapshotInstall.OwnState own,
       AtomicLong copyBytes,
       AtomicReference<CopyProgress> progress,
@@ -215,7 +215,7 @@ abstract class Transfer {
 
   /** Throws NO_SPACE unless {@code bytes} fit beside the space that must stay free. */
   final void checkRoom(long bytes) throws IOException {
-    long minFreeBytes = Math.max(ReplicaDirectory.MIN_FREE_BYTES, parts.policy().minFreeBytes());
+    long minFreeBytes = Math.max(ReplicaDirectory.MIN_FREE_BYTES, parts.minFreeBytes());
     try {
       parts.engine().home().checkRoom(bytes, minFreeBytes);
     } catch (KvException noSpace) {

@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.cluster.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
@@ -31,6 +32,7 @@ class PeerNodesTest {
     final Listener listener;
     long epoch;
     String cluster = "c";
+    int featureLevel = Feature.MIN_LEVEL;
 
     Node(String name, int port) {
       this.name = name;
@@ -66,7 +68,7 @@ class PeerNodesTest {
           endpoint,
           epoch,
           false,
-          2,
+          featureLevel,
           Map.of(4L, 2),
           Map.of(5L, 600L),
           new ClusterClock.Reading(7, 8, -9L),

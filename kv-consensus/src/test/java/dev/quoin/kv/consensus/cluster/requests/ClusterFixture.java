@@ -39,7 +39,7 @@ final class ClusterFixture implements AutoCloseable {
           HeapShare.WHOLE);
 
   ClusterFixture(Path directory) {
-    this(directory, Feature.FIRST_LEVEL);
+    this(directory, Feature.MIN_LEVEL);
   }
 
   ClusterFixture(Path directory, int featureLevel) {
@@ -49,7 +49,8 @@ final class ClusterFixture implements AutoCloseable {
 
   /** Returns a context with a read token, a shard map epoch and a forwarding hop count. */
   static RequestContext context(@Nullable Bytes token, long epoch, int hops) {
-    return new RequestContext(Long.MAX_VALUE, 0, 0, 0, null, null, token, epoch, hops);
+    return new RequestContext(
+        Long.MAX_VALUE, 0, 0, 0, null, null, token, epoch, hops, RequestContext.NO_STAMP, false);
   }
 
   Response call(Request request) {

@@ -15,11 +15,11 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.message.ExpiryRead;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -451,22 +451,9 @@ class ClusterRequestsTest {
   }
 
   @Test
-  void writeAllWaitsForItsFeatureLevelEvenWithoutWrites() {
-    Request probe = new Request.WriteAll("default", List.of());
-    assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, probe).code())
-        .isEqualTo(ErrorCode.UNSUPPORTED);
-  }
-
-  @Test
-  void onlyARefusalThatCallersRememberWaitsForTheCatalog() {
-    Request expiry = new Request.Update("default", utf8("k"), ExpiryRead.EDIT);
-    Request transaction = new Request.Transact(List.of(), List.of(expiry), List.of());
-    assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, transaction).code())
-        .isEqualTo(ErrorCode.UNSUPPORTED);
-    assertThat(fixture.cluster.catchUps).isZero();
-
-    Request probe = new Request.WriteAll("default", List.of());
-    assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, probe).code())
+  void requestAboveTheFeatureLevelIsRefusedAfterCatchingUpWithTheCatalog() {
+    Request scan = new Request.Scan("default", Scan.all(), 1, true);
+    assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, scan).code())
         .isEqualTo(ErrorCode.UNSUPPORTED);
     assertThat(fixture.cluster.catchUps).isOne();
   }

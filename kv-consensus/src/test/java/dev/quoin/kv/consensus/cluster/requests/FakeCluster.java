@@ -42,7 +42,7 @@ final class FakeCluster implements Cluster {
   int catchUps;
 
   /** The level that the founders support. */
-  int featureLevel = Feature.FIRST_LEVEL;
+  int featureLevel = Feature.MIN_LEVEL;
 
   WorkingMemory workingMemory = new WorkingMemory(64 << 20);
 

@@ -4,7 +4,6 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Batch;
-import dev.quoin.kv.Capacity;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
@@ -50,17 +49,6 @@ class UnknownKeyspacesTest {
         .isInstanceOf(Response.Written.class);
     assertThat(fixture.call(new Request.Count("orders", KeyRange.all())))
         .isEqualTo(new Response.Counted(20));
-  }
-
-  @Test
-  void capacityBeforeTheUpgradeIsFinishedIsRefusedAndCreatesNothing() {
-    long epoch = fixture.cluster.shardMap().epoch();
-    Request set = new Request.SetCapacity("users", Capacity.ofEntries(1));
-    assertThat(fixture.failureOf(ClusterFixture.NO_SESSION, set).code())
-        .isEqualTo(ErrorCode.UNSUPPORTED);
-    assertThat(fixture.call(new Request.GetCapacity("users")))
-        .isEqualTo(new Response.Bounded(Capacity.UNLIMITED));
-    assertThat(fixture.cluster.shardMap().epoch()).isEqualTo(epoch);
   }
 
   @Test

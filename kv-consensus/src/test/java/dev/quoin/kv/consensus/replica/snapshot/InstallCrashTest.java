@@ -37,7 +37,7 @@ class InstallCrashTest {
   private static boolean install(
       TestEngine kind, CrashableFiles files, SnapshotNode ahead, boolean streams) {
     try (SnapshotNode node = new SnapshotNode(kind, files, ROOT)) {
-      node.policy = new SnapshotInstall.Policy(streams, 0);
+      node.streams = streams;
       CompletableFuture<Long> done = SnapshotNode.transfer(ahead, node, 40);
       if (done.isCompletedExceptionally()) {
         assertThat(files.isLost()).isTrue();

@@ -1,6 +1,8 @@
 package dev.quoin.kv.consensus.replica.snapshot;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.consensus.replica.TestEngine;
 import dev.quoin.kv.core.entry.Condition;
@@ -32,7 +34,11 @@ final class SnapshotNode implements AutoCloseable, ReplicaEngine.Opener {
   private final TestEngine kind;
   int valueBytes = 30_000;
   SnapshotInstall.OwnState own = SnapshotInstall.OwnState.NONE;
-  SnapshotInstall.Policy policy = new SnapshotInstall.Policy(false, 0);
+  long minFreeBytes;
+  int chunksRead;
+
+  /** Whether a full copy is streamed. Otherwise its pages are missing, and files are copied. */
+  boolean streams;
 
   private final LoggedRecords installs = new LoggedRecords(SnapshotInstall.class);
 
@@ -86,7 +92,41 @@ final class SnapshotNode implements AutoCloseable, ReplicaEngine.Opener {
 
   SnapshotInstall install(SnapshotPeer peer, long index) {
     return new SnapshotInstall(
-        engine, peer, new Throttle(clock, 1L << 40), scheduler, index, policy, own);
+        engine,
+        streams ? peer : withoutStream(peer),
+        new Throttle(clock, 1L << 40),
+        scheduler,
+        index,
+        minFreeBytes,
+        own);
+  }
+
+  private SnapshotPeer withoutStream(SnapshotPeer peer) {
+    return new SnapshotPeer() {
+      @Override
+      public CompletableFuture<SnapshotManifest> open(long index) {
+        return peer.open(index);
+      }
+
+      @Override
+      public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Location location) {
+        chunksRead++;
+        return peer.read(location);
+      }
+
+      @Override
+      public CompletableFuture<Difference> compare(long index) {
+        return peer.compare(index);
+      }
+
+      @Override
+      public CompletableFuture<DifferencePage> page(DifferencePage.Location location) {
+        return location.since() > 0
+            ? peer.page(location)
+            : CompletableFuture.failedFuture(
+                KvException.notApplied(ErrorCode.NOT_FOUND, "the table was dropped"));
+      }
+    };
   }
 
   /** Returns the logged cause of each fallback from a difference to a full copy. */

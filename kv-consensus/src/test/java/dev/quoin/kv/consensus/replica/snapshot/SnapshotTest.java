@@ -46,7 +46,7 @@ class SnapshotTest {
       ahead.apply(1, 200);
       behind.apply(1, 3);
       CompletableFuture<Long> done = behind.install(ahead.source, 150).begin();
-      for (int i = 0; i < 5; i++) {
+      while (behind.chunksRead == 0 && !done.isDone()) {
         ahead.scheduler.runAll();
         behind.scheduler.runAll();
       }
@@ -301,7 +301,8 @@ class SnapshotTest {
 
       @Override
       public CompletableFuture<Difference> compare(long index) {
-        return CompletableFuture.failedFuture(new IllegalStateException("nothing to compare"));
+        return CompletableFuture.failedFuture(
+            KvException.notApplied(ErrorCode.NOT_FOUND, "nothing to compare"));
       }
 
       @Override

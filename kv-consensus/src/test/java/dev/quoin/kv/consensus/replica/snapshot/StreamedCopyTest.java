@@ -27,7 +27,7 @@ class StreamedCopyTest {
 
   private SnapshotNode node(TestEngine kind, String name) {
     SnapshotNode node = new SnapshotNode(kind, Platform.system().files(), directory.resolve(name));
-    node.policy = new SnapshotInstall.Policy(true, 0);
+    node.streams = true;
     return node;
   }
 
@@ -101,7 +101,7 @@ class StreamedCopyTest {
         SnapshotNode stale = node(TestEngine.MMAP, "b")) {
       sender.apply(1, 60);
       stale.apply(1, 50);
-      stale.policy = new SnapshotInstall.Policy(true, Long.MAX_VALUE);
+      stale.minFreeBytes = Long.MAX_VALUE;
       SnapshotInstall refused = stale.install(sender.source, 60);
       CompletableFuture<Long> done = refused.begin();
       SnapshotNode.settle(sender, stale);
@@ -112,7 +112,7 @@ class StreamedCopyTest {
       assertThat(stale.engine.hasData()).isFalse();
       assertThat(stale.content()).isEmpty();
 
-      stale.policy = new SnapshotInstall.Policy(true, 0);
+      stale.minFreeBytes = 0;
       assertThat(SnapshotNode.transfer(sender, stale, 60)).isCompletedWithValue(60L);
       stale.engine.adopt();
       assertThat(stale.content()).isEqualTo(sender.content());

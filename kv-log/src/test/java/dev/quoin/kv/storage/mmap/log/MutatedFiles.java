@@ -1,9 +1,9 @@
 package dev.quoin.kv.storage.mmap.log;
 
 import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.ForwardingFile;
+import dev.quoin.kv.spi.runtime.ForwardingFiles;
 import dev.quoin.kv.spi.runtime.StorageFile;
-import dev.quoin.kv.tck.fault.ForwardingFile;
-import dev.quoin.kv.tck.fault.ForwardingFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -7,11 +7,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a type that is public only because Quoin's other packages need it. Its members and nested
- * types may change in any release. If a method of the API returns such a type, a program may pass
- * the value on to another method of the API, but should not call it.
+ * Marks a type or method that is public only because Quoin's other packages need it. It may change
+ * in any release, as may the members of such a type.
  */
 @Documented
 @Retention(RetentionPolicy.CLASS)
-@Target(ElementType.TYPE)
+@Target({ElementType.TYPE, ElementType.METHOD})
 public @interface Internal {}

@@ -16,12 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A ticket whose place is its key. It is written after the last ticket, on the condition that this
- * is still the last, and becomes a holder by a write that checks the tickets before it. Earlier
- * releases write all their tickets this way.
+ * is still the last, and becomes a holder by a write that checks the tickets before it.
  *
  * <p>It serves where a {@link SequencedTicket} cannot: for a caller that does not wait, in a queue
- * that spans shards, and where keys are numbered from a counter. That is so in an election, and
- * once a {@link CountedTicket} has been in the queue.
+ * that spans shards, and where keys are numbered from a counter. That is so in an election, and in
+ * a lock or semaphore whose counter is stored from preview 2.
  */
 final class AppendedTicket extends OwnedTicket {
   private static final char SEPARATOR = '-';
@@ -79,7 +78,7 @@ final class AppendedTicket extends OwnedTicket {
       if (joined != null) {
         return joined;
       }
-      TicketHandle turn;
+      OwnedTicket turn;
       try {
         turn = entrance.awaitTurn("", deadline);
       } catch (KvException e) {
@@ -179,12 +178,12 @@ final class AppendedTicket extends OwnedTicket {
   }
 
   @Override
-  public List<Entry> readAhead(WaitDeadline deadline) {
+  List<Entry> readAhead(WaitDeadline deadline) {
     return queue.readUpTo(key(), deadline);
   }
 
   @Override
-  public void confirm(List<Entry> ahead, WaitDeadline deadline) {
+  void confirm(List<Entry> ahead, WaitDeadline deadline) {
     Check check = unchanged(KeyRange.of(queue.prefix(), KeyRange.after(key())), ahead);
     StoreLeases.Attachment write =
         new StoreLeases.Attachment(

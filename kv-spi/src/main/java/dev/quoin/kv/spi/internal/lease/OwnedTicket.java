@@ -1,19 +1,21 @@
 package dev.quoin.kv.spi.internal.lease;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.spi.message.Edit.Lease.Action;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ticket that is owned by a server-side lease.
+ * A ticket in a {@link TicketQueue} that a lease of this process owns. Thread-safe.
  *
  * <p>Its fencing token comes from the store's clock, so an empty queue leaves no entries behind and
  * tokens keep increasing after a restore.
  */
-abstract sealed class OwnedTicket implements TicketHandle permits AppendedTicket, SequencedTicket {
+abstract sealed class OwnedTicket permits AppendedTicket, SequencedTicket {
   final TicketQueue queue;
   final ShardLease shard;
   private final Bytes key;
@@ -65,23 +67,22 @@ abstract sealed class OwnedTicket implements TicketHandle permits AppendedTicket
     isHeld = shard.leftNanos(queue.lease().nanos()) > 0;
   }
 
-  @Override
-  public Bytes key() {
+  Bytes key() {
     return key;
   }
 
-  @Override
-  public long token() {
+  /** Returns the fencing token. */
+  long token() {
     return token;
   }
 
-  @Override
-  public boolean isHeld() {
+  /** Returns whether the ticket is marked as a holder, in which case losing it ends the lease. */
+  boolean isHeld() {
     return isHeld;
   }
 
-  @Override
-  public boolean isTracked() {
+  /** Returns whether the lease still renews this ticket. */
+  boolean isTracked() {
     return shard.tickets().contains(this);
   }
 
@@ -92,8 +93,25 @@ abstract sealed class OwnedTicket implements TicketHandle permits AppendedTicket
     return wasTracked;
   }
 
-  @Override
-  public void release(Duration wait) {
+  /**
+   * Reads this ticket's entry, followed by those ahead of it, nearest first. Those beyond the
+   * number of permits may be omitted. Returns an empty list if the caller must join the queue
+   * again.
+   */
+  abstract List<Entry> readAhead(WaitDeadline deadline);
+
+  /**
+   * Marks the ticket as a holder, provided that it is still at the front of the queue.
+   *
+   * @param ahead this ticket's entry and all entries before it, as just read
+   */
+  abstract void confirm(List<Entry> ahead, WaitDeadline deadline);
+
+  /**
+   * Deletes the ticket if that has not been done yet. Blocks for at most {@code wait}, and
+   * continues in the background if it fails.
+   */
+  void release(Duration wait) {
     if (untrack()) {
       isHeld = false;
       shard.cleanUp(key, Action.RELEASE, queue.lease().nanos(), wait);

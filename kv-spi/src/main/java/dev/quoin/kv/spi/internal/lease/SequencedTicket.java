@@ -19,9 +19,9 @@ import java.util.Objects;
  * can deadlock: if such a ticket has the key 200, and this one joins later with the key 150, each
  * waits for the other. This ticket detects that, leaves, and joins again with a key above 200.
  *
- * <p>It also joins again if its lease was renewed only after it may have expired. A node of an
- * earlier release decides expiry by its own clock, outside the log. It may have hidden this ticket
- * from a later waiter, which now holds the lock, and still have accepted the renewal.
+ * <p>It also joins again if its lease was renewed only after it may have expired. A store may have
+ * hidden this ticket from a later waiter, which now holds the lock, and still have accepted the
+ * renewal.
  *
  * <p>The key starts with the client's time, so the order of the keys usually matches that of the
  * versions. That makes joining again rare, and keeps neighbors in a small range for reads and
@@ -79,7 +79,7 @@ final class SequencedTicket extends OwnedTicket {
   }
 
   @Override
-  public List<Entry> readAhead(WaitDeadline deadline) {
+  List<Entry> readAhead(WaitDeadline deadline) {
     if (hasCounter) {
       return leaveToAppend();
     } else if (shard.wasRevivedAfter(sentNanos)) {
@@ -148,7 +148,7 @@ final class SequencedTicket extends OwnedTicket {
   }
 
   @Override
-  public void confirm(List<Entry> ahead, WaitDeadline deadline) {
+  void confirm(List<Entry> ahead, WaitDeadline deadline) {
     shard.renewIfOverdue(deadline);
     if (isTracked()
         && shard.leftNanos(queue.lease().nanos()) > 0

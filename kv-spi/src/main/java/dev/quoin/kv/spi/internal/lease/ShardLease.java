@@ -21,7 +21,15 @@ import java.util.concurrent.ConcurrentHashMap;
  * The server-side record of a lease in one keyspace and shard. A single write renews the record and
  * all entries that it owns. Thread-safe.
  */
-final class ShardLease extends Renewable {
+final class ShardLease {
+  enum RenewalResult {
+    RENEWED,
+    /** The record no longer exists, but the lease remains valid. */
+    GONE,
+    /** The record no longer exists, and the lease is lost as a result. */
+    LOST
+  }
+
   /** The number of values that close deletes explicitly, so that watches see them at once. */
   private static final int MAX_REMEMBERED_VALUES = 32;
 
@@ -35,6 +43,7 @@ final class ShardLease extends Renewable {
   private final StoreLeases store;
   private final RecordId recordId;
   private final Duration timeout;
+  private final long timeNanos;
 
   /** An arbitrary key in the shard, used to route renewals to it. */
   private final Bytes route;
@@ -50,6 +59,10 @@ final class ShardLease extends Renewable {
   /** The length from which a queue's prefix is known to determine the route of its keys. */
   private volatile int routedPrefixBytes = Integer.MAX_VALUE;
 
+  /** Until when the record is certain not to expire. Guarded by this. */
+  private long endNanos;
+
+  /** {@code sentNanos} is when the first write was sent, before the store began to count. */
   ShardLease(
       RunningLease lease,
       StoreLeases store,
@@ -57,7 +70,8 @@ final class ShardLease extends Renewable {
       Bytes route,
       Duration timeout,
       long sentNanos) {
-    super(lease.time().minusNanos(ROUNDING_NANOS), sentNanos);
+    this.timeNanos = lease.time().toNanos() - ROUNDING_NANOS;
+    this.endNanos = sentNanos + timeNanos;
     this.timeout = timeout;
     this.lease = lease;
     this.store = store;
@@ -133,13 +147,18 @@ final class ShardLease extends Renewable {
     }
   }
 
-  @Override
+  /** Returns how long the record is certain not to expire; negative once that time is over. */
+  synchronized long leftNanos(long now) {
+    return endNanos - now;
+  }
+
+  /** Records a successful renewal that was sent at {@code sentNanos}. */
   synchronized void markRenewed(long sentNanos) {
     long now = lease.nanos();
     if (leftNanos(now) <= 0) {
       revivedNanos = now;
     }
-    super.markRenewed(sentNanos);
+    endNanos = Math.max(endNanos - sentNanos, timeNanos) + sentNanos;
   }
 
   /**
@@ -150,17 +169,17 @@ final class ShardLease extends Renewable {
     return revivedNanos - nanos > 0;
   }
 
-  @Override
+  /** Returns whether the lease becomes invalid if this record expires. */
   boolean isEssential() {
     return !values.isEmpty() || isHeld();
   }
 
-  @Override
+  /** Returns whether this record backs a held lock, permit or leadership. */
   boolean isHeld() {
     return tickets.stream().anyMatch(OwnedTicket::isHeld);
   }
 
-  @Override
+  /** Renews the record. The future fails if the outcome is unknown. */
   CompletableFuture<RenewalResult> renew(Duration timeout) {
     return store
         .editAsync(
@@ -202,35 +221,38 @@ final class ShardLease extends Renewable {
             });
   }
 
-  @Override
+  /** Returns why the lease was lost, after a renewal has returned {@code LOST}. */
   String lossReason() {
     return lossReason;
   }
 
-  @Override
+  /** Returns the timeout of the calls to this record's keyspace. */
   Duration timeout() {
     return timeout;
   }
 
-  @Override
+  /**
+   * Deletes the record from the store. Blocks until at most {@code wait} after {@code beganNanos},
+   * and continues in the background if it fails.
+   */
   void remove(long beganNanos, Duration wait) {
     try (Closers steps = new Closers()) {
       // Closers runs in reverse order, so this step, a zero-length renewal, ends the lease last.
       steps.add(() -> cleanUp(route, Action.RENEW, beganNanos, wait));
       // Explicit deletes only notify watches sooner, so they leave half the time for that step.
-      long endNanos = beganNanos + Arguments.nanos(wait) / 2;
-      values.forEach(key -> steps.add(() -> deleteBefore(endNanos, key)));
+      long halfNanos = beganNanos + Arguments.nanos(wait) / 2;
+      values.forEach(key -> steps.add(() -> deleteBefore(halfNanos, key)));
       for (OwnedTicket ticket : tickets) {
         if (ticket.untrack()) {
-          steps.add(() -> deleteBefore(endNanos, ticket.key()));
+          steps.add(() -> deleteBefore(halfNanos, ticket.key()));
         }
       }
     }
   }
 
-  private void deleteBefore(long endNanos, Bytes key) {
+  private void deleteBefore(long untilNanos, Bytes key) {
     long now = lease.nanos();
-    long left = Math.min(endNanos - now, leftNanos(now));
+    long left = Math.min(untilNanos - now, leftNanos(now));
     if (left > 0) {
       Edit.Lease release = new Edit.Lease(Action.RELEASE, recordId.id(), 0);
       try {
@@ -247,11 +269,15 @@ final class ShardLease extends Renewable {
 
   /** Releases an entry or ends the lease, within the same time as {@link #remove}. */
   void cleanUp(Bytes key, Action action, long beganNanos, Duration wait) {
+    long now = lease.nanos();
+    // Positive unless the record may have expired, so that a caller without time left gets a
+    // failure.
+    long left = Math.min(Math.max(1, Arguments.nanos(wait) - (now - beganNanos)), leftNanos(now));
     store.cleanUp(
         recordId.keyspace(),
         key,
         new Edit.Lease(action, recordId.id(), 0),
-        removalTimeout(beganNanos, wait, lease.nanos()),
+        Duration.ofNanos(left),
         result -> true);
   }
 }

@@ -15,11 +15,7 @@ import java.util.function.Supplier;
 final class WaitDeadline {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(4);
 
-  /** The maximum pause of the first waiter. Each waiter ahead adds this much again. */
   private static final Duration MAX_PAUSE = Duration.ofMillis(256);
-
-  /** The number of waiters ahead beyond which the pause stops growing. */
-  static final int MAX_WAITERS_AHEAD = 8;
 
   /** How long requests may outlast the timeout, so that a short one can still get a free lock. */
   static final Duration GRACE = Duration.ofSeconds(1);
@@ -91,14 +87,14 @@ final class WaitDeadline {
   }
 
   /**
-   * Sleeps before the next poll, with exponential backoff that grows with the waiters ahead.
+   * Sleeps before a retry, with exponential backoff.
    *
    * @throws KvException {@code DEADLINE_EXCEEDED} on timeout, or {@code CANCELLED} on an interrupt
    */
-  void pause(String description, int polls, int waitersAhead) {
+  private void pause(String description, int failures) {
     long left = left(description).toNanos();
-    Duration max = MAX_PAUSE.multipliedBy(1L + Math.min(waitersAhead, MAX_WAITERS_AHEAD));
-    long nanos = new Backoff(FIRST_PAUSE, max, platform.random()).pauseNanos(polls + 1);
+
+    long nanos = new Backoff(FIRST_PAUSE, MAX_PAUSE, platform.random()).pauseNanos(failures + 1);
     pause.accept(Duration.ofNanos(Math.min(nanos, left)));
     if (Thread.currentThread().isInterrupted()) {
       throw KvException.notApplied(
@@ -116,7 +112,7 @@ final class WaitDeadline {
         if (!e.code().isRetryable() || leftNanos() <= 0) {
           throw e;
         }
-        pause(description, failures, 0);
+        pause(description, failures);
       }
     }
   }

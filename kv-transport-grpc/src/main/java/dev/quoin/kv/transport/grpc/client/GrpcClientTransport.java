@@ -36,7 +36,7 @@ public final class GrpcClientTransport implements ClientTransport {
     this(options, true);
   }
 
-  /** Without {@code multiplex}, every call is an RPC of its own, as it is with an older node. */
+  /** Without {@code multiplex}, every call is an RPC of its own. */
   public GrpcClientTransport(GrpcOptions options, boolean multiplex) {
     this.multiplex = multiplex;
     this.options = options;

@@ -2,10 +2,12 @@ package dev.quoin.kv.transport.grpc.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.transport.grpc.mapping.Authorization;
+import dev.quoin.kv.transport.grpc.mapping.HelloFeatures;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethods;
 import dev.quoin.kv.transport.grpc.mapping.StatusMapping;
 import dev.quoin.kv.transport.grpc.v1.HelloRequest;
@@ -68,6 +70,10 @@ final class HelloStream extends ClientCall.Listener<HelloResponse> {
     }
     if (message.getDraining()) {
       fail(KvException.notApplied(ErrorCode.UNAVAILABLE, endpoint + " is shutting down"));
+      return;
+    }
+    if (HelloFeatures.isTooOld(message)) {
+      fail(KvException.notApplied(ErrorCode.UNSUPPORTED, endpoint + " " + Feature.TOO_OLD));
       return;
     }
     GrpcConnection created = new GrpcConnection(link, authorization, message);

@@ -12,8 +12,27 @@ import org.jspecify.annotations.Nullable;
 public final class HelloFeatures {
   private HelloFeatures() {}
 
-  /** Sets the flags of all features. */
+  /**
+   * Returns whether a node has a release below {@link Feature#MIN_LEVEL}, which added this flag.
+   */
+  public static boolean isTooOld(HelloResponse hello) {
+    return !hello.getCounterChecks();
+  }
+
+  /** Sets the flags of all features, including those that every supported release has. */
   public static HelloResponse.Builder announce(HelloResponse.Builder hello) {
+    hello
+        .setUpdates(true)
+        .setTransactions(true)
+        .setWatches(true)
+        .setEventualPools(true)
+        .setLeases(true)
+        .setExpiringBatches(true)
+        .setCapacities(true)
+        .setSnapshots(true)
+        .setNearCaches(true)
+        .setWriteAll(true)
+        .setCounterChecks(true);
     for (Feature feature : Feature.values()) {
       FieldDescriptor flag = flag(feature);
       if (flag != null) {

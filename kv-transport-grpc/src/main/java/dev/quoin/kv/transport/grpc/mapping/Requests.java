@@ -66,7 +66,7 @@ final class Requests {
     } else if (options.mustBeAbsent()) {
       sent.setIfAbsent(true);
     }
-    if (request.needsUpdates()) {
+    if (!(options.expiry() instanceof Expiry.Never)) {
       sent.setExpiry(Updates.expiry(options.expiry()));
     }
     return sent.setAcknowledgement(Values.acknowledgement(options.acknowledgement()));

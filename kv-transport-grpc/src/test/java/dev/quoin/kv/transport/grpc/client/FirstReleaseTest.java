@@ -1,18 +1,13 @@
 package dev.quoin.kv.transport.grpc.client;
 
-import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
-import dev.quoin.kv.PutOptions;
-import dev.quoin.kv.spi.message.Edit;
-import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.transport.ClientTransport;
-import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Endpoint;
-import dev.quoin.kv.transport.grpc.Calls;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import dev.quoin.kv.transport.grpc.mapping.ProtoService;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethods;
@@ -31,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** A node of the first release would apply newer requests only in part, so it must get none. */
 final class FirstReleaseTest {
   @Test
-  void clientRejectsRequestsThatAnOlderServerDoesNotSupport() throws Exception {
+  void clientRefusesANodeThatIsTooOld() throws Exception {
     Server node =
         NettyServerBuilder.forAddress(new InetSocketAddress("localhost", 0))
             .addService(
@@ -48,34 +43,17 @@ final class FirstReleaseTest {
             .build()
             .start();
     try (ClientTransport client = GrpcTransport.client()) {
-      Connection connection =
-          client
-              .connect(new Endpoint("localhost", node.getPort()), Duration.ofSeconds(10))
-              .get(10, TimeUnit.SECONDS);
-      PutOptions expiring = PutOptions.ALWAYS.expiresAfter(Duration.ofHours(1));
-      Request put = new Request.Put("default", utf8("a"), utf8("1"), expiring);
-      for (Request request :
-          List.of(
-              put,
-              new Request.Many(List.of(put)),
-              new Request.Update("default", utf8("a"), new Edit.Increment(1)),
-              new Request.Transact(
-                  List.of(),
-                  List.of(new Request.Put("default", utf8("a"), utf8("1"), PutOptions.ALWAYS)),
-                  List.of()))) {
-        KvException failure = failure(connection, request);
-        assertThat(failure.code()).isEqualTo(ErrorCode.UNSUPPORTED);
-        assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-      }
+      assertThatThrownBy(
+              () ->
+                  client
+                      .connect(new Endpoint("localhost", node.getPort()), Duration.ofSeconds(10))
+                      .get(10, TimeUnit.SECONDS))
+          .cause()
+          .hasMessageContaining(Feature.TOO_OLD)
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
     } finally {
       node.shutdownNow();
     }
-  }
-
-  private static KvException failure(Connection connection, Request request) throws Exception {
-    Throwable failure =
-        Calls.start(connection, request).handle((response, e) -> e).get(10, TimeUnit.SECONDS);
-    assertThat(failure).as("failure of %s", request).isInstanceOf(KvException.class);
-    return (KvException) failure;
   }
 }

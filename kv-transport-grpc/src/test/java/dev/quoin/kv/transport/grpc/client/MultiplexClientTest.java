@@ -23,6 +23,7 @@ import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.transport.grpc.Calls;
 import dev.quoin.kv.transport.grpc.GrpcOptions;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
+import dev.quoin.kv.transport.grpc.mapping.HelloFeatures;
 import dev.quoin.kv.transport.grpc.mapping.Multiplex;
 import dev.quoin.kv.transport.grpc.mapping.ProtoService;
 import dev.quoin.kv.transport.grpc.mapping.RpcMethods;
@@ -78,7 +79,7 @@ final class MultiplexClientTest {
                 ServerCalls.asyncServerStreamingCall(
                     (hello, responses) ->
                         responses.onNext(
-                            HelloResponse.newBuilder()
+                            HelloFeatures.announce(HelloResponse.newBuilder())
                                 .setMaxRequestBytes(1 << 20)
                                 .setMultiplex(announced)
                                 .build())))

@@ -5,7 +5,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 
 /**
- * Encodes the messages for near caches, which require {@link Feature#NEAR_CACHES}.
+ * Encodes the messages for near caches.
  *
  * <pre>
  * request          fields

@@ -5,7 +5,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 
 /**
- * Encodes the messages for snapshots, which require {@link Feature#SNAPSHOTS}.
+ * Encodes the messages for snapshots.
  *
  * <pre>
  * request              fields

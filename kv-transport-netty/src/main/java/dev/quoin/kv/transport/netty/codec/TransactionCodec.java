@@ -7,8 +7,7 @@ import dev.quoin.kv.spi.message.Response;
 import java.util.List;
 
 /**
- * Encodes transactions, which require the feature {@code TRANSACTIONS} in the node's {@link
- * Welcome}.
+ * Encodes transactions.
  *
  * <pre>
  * request              fields

@@ -3,15 +3,13 @@ package dev.quoin.kv.transport.netty.codec;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.spi.internal.KindTable;
 import dev.quoin.kv.spi.message.Edit;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Encodes expiry queries and atomic updates, which require the feature {@link Feature#UPDATES} in
- * the node's {@link Welcome}.
+ * Encodes expiry queries and atomic updates.
  *
  * <pre>
  * request              fields

@@ -7,7 +7,7 @@ import dev.quoin.kv.spi.message.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes watches, which require the feature {@code WATCHES} in the node's {@link Welcome}.
+ * Encodes watches.
  *
  * <pre>
  * request      fields

@@ -37,7 +37,8 @@ public record Welcome(
     String node,
     String why) {
 
-  private static final int ALL = Stream.of(Feature.values()).mapToInt(Feature::bit).sum();
+  private static final int ALL =
+      Feature.MIN_BITS + Stream.of(Feature.values()).mapToInt(Feature::bit).sum();
 
   /** Returns a reply that accepts the connection with the current protocol version. */
   public static Welcome of(int maxFrameBytes, String clusterId) {
@@ -108,9 +109,12 @@ public record Welcome(
 
   /** Returns a context without the fields that the node cannot read. */
   public RequestContext readable(RequestContext context) {
-    RequestContext stamped =
-        has(Feature.STAMPS) ? context : context.withStamp(RequestContext.NO_STAMP);
-    return has(Feature.VALIDATED_READS) ? stamped : stamped.withValidated(false);
+    return has(Feature.VALIDATED_READS) ? context : context.withValidated(false);
+  }
+
+  /** Returns whether the node lacks something that every supported release has. */
+  boolean isTooOld() {
+    return (features & Feature.MIN_BITS) != Feature.MIN_BITS;
   }
 
   private boolean has(Feature feature) {

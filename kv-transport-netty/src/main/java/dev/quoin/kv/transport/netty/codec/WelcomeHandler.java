@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.tls.TlsFailure;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
@@ -76,6 +77,8 @@ public final class WelcomeHandler extends ByteToMessageDecoder {
             ErrorCode.UNSUPPORTED,
             "uses protocol version %s, but this client requires version %s"
                 .formatted(welcome.version(), hello.highest()));
+      } else if (welcome.isTooOld()) {
+        fail(ctx, ErrorCode.UNSUPPORTED, Feature.TOO_OLD);
       } else {
         ended = true;
         ctx.pipeline().addAfter(ctx.name(), null, next.apply(welcome));

@@ -46,69 +46,19 @@ final class Samples {
     all.put("hello-caller", Hello.of(20 << 20, Hello.CLIENT, "", "").withCredentials(caller));
     all.put("hello-peer", Hello.of(20 << 20, Hello.PEER, "cluster-7", "node-ä"));
     all.put("welcome", new Welcome(0, Hello.VERSION, 0, 20 << 20, "cluster-7", "", ""));
-    all.put(
-        "welcome-updates",
-        new Welcome(0, Hello.VERSION, Feature.UPDATES.bit(), 20 << 20, "cluster-7", "", ""));
-    int transactions = Feature.UPDATES.bit() | Feature.TRANSACTIONS.bit();
-    all.put(
-        "welcome-transactions",
-        new Welcome(0, Hello.VERSION, transactions, 20 << 20, "cluster-7", "", ""));
-    all.put(
-        "welcome-watches",
-        new Welcome(
-            0, Hello.VERSION, transactions | Feature.WATCHES.bit(), 20 << 20, "cluster-7", "", ""));
-    int eventual = transactions | Feature.WATCHES.bit() | Feature.EVENTUAL_POOLS.bit();
-    all.put(
-        "welcome-eventual-pools",
-        new Welcome(0, Hello.VERSION, eventual, 20 << 20, "cluster-7", "", ""));
-    all.put(
-        "welcome-exports",
-        new Welcome(
-            0, Hello.VERSION, eventual | Feature.EXPORTS.bit(), 20 << 20, "cluster-7", "", ""));
-    int leases = eventual | Feature.EXPORTS.bit() | Feature.STAMPS.bit() | Feature.LEASES.bit();
-    all.put(
-        "welcome-stamps-and-leases",
-        new Welcome(0, Hello.VERSION, leases, 20 << 20, "cluster-7", "", ""));
-    all.put(
-        "welcome-expiring-batches",
-        new Welcome(
-            0,
-            Hello.VERSION,
-            leases | Feature.EXPIRING_BATCHES.bit(),
-            20 << 20,
-            "cluster-7",
-            "",
-            ""));
-    int elastic = leases | Feature.EXPIRING_BATCHES.bit() | Feature.ELASTIC_POOLS.bit();
-    all.put(
-        "welcome-elastic-pools",
-        new Welcome(0, Hello.VERSION, elastic, 20 << 20, "cluster-7", "", ""));
-    all.put(
-        "welcome-capacities",
-        new Welcome(
-            0, Hello.VERSION, elastic | Feature.CAPACITIES.bit(), 20 << 20, "cluster-7", "", ""));
-    all.put(
-        "welcome-snapshots-and-near-caches",
-        new Welcome(
-            0, Hello.VERSION, 2 * Feature.NEAR_CACHES.bit() - 1, 20 << 20, "cluster-7", "", ""));
-    all.put(
-        "welcome-write-all",
-        new Welcome(
-            0, Hello.VERSION, 2 * Feature.WRITE_ALL.bit() - 1, 20 << 20, "cluster-7", "", ""));
-    all.put(
-        "welcome-counter-checks",
-        new Welcome(
-            0, Hello.VERSION, 2 * Feature.COUNTER_CHECKS.bit() - 1, 20 << 20, "cluster-7", "", ""));
-    all.put(
-        "welcome-validated-reads",
-        new Welcome(
-            0,
-            Hello.VERSION,
-            2 * Feature.VALIDATED_READS.bit() - 1,
-            20 << 20,
-            "cluster-7",
-            "",
-            ""));
+    all.put("welcome-updates", welcome(1));
+    all.put("welcome-transactions", welcome(3));
+    all.put("welcome-watches", welcome(7));
+    all.put("welcome-eventual-pools", welcome(15));
+    all.put("welcome-exports", welcome(31));
+    all.put("welcome-stamps-and-leases", welcome(127));
+    all.put("welcome-expiring-batches", welcome(255));
+    all.put("welcome-elastic-pools", welcome(511));
+    all.put("welcome-capacities", welcome(1023));
+    all.put("welcome-snapshots-and-near-caches", welcome(4095));
+    all.put("welcome-write-all", welcome(8191));
+    all.put("welcome-counter-checks", welcome(Feature.MIN_BITS));
+    all.put("welcome-validated-reads", welcome(Feature.MIN_BITS | Feature.VALIDATED_READS.bit()));
     all.put("welcome-scanned-expiries", Welcome.of(20 << 20, "cluster-7"));
     all.put(
         "welcome-refusal",
@@ -147,13 +97,41 @@ final class Samples {
     Map<String, RequestContext> all = new TreeMap<>();
     all.put("bare", bare);
     all.put("session", bare.withSession(0xFEDCBA9876543210L, 300, 299));
-    all.put("principal", new RequestContext(DEADLINE, 0, 0, 0, "alice", null, null, 0, 0));
-    all.put("trace", new RequestContext(DEADLINE, 0, 0, 0, null, "00-4bf9-00f0-01", null, 0, 0));
-    all.put("read-token", new RequestContext(DEADLINE, 0, 0, 0, null, null, utf8("tok"), 0, 0));
-    all.put("map-epoch", new RequestContext(DEADLINE, 0, 0, 0, null, null, null, 129, 0));
-    all.put("hops", new RequestContext(DEADLINE, 0, 0, 0, null, null, null, 0, 1));
+    all.put(
+        "principal",
+        new RequestContext(
+            DEADLINE, 0, 0, 0, "alice", null, null, 0, 0, RequestContext.NO_STAMP, false));
+    all.put(
+        "trace",
+        new RequestContext(
+            DEADLINE,
+            0,
+            0,
+            0,
+            null,
+            "00-4bf9-00f0-01",
+            null,
+            0,
+            0,
+            RequestContext.NO_STAMP,
+            false));
+    all.put(
+        "read-token",
+        new RequestContext(
+            DEADLINE, 0, 0, 0, null, null, utf8("tok"), 0, 0, RequestContext.NO_STAMP, false));
+    all.put(
+        "map-epoch",
+        new RequestContext(
+            DEADLINE, 0, 0, 0, null, null, null, 129, 0, RequestContext.NO_STAMP, false));
+    all.put(
+        "hops",
+        new RequestContext(
+            DEADLINE, 0, 0, 0, null, null, null, 0, 1, RequestContext.NO_STAMP, false));
     all.put("validated", bare.withValidated(true));
-    all.put("all", new RequestContext(DEADLINE, 1, 2, 1, "", "t", Bytes.EMPTY, 3, 1));
+    all.put(
+        "all",
+        new RequestContext(
+            DEADLINE, 1, 2, 1, "", "t", Bytes.EMPTY, 3, 1, RequestContext.NO_STAMP, false));
     return all;
   }
 
@@ -262,4 +240,8 @@ final class Samples {
 
   /** A message between nodes. */
   record Peer(long group, Bytes payload) {}
+
+  private static Welcome welcome(int features) {
+    return new Welcome(0, Hello.VERSION, features, 20 << 20, "cluster-7", "", "");
+  }
 }

@@ -135,15 +135,13 @@ final class RewriteRound {
               : null;
       release(members.size(), Response.Done.INSTANCE);
       return rewrites.tryFinish(this) ? null : decide(entry);
-    } else if (write instanceof Request.Put put && response instanceof Response.Failed failed) {
-      if (failed.code() == ErrorCode.UNSUPPORTED && put.options().expiry() instanceof Expiry.Kept) {
-        // A cluster that does not support expiry yet has no expiry to keep.
-        return write(put.value(), put.options().expires(Expiry.NEVER));
-      } else if (failed.code() == ErrorCode.TOO_LARGE && members.size() > 1) {
-        isolated.addAll(members);
-        members.clear();
-        return read();
-      }
+    } else if (write instanceof Request.Put
+        && response instanceof Response.Failed failed
+        && failed.code() == ErrorCode.TOO_LARGE
+        && members.size() > 1) {
+      isolated.addAll(members);
+      members.clear();
+      return read();
     }
     release(members.size(), response);
     return rewrites.tryFinish(this) ? null : firstRequest();

@@ -343,15 +343,12 @@ public final class TransactionPlan {
         });
   }
 
-  /**
-   * A commit may read only a limited number of bytes, and no expiry in a cluster whose upgrade is
-   * not finished.
-   */
+  /** A commit may read only a limited number of bytes. */
   private boolean isRefusedForItsReads(Response response) {
     return !readsFirst
         && response instanceof Response.Failed failed
         && failed.outcome() == Outcome.NOT_APPLIED
-        && (failed.code() == ErrorCode.TOO_LARGE || failed.code() == ErrorCode.UNSUPPORTED);
+        && failed.code() == ErrorCode.TOO_LARGE;
   }
 
   /** Returns the response that the node would give to SET NX or TTL, and adds the part, if any. */

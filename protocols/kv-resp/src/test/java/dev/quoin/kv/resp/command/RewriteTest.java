@@ -201,25 +201,6 @@ final class RewriteTest {
     clients.forEach(EmbeddedClient::close);
   }
 
-  /** Simulates a cluster in mid-upgrade, which supports neither expiry nor in-place updates. */
-  @Test
-  void redisCommandsFallBackToGetAndPutIfTheNodeLacksServerSideUpdates() {
-    RequestHandler older =
-        (context, request, responder) -> {
-          if (request.needsUpdates()) {
-            responder.fail(KvException.notApplied(ErrorCode.UNSUPPORTED, "not yet"));
-          } else {
-            node.handle(context, request, responder);
-          }
-        };
-    try (EmbeddedClient client = EmbeddedClient.resp(older)) {
-      assertThat(client.ask("INCR n\r\nINCRBY n 4\r\nAPPEND n 0\r\n" + ADD_ONE))
-          .isEqualTo(":1\r\n:5\r\n:2\r\n$2\r\n51\r\n");
-      assertThat(client.ask("COPY n m\r\nRENAME m o\r\nGET o\r\nEXPIRE o 5\r\n"))
-          .isEqualTo(":1\r\n+OK\r\n$2\r\n51\r\n-ERR not yet\r\n");
-    }
-  }
-
   @Test
   void modifyingAValueKeepsItsTtlButGetsetClearsIt() {
     try (EmbeddedClient client = EmbeddedClient.resp(interfering(0))) {

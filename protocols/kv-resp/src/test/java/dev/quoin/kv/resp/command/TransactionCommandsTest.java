@@ -2,17 +2,13 @@ package dev.quoin.kv.resp.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.resp.testing.EmbeddedClient;
 import dev.quoin.kv.resp.testing.ManualExecutor;
 import dev.quoin.kv.resp.testing.StoreHandler;
-import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.transport.RequestHandler;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -331,22 +327,5 @@ final class TransactionCommandsTest {
     assertThat(ask("MULTI|" + gets + "INCR n|EXEC|")).endsWith("*41|" + values + ":1|");
     assertThat(ask("MULTI|" + gets + "INCRBY n " + Long.MAX_VALUE + "|EXEC|"))
         .contains("-EXECABORT");
-  }
-
-  @Test
-  void expiryIsReadFirstIfTheClusterCannotReadItInACommit() {
-    RequestHandler earlierLevel =
-        (context, request, responder) -> {
-          if (Feature.EXPIRY_READS.isNeededBy(request)) {
-            responder.fail(KvException.notApplied(ErrorCode.UNSUPPORTED, "finish the upgrade"));
-          } else {
-            node.handle(context, request, responder);
-          }
-        };
-    try (EmbeddedClient earlier = EmbeddedClient.resp(earlierLevel)) {
-      ask("SET n 1 EXAT 9000000000|");
-      assertThat(ask(earlier, "MULTI|INCR n|EXPIREAT n 8000000000 NX|EXPIRETIME n|EXEC|"))
-          .endsWith("*3|:2|:0|:9000000000|");
-    }
   }
 }

@@ -30,20 +30,12 @@ final class ClusterRatios {
       if (quoin.ran() && etcd.ran()) {
         String load = options.describe(workload);
         String name = load + ": quoin / etcd";
-        Ratio rates = Ratio.of(name, Metric.RATE, quoin, etcd);
+        // An open loop has a fixed rate, so only its latencies can differ.
         ratios.add(
-            switch (workload) {
-              // An open loop has a fixed rate, so only its latencies can differ.
-              case OFFERED -> Ratio.of(name + ", p50", Metric.P50, quoin, etcd);
-              case WRITES -> rates.atLeast(4, load + ": >= 4x of etcd");
-              case READS -> rates.atLeast(3, load + ": >= 3x of etcd");
-              default -> rates;
-            });
-        Ratio p99 = Ratio.of(name + ", p99", Metric.P99, quoin, etcd);
-        ratios.add(
-            workload == Workload.WRITES
-                ? p99.atMost(1, load + ": p99 no higher than etcd's")
-                : p99);
+            workload == Workload.OFFERED
+                ? Ratio.of(name + ", p50", Metric.P50, quoin, etcd)
+                : Ratio.of(name, Metric.RATE, quoin, etcd));
+        ratios.add(Ratio.of(name + ", p99", Metric.P99, quoin, etcd));
       }
     }
     Result single = median(rounds, Workload.SINGLE, QuoinStore.NAME);
@@ -54,10 +46,9 @@ final class ClusterRatios {
       // A write needs one fsync and two round trips: client to leader, and leader to follower.
       ratios.add(
           Ratio.ofMicros(
-                  load + ": p50 / (one fsync + two round trips)",
-                  single.get(Metric.P50),
-                  fsync.get(Metric.P50) + 2 * echo.get(Metric.P50))
-              .atMost(2, load + ": p50 <= 2x (one fsync + two round trips)"));
+              load + ": p50 / (one fsync + two round trips)",
+              single.get(Metric.P50),
+              fsync.get(Metric.P50) + 2 * echo.get(Metric.P50)));
     }
     return ratios;
   }

@@ -187,7 +187,7 @@ record EngineReport(
     List<Ratio> ratios = new ArrayList<>();
     forEachTable(
         (size, durability) ->
-            ratios.addAll(new EngineRatios(rounds, kinds, size, durability, direct).compute()));
+            ratios.addAll(new EngineRatios(rounds, kinds, size, durability).compute()));
     return ratios;
   }
 

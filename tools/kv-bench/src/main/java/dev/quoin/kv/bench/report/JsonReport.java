@@ -35,7 +35,6 @@ public final class JsonReport {
     json.writeEndObject();
   }
 
-  /** Writes the array field {@code ratios} and its deprecated alias {@code bars}. */
   private static void ratios(JsonGenerator json, List<Ratio> ratios) throws IOException {
     json.writeArrayFieldStart("ratios");
     for (Ratio ratio : ratios) {
@@ -44,20 +43,6 @@ public final class JsonReport {
       ResultJson.number(json, "value", ratio.value());
       json.writeStringField("detail", ratio.detail());
       json.writeEndObject();
-    }
-    json.writeEndArray();
-    json.writeArrayFieldStart("bars");
-    for (Ratio ratio : ratios) {
-      Ratio.Bar bar = ratio.bar();
-      if (bar != null) {
-        json.writeStartObject();
-        json.writeStringField("verdict", bar.verdict());
-        json.writeStringField("what", bar.what());
-        json.writeStringField(
-            "found",
-            Numbers.ratio(bar.found()) + ": " + ratio.detail().replace(" / ", " against "));
-        json.writeEndObject();
-      }
     }
     json.writeEndArray();
   }

@@ -47,37 +47,23 @@ final class TransportRatios {
     String load =
         "%s, %s, %s, %s connections, pipeline %s: "
             .formatted(engine, model, operation.text(), connections, pipeline);
-    String bar =
-        "%s, %s: %s %s connections, pipeline %s: "
-            .formatted(engine, model, operation.text(), connections, pipeline);
     Result resp = cell(TransportComparison.RESP, engine, model, operation, connections, pipeline);
     Result redis = cell(TransportComparison.REDIS, NONE, NONE, operation, connections, pipeline);
     if (resp.ran() && redis.ran()) {
-      Ratio rates = Ratio.of(load + "resp / redis", Metric.RATE, resp, redis);
-      ratios.add(
-          switch (pipeline) {
-            case 1 -> rates.atLeast(0.75, bar + "resp against redis >= 0.75x");
-            case 16 -> rates.atLeast(0.6, bar + "resp against redis >= 0.6x");
-            default -> rates;
-          });
+      ratios.add(Ratio.of(load + "resp / redis", Metric.RATE, resp, redis));
     }
     Result binary =
         cell(TransportComparison.NATIVE, engine, model, operation, connections, pipeline);
     if (binary.ran() && resp.ran() && pipeline > 1) {
       ratios.add(Ratio.of(load + "native / resp", Metric.RATE, binary, resp));
-      Ratio cpu =
-          Ratio.of(load + "native / resp, server CPU time per op", Metric.SERVER_CPU, binary, resp);
-      Ratio inverse =
-          new Ratio("", 1 / cpu.value(), "")
-              .atLeast(1.2, bar + "native against resp >= 1.2x per CPU second of the server");
-      ratios.add(new Ratio(cpu.name(), cpu.value(), cpu.detail(), inverse.bar()));
+      ratios.add(
+          Ratio.of(
+              load + "native / resp, server CPU time per op", Metric.SERVER_CPU, binary, resp));
     }
     Result grpc = cell(GrpcTransport.NAME, engine, model, operation, connections, pipeline);
     Result echo = cell("grpc-echo", NONE, NONE, Operation.ECHO, connections, pipeline);
     if (grpc.ran() && echo.ran()) {
-      ratios.add(
-          Ratio.of(load + "grpc / grpc-echo", Metric.RATE, grpc, echo)
-              .atLeast(0.85, bar + "gRPC against a bare echo >= 0.85x"));
+      ratios.add(Ratio.of(load + "grpc / grpc-echo", Metric.RATE, grpc, echo));
     }
   }
 
@@ -86,9 +72,7 @@ final class TransportRatios {
     Result echo = cell("netty-echo", NONE, NONE, Operation.ECHO, 1, 1);
     if (get.ran() && echo.ran()) {
       String name = engine + ", " + model + ", p50 of a single get: native / netty-echo";
-      String bar =
-          engine + ", " + model + ": native GET round trip, p50 <= 1.5x of a bare Netty echo";
-      ratios.add(Ratio.of(name, Metric.P50, get, echo).atMost(1.5, bar));
+      ratios.add(Ratio.of(name, Metric.P50, get, echo));
     }
   }
 
@@ -101,19 +85,7 @@ final class TransportRatios {
     String name =
         "%s, %s offered: p99 of %s requests / light load"
             .formatted(result.name(), Numbers.ratio(result.offeredRatio()), kind);
-    Ratio ratio = Ratio.ofMicros(name, p99, result.unloaded().get(Metric.P99));
-    Result target = result.capacity();
-    String bar =
-        "%s, %s: %s, %s at %s: p99 of what is %s <= 5x of the unloaded p99"
-            .formatted(
-                target.get(Label.ENGINE),
-                target.get(Label.MODEL),
-                target.get(Label.OPERATION),
-                target.get(Label.PROTOCOL),
-                Numbers.ratio(options.overload),
-                kind);
-    String passed = result.offeredRatio() >= 0.95 * options.overload ? "PASS" : "SHORT";
-    ratios.add(ratio.withBar(bar, ratio.value() <= 5 ? passed : "MISS"));
+    ratios.add(Ratio.ofMicros(name, p99, result.unloaded().get(Metric.P99)));
   }
 
   private Result cell(

@@ -54,15 +54,6 @@ class ClusterRatiosTest {
             "256 clients read: quoin / etcd = 2.90x",
             "256 clients read: quoin / etcd, p99 = 1.00x",
             "1 client writes: p50 / (one fsync + two round trips) = 1.96x");
-    assertThat(ClusterRatios.of(new ClusterCommand(), rows))
-        .map(Ratio::bar)
-        .filteredOn(bar -> bar != null)
-        .containsExactly(
-            new Ratio.Bar("500 clients write: >= 4x of etcd", "PASS", 4),
-            new Ratio.Bar("500 clients write: p99 no higher than etcd's", "MISS", 1.25),
-            new Ratio.Bar("256 clients read: >= 3x of etcd", "MISS", 2.9),
-            new Ratio.Bar(
-                "1 client writes: p50 <= 2x (one fsync + two round trips)", "PASS", 900.0 / 460));
   }
 
   @Test

@@ -64,7 +64,7 @@ class EngineReportTest {
   }
 
   private List<String> ratios() {
-    return new EngineRatios(rounds, report().kinds(), 1024, Durability.BUFFERED, direct)
+    return new EngineRatios(rounds, report().kinds(), 1024, Durability.BUFFERED)
         .compute().stream()
             .map(ratio -> ratio.name() + " = " + Numbers.ratio(ratio.value()))
             .toList();
@@ -174,19 +174,6 @@ class EngineReportTest {
         .contains("* lmdb: write-map=true.");
   }
 
-  @Test
-  void runThroughKvHasRatiosButNoBarsAgainstOtherStores() {
-    rate("mmap", Row.PUT, 1);
-    rate("lmdb", Row.PUT, 1);
-    rate("lmdb-raw", Row.PUT, 20);
-    assertThat(report().json()).contains("of its raw API", "of the best ordered");
-
-    direct = false;
-    assertThat(report().json())
-        .contains("put: lmdb / lmdb-raw")
-        .containsIgnoringWhitespaces("\"bars\": []");
-  }
-
   @ParameterizedTest
   @CsvSource({
     "write-map=true, true",
@@ -221,10 +208,6 @@ class EngineReportTest {
             """
             "medians": [{"contender": "rocks", "workload": "get", "valueBytes": 1024,
               "durability": "BUFFERED", "repeat": 0, "opsPerSecond": 8.0},
-            """,
-            """
-            "bars": [{"verdict": "PASS", "what": "1024 B BUFFERED: rocks get >= 0.85x of its raw API",
-              "found": "2.00x: 8.00 against 4.00 ops/s"}]
             """);
   }
 

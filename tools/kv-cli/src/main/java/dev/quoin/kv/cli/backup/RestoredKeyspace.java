@@ -87,8 +87,7 @@ final class RestoredKeyspace {
    * so.
    */
   boolean warnIfEvicting() {
-    Capacity own =
-        kv.keyspaces().contains(name) ? Definitions.capacity(kv, name) : Capacity.UNLIMITED;
+    Capacity own = kv.keyspaces().contains(name) ? kv.capacity(name) : Capacity.UNLIMITED;
     boolean isSmaller =
         own.entries() < original.capacity().entries() || own.bytes() < original.capacity().bytes();
     if (isSmaller) {

@@ -60,18 +60,6 @@ public final class Definitions {
     }
   }
 
-  /** Returns a keyspace's capacity, which is unlimited in a release without capacities. */
-  public static Capacity capacity(Kv kv, String keyspace) {
-    try {
-      return kv.capacity(keyspace);
-    } catch (KvException e) {
-      if (!e.isUnsupportedOperation()) {
-        throw e;
-      }
-      return Capacity.UNLIMITED;
-    }
-  }
-
   /** Returns a keyspace's value limit, which a standalone node does not report. */
   public Optional<Integer> valueLimitBytes(String keyspace) {
     return Optional.ofNullable(routes.get(keyspace)).map(KeyspaceRoute::valueLimitBytes);
@@ -84,6 +72,6 @@ public final class Definitions {
         route == null ? null : route.rule(),
         Objects.requireNonNullElse(
             facts.number(ClusterStatus.QUOTA_FACT + keyspace), KeyspaceDefinition.NO_QUOTA),
-        capacity(kv, keyspace));
+        kv.capacity(keyspace));
   }
 }

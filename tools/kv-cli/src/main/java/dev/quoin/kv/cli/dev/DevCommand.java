@@ -12,7 +12,6 @@ import dev.quoin.kv.cli.logging.ServerLog;
 import dev.quoin.kv.cli.server.RunningNode;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.server.config.ExtraSettings;
 import dev.quoin.kv.server.config.LoggingConfig;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.message.ClusterStatus;
@@ -143,7 +142,7 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
         return runInChildProcesses(cluster);
       }
       NodeSettings settings = NodeSettings.read(cluster.get(0).config(), System.getenv());
-      try (ServerLog log = openLog(ExtraSettings.of(settings).logging())) {
+      try (ServerLog log = openLog(settings.logging())) {
         return runInThisProcess(cluster);
       }
     } catch (FileInUseException e) {

@@ -5,7 +5,6 @@ import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.TerminalCommand;
 import dev.quoin.kv.server.config.EffectiveSetting;
-import dev.quoin.kv.server.config.ExtraSettings;
 import dev.quoin.kv.server.config.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,7 +52,7 @@ public final class ConfigCommand extends TerminalCommand implements Callable<Int
             ? NodeSettings.parse("", "the defaults", System.getenv())
             : ServerCommand.read(config);
     RowPrinter rows = new RowPrinter(format, terminal(), "setting", "value", "source");
-    for (EffectiveSetting setting : ExtraSettings.of(settings).effective().get()) {
+    for (EffectiveSetting setting : settings.effective()) {
       if (!changed || !setting.isDefault()) {
         rows.add(setting.name(), setting.value(), setting.source());
       }

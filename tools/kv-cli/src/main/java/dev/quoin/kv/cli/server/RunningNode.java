@@ -9,7 +9,6 @@ import dev.quoin.kv.cli.logging.ServerLog;
 import dev.quoin.kv.opentelemetry.OpenTelemetryTracer;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeBuilder;
-import dev.quoin.kv.server.config.ExtraSettings;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
@@ -46,9 +45,7 @@ public final class RunningNode {
       ProcessMemory.setLimitBytes(HeapShare.WHOLE.nodeIndexBytes());
     }
     return run(
-        Node.builder()
-            .settings(ExtraSettings.withoutLogging(settings))
-            .tracer(OpenTelemetryTracer.ofProcess()));
+        Node.builder().settings(settings.withoutLogging()).tracer(OpenTelemetryTracer.ofProcess()));
   }
 
   int run(NodeBuilder builder) throws InterruptedException {

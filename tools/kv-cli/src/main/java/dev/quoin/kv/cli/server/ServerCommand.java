@@ -9,7 +9,6 @@ import dev.quoin.kv.cli.command.TerminalCommand;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.cli.logging.ServerLog;
 import dev.quoin.kv.server.Node;
-import dev.quoin.kv.server.config.ExtraSettings;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -80,8 +79,7 @@ public final class ServerCommand extends TerminalCommand implements Callable<Int
     }
     // The nodes of 'kv dev' share a terminal.
     Level usual = Long.getLong(PARENT_PROPERTY) == null ? Level.INFO : Level.WARNING;
-    try (ServerLog log =
-        ServerLog.open(ExtraSettings.of(settings).logging(), usual, terminal().err())) {
+    try (ServerLog log = ServerLog.open(settings.logging(), usual, terminal().err())) {
       return run(settings);
     }
   }
@@ -106,7 +104,7 @@ public final class ServerCommand extends TerminalCommand implements Callable<Int
   private int check(NodeSettings settings) {
     List<KvException> problems = new ArrayList<>(Node.builder().settings(settings).problems());
     if (settings.config().backup() == null) {
-      ExtraSettings.of(settings).effective().get().stream()
+      settings.effective().stream()
           .filter(
               setting -> SCHEDULES.contains(setting.name()) && !setting.source().equals("default"))
           .forEach(

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import dev.quoin.kv.cli.server.RunningNode;
-import dev.quoin.kv.server.config.ExtraSettings;
 import dev.quoin.kv.server.config.LoggingConfig;
 import dev.quoin.kv.server.config.NodeSettings;
 import dev.quoin.kv.tck.reference.VirtualTime;
@@ -34,9 +33,7 @@ final class ServerLogTest {
   private final PrintStream out = new PrintStream(written, true, StandardCharsets.UTF_8);
 
   private static LoggingConfig config(String settings) {
-    return ExtraSettings.of(
-            NodeSettings.parse("quoin.logging { " + settings + " }", "test", Map.of()))
-        .logging();
+    return NodeSettings.parse("quoin.logging { " + settings + " }", "test", Map.of()).logging();
   }
 
   private List<String> lines() {

@@ -2,6 +2,8 @@ package dev.quoin.kv.tck.fault;
 
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.ForwardingFile;
+import dev.quoin.kv.spi.runtime.ForwardingFiles;
 import dev.quoin.kv.spi.runtime.StorageFile;
 import dev.quoin.kv.spi.runtime.WritableMap;
 import java.io.IOException;

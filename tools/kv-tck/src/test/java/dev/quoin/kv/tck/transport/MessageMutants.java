@@ -215,7 +215,9 @@ final class MessageMutants {
         context.trace(),
         context.readToken(),
         context.mapEpoch(),
-        hops);
+        hops,
+        RequestContext.NO_STAMP,
+        false);
   }
 
   private static Request withoutConsistency(Request request) {

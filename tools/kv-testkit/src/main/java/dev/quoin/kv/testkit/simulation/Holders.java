@@ -27,18 +27,15 @@ final class Holders {
   }
 
   void add(Hold hold) {
-    addToken(hold.token());
-    open.add(hold);
-    check();
-  }
-
-  void addToken(long token) {
+    long token = hold.token();
     if (permits == 1 && token <= lastToken) {
       invariants.broken(
           "the token of %s: %s (expected: > %s)".formatted(name, token, lastToken), null);
     }
     lastToken = token;
     grants++;
+    open.add(hold);
+    check();
   }
 
   /** Forgets a hold that was released. */

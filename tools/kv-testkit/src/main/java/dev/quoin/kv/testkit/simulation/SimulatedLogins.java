@@ -18,6 +18,8 @@ import dev.quoin.kv.spi.transport.Responder;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +62,11 @@ final class SimulatedLogins implements UnaryOperator<RequestHandler> {
   static SecurityConfig security(SimulationOptions options) {
     boolean isOn = isOn(options);
     return new SecurityConfig(
-        isOn, ADMIN, isOn ? ADMIN : "", new SecurityConfig.Audit(null, false, 1, 1));
+        isOn,
+        ADMIN,
+        isOn ? ADMIN : "",
+        new SecurityConfig.Audit(null, false, 1, 1),
+        new SecurityConfig.Tokens(null, "quoin", "quoin", "roles", null, Map.of(), List.of()));
   }
 
   /** Creates the user as whom clients access data, if a new cluster has security. */
@@ -112,7 +118,9 @@ final class SimulatedLogins implements UnaryOperator<RequestHandler> {
                     null,
                     null,
                     0,
-                    0))
+                    0,
+                    RequestContext.NO_STAMP,
+                    false))
         .handle(
             (response, failure) ->
                 Optional.ofNullable((KvException) failure).map(KvException::code));

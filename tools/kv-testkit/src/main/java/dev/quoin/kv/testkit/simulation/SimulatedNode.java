@@ -20,6 +20,7 @@ import dev.quoin.kv.server.config.StoreConfig;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.dispatch.DispatchOptions;
 import dev.quoin.kv.server.dispatch.RequestKind;
+import dev.quoin.kv.spi.consensus.ConsensusFactory;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.StatusFacts;
 import dev.quoin.kv.spi.message.Request;
@@ -270,7 +271,8 @@ final class SimulatedNode {
             KEYSPACE_LIMIT,
             options.settings());
     ListenerConfig listener =
-        new ListenerConfig("main", LoopbackTransport.NAME, ListenOptions.at(endpoint), Map.of());
+        new ListenerConfig(
+            "main", LoopbackTransport.NAME, ListenOptions.at(endpoint), Map.of(), null);
     return new NodeConfig(
         name,
         "simulation",
@@ -281,7 +283,9 @@ final class SimulatedNode {
         dispatch(),
         Duration.ZERO,
         SimulatedLogins.security(options),
-        backup);
+        backup,
+        ConsensusFactory.DEFAULT_NAME,
+        Set.of("quoin.cluster.consensus"));
   }
 
   /** Runs every request on the thread that submits it, which is the simulation's. */

@@ -63,14 +63,18 @@ class EventualRangeFailureTest {
   }
 
   @Test
-  void failureIsInDoubtAlthoughNoEntryWasCounted() {
+  void isolatedNodeBeginsNoDeletion() {
+    fill();
     Keyspace isolated = throughIsolatedNode();
 
     KvException failure =
         catchThrowableOfType(KvException.class, () -> isolated.deleteRange(KeyRange.all()));
 
     assertThat(failure.code()).isIn(ErrorCode.UNAVAILABLE, ErrorCode.DEADLINE_EXCEEDED);
-    assertThat(failure.outcome()).isEqualTo(Outcome.IN_DOUBT);
+    assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+    cluster.heal();
+    cluster.run(Duration.ofMinutes(1));
+    assertThat(cluster.client().keyspace(POOL).count(KeyRange.all())).isEqualTo(KEYS);
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.quoin.kv.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
@@ -146,15 +147,13 @@ class LockQueueTest {
   }
 
   @Test
-  void lockWithTheCounterOfAnEarlierClientIsExclusiveAndFair() {
-    try (Lease earlier = Leases.begin(kv, cluster.world().time().platform(), cluster::run, LEASE)) {
-      Kind.LOCK.acquire(earlier, WAIT).close();
-    }
+  void lockWithAStoredCounterIsExclusiveAndFair() {
+    kv.keyspace(Leases.KEYSPACE).put(Bytes.utf8("lock:{job}"), Bytes.utf8("1"));
 
     assertThat(compete(Kind.LOCK, 8, i -> acquiring(Kind.LOCK, kv.lease(LEASE)))).isLessThan(2 * 8);
   }
 
-  /** A ticket that is ordered by key, as in earlier releases, would wait for any below it. */
+  /** A ticket that is ordered by key would wait for any below it. */
   @Test
   void waiterWithASlowClockMovesAboveAnAppendedTicket() {
     Hold first = Kind.SEMAPHORE.acquire(leaseWithClockAhead(60_000), WAIT);
@@ -240,7 +239,7 @@ class LockQueueTest {
     assertThat(lease.remaining()).isGreaterThan(Duration.ofSeconds(9));
   }
 
-  /** On a node of an earlier release, a later waiter could have found the ticket expired. */
+  /** A later waiter could have found the ticket expired. */
   @Test
   void waiterWhoseLeaseWasRenewedTooLateJoinsAgain() {
     Platform platform = cluster.world().time().platform();

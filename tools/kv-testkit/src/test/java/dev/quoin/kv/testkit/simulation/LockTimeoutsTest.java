@@ -17,7 +17,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** During an outage, calls on a long lease end on time, and their cleanup follows afterwards. */
 class LockTimeoutsTest {
@@ -53,12 +52,6 @@ class LockTimeoutsTest {
         .hasSize(expected);
   }
 
-  private Lease lease(boolean isStoreManaged) {
-    return isStoreManaged
-        ? kv.lease(LEASE)
-        : Leases.begin(kv, cluster.world().time().platform(), cluster::run, LEASE);
-  }
-
   @ParameterizedTest
   @EnumSource
   void waiterTimesOutAndLeavesTheQueueLater(LockClient.Kind kind) {
@@ -81,20 +74,18 @@ class LockTimeoutsTest {
     assertTicketsAfterOutage(0);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void releaseTimesOutAndFreesTheLockLater(boolean isStoreManaged) {
-    Hold hold = lease(isStoreManaged).lock("job").lock(WAIT);
+  @Test
+  void releaseTimesOutAndFreesTheLockLater() {
+    Hold hold = kv.lease(LEASE).lock("job").lock(WAIT);
     cluster.nodes().forEach(node -> cluster.cutClients(node, true));
     assertFailsWithin(callTimeout, hold::close);
     assertThat(hold.isValid()).isFalse();
     assertTicketsAfterOutage(0);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void leaseCloseTakesOneTimeoutAndRemovesEverythingLater(boolean isStoreManaged) {
-    Lease lease = lease(isStoreManaged);
+  @Test
+  void leaseCloseTakesOneTimeoutAndRemovesEverythingLater() {
+    Lease lease = kv.lease(LEASE);
     for (String name : List.of("a", "b", "c")) {
       lease.lock(name).lock(WAIT);
       lease.put(Kv.DEFAULT_KEYSPACE, utf8(name), utf8("v"));

@@ -7,8 +7,6 @@ import dev.quoin.kv.Hold;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
-import dev.quoin.kv.spi.lease.Leases;
-import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.Random;
@@ -22,26 +20,6 @@ class LocksTest {
   private static final int TIMES = 6;
 
   private static final Duration LEASE = Duration.ofSeconds(12);
-
-  private static Platform pausedPlatform(VirtualCluster cluster) {
-    World world = cluster.world();
-    Renewals paused = new Renewals(cluster);
-    paused.stop();
-    return new Platform(
-        world.time(), paused, world.random().split()::nextLong, Platform.system().files());
-  }
-
-  /** Acquires the lock, and pauses beyond its lease. */
-  private static void outliveLease(VirtualCluster cluster, Kv kv, Holders holders) {
-    Hold hold =
-        Leases.begin(kv, pausedPlatform(cluster), cluster::run, LEASE)
-            .lock("register")
-            .lock(Duration.ofMinutes(10));
-    // A lease that the client manages has no margin for skew, so only its token is checked.
-    holders.addToken(hold.token());
-    cluster.run(LEASE.multipliedBy(2));
-    assertThat(hold.isValid()).isFalse();
-  }
 
   private static void lockRepeatedly(
       VirtualCluster cluster, Holders holders, SplittableRandom random) {
@@ -57,18 +35,10 @@ class LocksTest {
     }
   }
 
-  private static void check(long seed, boolean withEarlierClient) {
+  private static void check(long seed) {
     Random random = new Random(seed);
     VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), seed);
     Holders holders = new Holders(cluster.world(), "the lock", 1);
-    if (withEarlierClient) {
-      Kv slow = cluster.client();
-      // Tokens of both protocols are ordered from the first time an earlier client takes the lock.
-      try (Lease first = Leases.begin(slow, pausedPlatform(cluster), cluster::run, LEASE)) {
-        first.lock("register").lock(Duration.ofMinutes(10)).close();
-      }
-      cluster.thread("slow client", () -> outliveLease(cluster, slow, holders));
-    }
     for (int client = 0; client < CLIENTS; client++) {
       SplittableRandom holderRandom = new SplittableRandom(random.nextLong());
       cluster.thread("client " + client, () -> lockRepeatedly(cluster, holders, holderRandom));
@@ -95,8 +65,7 @@ class LocksTest {
   void fencingTokensIncreaseAcrossLockHoldersUnderNodeFaults() {
     long seed = Seeds.next("locks");
     for (int i = 0; i < Seeds.rounds(3); i++) {
-      check(seed + i, false);
-      check(seed + i, true);
+      check(seed + i);
     }
   }
 }

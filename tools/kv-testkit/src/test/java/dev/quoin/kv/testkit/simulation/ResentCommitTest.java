@@ -7,34 +7,16 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
-import dev.quoin.kv.consensus.cluster.Answer;
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.ClusterData;
-import dev.quoin.kv.consensus.cluster.RoutingContext;
-import dev.quoin.kv.consensus.cluster.Shard;
-import dev.quoin.kv.consensus.replica.Applied;
-import dev.quoin.kv.consensus.transaction.TransactionCoordinator;
-import dev.quoin.kv.core.operation.Command;
-import dev.quoin.kv.core.operation.Result;
-import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.ShardMap;
-import dev.quoin.kv.spi.runtime.Clock;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -115,71 +97,5 @@ class ResentCommitTest {
 
       assertThat(send(cluster, commit).response()).isEqualTo(first);
     }
-  }
-
-  /** Preview 5 reports the stored result of a resent prepare as a decision. */
-  @Test
-  void failedPrepareThatAnEarlierReleaseReportsAsDecidedRunsTheOtherBranch() {
-    try (VirtualCluster cluster = ClusterOperations.start(3, 3)) {
-      List<Bytes> keys = oneKeyPerShard(cluster.shardMap());
-      Bytes checked = keys.get(0);
-      Bytes written = keys.get(2);
-      cluster.client().keyspace(KEYSPACE).put(checked, checked);
-      Request.Transact commit =
-          new Request.Transact(
-              List.of(new Check.Unchanged(KEYSPACE, checked, null)),
-              List.of(new Request.Put(KEYSPACE, written, utf8("then"), PutOptions.ALWAYS)),
-              List.of(new Request.Put(KEYSPACE, written, utf8("else"), PutOptions.ALWAYS)));
-      Cluster node = cluster.node("n1").cluster();
-      ShardMap map = node.shardMap();
-      List<Result> wrapped = new ArrayList<>();
-      Clock clock = cluster.world().time();
-      long deadline = clock.nanos() + Duration.ofDays(1).toNanos();
-
-      Answer answer =
-          cluster.await(
-              new TransactionCoordinator(withEarlierShards(node, wrapped), clock)
-                  .commit(
-                      RoutingContext.of(RequestContext.until(deadline), map),
-                      commit,
-                      map.shard(map.keyspace(KEYSPACE), written).group()));
-
-      assertThat(wrapped).isNotEmpty();
-      assertThat(((Response.Transacted) answer.response()).failedCheck()).isZero();
-      assertThat(cluster.contents(KEYSPACE)).containsEntry(written, utf8("else"));
-    }
-  }
-
-  /** Returns a view whose shards wrap each failed prepare, which they add to {@code wrapped}. */
-  private static ClusterData withEarlierShards(ClusterData node, List<Result> wrapped) {
-    UnaryOperator<Applied> wrap =
-        applied -> {
-          if (applied.result() instanceof Result.Transacted done
-              && done.failedCheck() != Result.Transacted.ALL_HOLD) {
-            wrapped.add(done);
-            return new Applied(
-                applied.index(), new Result.Decided(new TransactionId(0, 0), 0, done));
-          }
-          return applied;
-        };
-    return proxy(
-        ClusterData.class,
-        (self, method, arguments) -> {
-          Object result = method.invoke(node, arguments);
-          return result instanceof Shard shard ? mappingPrepares(shard, wrap) : result;
-        });
-  }
-
-  private static Shard mappingPrepares(Shard shard, UnaryOperator<Applied> mapping) {
-    return proxy(
-        Shard.class,
-        (self, method, arguments) ->
-            arguments[0] instanceof Submission sent && sent.command() instanceof Command.Prepare
-                ? shard.submit(sent, (long) arguments[1]).thenApply(mapping)
-                : method.invoke(shard, arguments));
-  }
-
-  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 }
