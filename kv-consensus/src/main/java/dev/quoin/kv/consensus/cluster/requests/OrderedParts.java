@@ -11,6 +11,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
+import dev.quoin.kv.spi.internal.BusyKeys;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
@@ -42,7 +43,8 @@ record OrderedParts(
     Starter starter,
     RoutingContext routing,
     List<Request> parts,
-    ManyAnswers answers) {
+    ManyAnswers answers,
+    BusyKeys.Use use) {
   /** The size of the largest transaction, which every node admits. */
   private static final long MAX_BYTES = 2 << 20;
 
@@ -53,6 +55,17 @@ record OrderedParts(
   @FunctionalInterface
   interface Starter {
     void start(RoutingContext routing, Request request, Receiver receiver);
+  }
+
+  static OrderedParts of(
+      Shards shards,
+      Starter starter,
+      RoutingContext routing,
+      List<Request> parts,
+      ManyAnswers answers,
+      BusyKeys busyKeys) {
+    List<Bytes> written = parts.stream().filter(Request::isWrite).map(OrderedParts::key).toList();
+    return new OrderedParts(shards, starter, routing, parts, answers, busyKeys.begin(written));
   }
 
   /** Returns false for an eventual pool, and if the parts leave an absent keyspace absent. */
@@ -66,6 +79,7 @@ record OrderedParts(
   void start() {
     var unused =
         run(0, parts.size())
+            .whenComplete((done, failure) -> use.end())
             .exceptionally(
                 failure -> {
                   answers.abandon(Futures.unwrap(failure));
@@ -128,8 +142,8 @@ record OrderedParts(
 
   /**
    * Returns how many of the first parts to execute together. A transaction takes one round for each
-   * of its shards, and one more. If it would save none, only the first run goes together: reads, or
-   * writes to one shard.
+   * of its shards, and one more. If it would save none, or wait for the locks of other pipelines,
+   * only the first run goes together: reads, or writes to one shard.
    */
   private int countTogether(List<Request> rest) {
     ShardMap map = shards.map();
@@ -155,7 +169,9 @@ record OrderedParts(
       previousGroup = writtenGroup;
       count++;
     }
-    return firstRun == 0 || writeRuns > groups.size() + 1 ? count : firstRun;
+    return firstRun == 0 || (writeRuns > groups.size() + 1 && !use.isContended())
+        ? count
+        : firstRun;
   }
 
   private CompletableFuture<List<Response>> read(List<Request> gets) {

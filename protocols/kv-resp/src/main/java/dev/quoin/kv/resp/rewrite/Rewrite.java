@@ -124,7 +124,7 @@ public final class Rewrite implements Step.Call {
 
   @Override
   public Step.@Nullable Call combine(Step next) {
-    return next instanceof Rewrite rewrite ? new RewriteBatch(this, rewrite) : null;
+    return next instanceof Rewrite rewrite ? new RewriteBatch(rewrites, this, rewrite) : null;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.quoin.kv.resp.rewrite;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.internal.BusyKeys;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import java.util.Map;
@@ -19,6 +20,11 @@ public final class Rewrites {
    * @param identity the caller, so that no write runs with another user's permissions
    */
   record Target(RequestHandler node, Identity identity, String keyspace, Bytes key) {}
+
+  final BusyKeys busyKeys = new BusyKeys();
+
+  /** Whether each node is in a cluster, once a batch has asked it. */
+  final Map<RequestHandler, Boolean> inCluster = new ConcurrentHashMap<>();
 
   private final Map<Target, RewriteRound> rounds = new ConcurrentHashMap<>();
 

@@ -10,13 +10,16 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.resp.testing.EmbeddedClient;
 import dev.quoin.kv.resp.testing.ManualExecutor;
 import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.RequestHandler;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -292,6 +295,36 @@ final class SeveralKeysTest {
 
       assertThat(client.ask("% a\r\n% b\r\n% c\r\n".replace("%", command)))
           .isEqualTo((command.equals("INCR") ? ":2\r\n" : "$1\r\n1\r\n").repeat(3));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void pipelineOnTheKeysOfAnotherRunsKeyByKeyOnlyInACluster(boolean inCluster) {
+    StoreHandler node = new StoreHandler();
+    RespProtocol protocol = new RespProtocol(Platform.system(), Duration.ofMinutes(1));
+    List<Request> requests = new ArrayList<>();
+    String pipeline = "HINCRBY a f 1\r\nHINCRBY b f 1\r\nHINCRBY c f 1\r\n";
+    try (EmbeddedClient waiting =
+            new EmbeddedClient(protocol, (context, request, responder) -> {});
+        EmbeddedClient client =
+            new EmbeddedClient(
+                protocol,
+                (context, request, responder) -> {
+                  requests.add(request);
+                  if (inCluster && request instanceof Request.GetShardMap) {
+                    responder.answer(Response.Done.INSTANCE, true);
+                  } else {
+                    node.handle(context, request, responder);
+                  }
+                })) {
+      waiting.send(pipeline);
+
+      assertThat(client.ask(pipeline)).isEqualTo(":1\r\n".repeat(3));
+      assertThat(requests.stream().anyMatch(Request.Transact.class::isInstance))
+          .isEqualTo(!inCluster);
+      assertThat(client.ask(pipeline)).isEqualTo(":2\r\n".repeat(3));
+      assertThat(requests).anyMatch(Request.Transact.class::isInstance);
     }
   }
 
