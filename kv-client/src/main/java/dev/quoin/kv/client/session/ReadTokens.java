@@ -178,7 +178,6 @@ public final class ReadTokens {
 
   /** Records the positions in a response, unless they belong to another history. */
   private boolean accept(ReadToken token) {
-
     boolean isNamed = token.history() != ReadToken.NO_HISTORY && token.history() != UNKNOWN_HISTORY;
     if (isNamed && positions().history() == ReadToken.NO_HISTORY) {
       follow(token.history());
