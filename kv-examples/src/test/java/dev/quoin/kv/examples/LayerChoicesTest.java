@@ -2,7 +2,6 @@ package dev.quoin.kv.examples;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.inject.AbstractModule;
@@ -302,7 +301,7 @@ class LayerChoicesTest {
   }
 
   @Test
-  void standaloneNodeStartsWithTheModuleOfATransport() {
+  void standaloneNodeStartsWithTheModuleOfATransportUnlessItIsOnlyForPeers() {
     class PeerTransportModule extends AbstractModule {
       @Override
       protected void configure() {
@@ -316,12 +315,14 @@ class LayerChoicesTest {
         bind(ServerTransportFactory.class).toInstance(new HttpTransport());
       }
     }
-    assertThatCode(() -> run(Stack.NODE, Map.of(), new PeerTransportModule()))
-        .doesNotThrowAnyException();
+    assertRefused(
+        "PeerTransportModule",
+        "would have no effect",
+        Stack.NODE,
+        Map.of(),
+        new PeerTransportModule());
     assertUsed("transport plain-http", Stack.NODE, new Wiring());
-    used.clear();
-    Module server = bind(ServerTransportFactory.class, new HttpTransport());
-    assertUsed("transport plain-http", Stack.NODE, server, new PeerTransportModule());
+
     used.clear();
     Module offer =
         binder ->

@@ -73,7 +73,10 @@ final class PeerCertificateTest {
             usual.dispatchListeners(),
             usual.storageListener(),
             usual.clusterListener());
-    try (Node node = Node.start(Nodes.config(directory, founders), parts)) {
+    try (Node node =
+        Node.start(
+            Nodes.config(directory, founders + "\nquoin.cluster.peer.transport = loopback"),
+            parts)) {
       PeerHandler peers = handler.get();
       assertThat(node.cluster()).isNotNull();
       assertThat(acceptedAs(peers, named("node").addSanDnsName("B.kv.localhost")))

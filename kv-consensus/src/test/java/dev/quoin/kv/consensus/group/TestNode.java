@@ -6,6 +6,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.hosting.NodeConsensusContext;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.peer.GroupPeers;
+import dev.quoin.kv.consensus.peer.LogPage;
 import dev.quoin.kv.consensus.peer.Standing;
 import dev.quoin.kv.consensus.raft.MicroRaftFactory;
 import dev.quoin.kv.consensus.replica.Applied;
@@ -254,6 +255,11 @@ final class TestNode implements GroupPeers, AutoCloseable {
         return call(node, other -> other.snapshots().page(place));
       }
     };
+  }
+
+  @Override
+  public CompletableFuture<LogPage> entries(String node, long group, LogPage.Request request) {
+    return call(node, other -> other.entries(request));
   }
 
   @Override
