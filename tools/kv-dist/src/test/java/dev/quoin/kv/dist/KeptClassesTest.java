@@ -97,14 +97,21 @@ class KeptClassesTest {
   /** In a container, nothing would reap such a process. */
   @Test
   void launcherStartsNoBackgroundProcessWithoutACache() throws Exception {
-    assertThat(trace("/dev/null")).doesNotContain("create_archive");
-    assertThat(trace(directory.resolve("cache").toString())).contains("create_archive");
+    assertThat(trace("/dev/null")).content().doesNotContain("create_archive");
+    Path withCache = trace(directory.resolve("cache").toString());
     awaitArchive();
+    assertThat(withCache).content().contains("create_archive");
   }
 
-  /** Returns the shell's trace of a short command. */
-  private String trace(String cache) throws Exception {
-    return run(cache, "sh", "-x", directory.resolve("quoin/bin/kv").toString(), "version");
+  /**
+   * Returns a file with the shell's trace of a short command. A pipe would close when the launcher
+   * exits, and end a background process that is still writing its trace.
+   */
+  private Path trace(String cache) throws Exception {
+    Path trace = Files.createTempFile(directory, "trace", ".txt");
+    String launcher = directory.resolve("quoin/bin/kv").toString();
+    run(cache, "sh", "-c", "sh -x \"$0\" version 2>\"$1\"", launcher, trace.toString());
+    return trace;
   }
 
   /** Runs a short command, which triggers the creation of the class data archive. */
