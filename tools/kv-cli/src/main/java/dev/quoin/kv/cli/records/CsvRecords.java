@@ -77,6 +77,9 @@ final class CsvRecords extends RecordReader {
     }
     if (layout.header().isEmpty() && header.isTakenBy(record)) {
       doubt(RecordFormat.CSV, "the line looks like a header", "name the columns key and value");
+    } else if (row.equals(layout.header()) && isDump) {
+      // A dump may hold such an entry.
+      mention("the line repeats the header");
     } else if (row.equals(layout.header())) {
       doubt(RecordFormat.CSV, "the line repeats the header", "remove it");
     }

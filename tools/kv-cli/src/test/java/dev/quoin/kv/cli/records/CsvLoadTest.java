@@ -102,11 +102,16 @@ class CsvLoadTest {
         "a,\nb,2\nkey,value\n",
         "a\t1\nkey\tvalue\nz\t\"3\n",
         "a,\"text\nkey;value\n\"\nb,2\nc,3\n",
-        "a,id;key;value\nb,2\nc,3\n",
-        "key,value\na,\nkey,value\nz,3\n"
+        "a,id;key;value\nb,2\nc,3\n"
       })
   void recordsThatResembleATitleOrAHeaderAreLoaded(String text) throws IOException {
     assertThat(load(text).err()).contains("acknowledged 3").doesNotContain("warning");
+  }
+
+  @Test
+  void entryOfADumpThatEqualsItsHeaderIsLoadedAndMentioned() throws IOException {
+    assertThat(load("key,value\na,\nkey,value\nz,3\n").err())
+        .contains("acknowledged 3", "repeats the header");
   }
 
   @ParameterizedTest

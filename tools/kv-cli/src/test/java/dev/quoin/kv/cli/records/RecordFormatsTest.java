@@ -166,7 +166,7 @@ class RecordFormatsTest {
 
   @Test
   void repeatedCsvHeaderAndQuotedCellOfASpreadsheetStopALoad() throws IOException {
-    assertThatThrownBy(() -> read("key,value\na,1\nkey,value\n".getBytes(UTF_8), RecordFormat.CSV))
+    assertThatThrownBy(() -> read("Key,Value\na,1\nKey,Value\n".getBytes(UTF_8), RecordFormat.CSV))
         .hasMessageContainingAll("line 3", "repeats the header");
     assertThatThrownBy(() -> read("a\t\"say \"\"hi\"\"\"\r\n".getBytes(UTF_8), RecordFormat.TSV))
         .hasMessageContainingAll("line 1", "the value is in quotes");
