@@ -86,10 +86,12 @@ final class Modules {
         "kv-server",
         "kv-tck",
         "kv-client",
+        "kv-log",
         "kv-storage-mmap");
     module(
         "kv-cli",
         "dev.quoin.kv.cli..",
+        "kv-log",
         "kv-opener",
         "kv-records",
         "kv-core",

@@ -35,12 +35,12 @@ final class TypeSurfaceTest {
         .containsExactly(
             SERVICE + ".close(" + HANDLE + "[]) uses " + HANDLE,
             SERVICE + ".results() uses " + RESULT);
-    assertThat(promising(SERVICE, RESULT, HANDLE).leaks()).isEmpty();
+    assertThat(promising(SERVICE, RESULT).leaks())
+        .containsExactly(SERVICE + ".close(" + HANDLE + "[]) uses " + HANDLE);
   }
 
   @Test
-  void promisingAnInternalTypeListsOnlyItsName() {
-    assertThat(promising(HANDLE).lines()).containsExactly(HANDLE + " is opaque");
-    assertThat(TypeSurface.namesIn(promising(HANDLE).lines())).containsExactly(HANDLE);
+  void internalTypeCannotBePromised() {
+    assertThat(promising(HANDLE).lines()).isEmpty();
   }
 }

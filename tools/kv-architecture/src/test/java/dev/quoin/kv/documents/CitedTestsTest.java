@@ -46,9 +46,7 @@ final class CitedTestsTest {
   @Test
   void manualCitesOnlyExistingTests() throws IOException {
     for (Path page : LinksTest.pages().toList()) {
-      assertThat(missing(String.join("\n", Manual.CURRENT.lines(page))))
-          .as("cited by %s", page)
-          .isEmpty();
+      assertThat(missing(String.join("\n", Manual.read(page)))).as("cited by %s", page).isEmpty();
     }
   }
 

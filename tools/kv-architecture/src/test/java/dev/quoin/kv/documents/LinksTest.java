@@ -77,7 +77,7 @@ final class LinksTest {
   }
 
   private static List<MatchResult> links(Path page) {
-    return LINK.matcher(String.join("\n", Manual.CURRENT.lines(page))).results().toList();
+    return LINK.matcher(String.join("\n", Manual.read(page))).results().toList();
   }
 
   private static Path target(Path page, MatchResult link) {
@@ -86,7 +86,7 @@ final class LinksTest {
 
   /** Returns the anchors that GitHub derives from the headings of a page. */
   private static List<String> anchors(Path page) {
-    return Manual.CURRENT.lines(page).stream()
+    return Manual.read(page).stream()
         .filter(line -> line.matches("#+ .*"))
         .map(
             line -> line.replaceAll("^#+ |[^\\w -]", "").replace(' ', '-').toLowerCase(Locale.ROOT))

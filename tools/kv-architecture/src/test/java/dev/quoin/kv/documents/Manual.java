@@ -26,6 +26,15 @@ record Manual(Map<Path, List<String>> pages) {
 
   static final Manual CURRENT = current();
 
+  /** Reads any file of this checkout, given by its path from the project's root. */
+  static List<String> read(Path file) {
+    try {
+      return Files.readAllLines(ROOT.resolve(file));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private static Manual current() {
     Map<Path, List<String>> pages = new TreeMap<>();
     try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
