@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import org.apache.commons.io.input.CloseShieldInputStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -83,7 +84,11 @@ public final class LoadCommand extends StoreCommand {
     RecordFormat chosen = recordFormat != null ? recordFormat : RecordFormat.ofExisting(file);
     boolean isStandardInput = file.equals(STANDARD_INPUT);
     Path regular = !isStandardInput && Files.isRegularFile(file) ? file : null;
-    try (InputStream in = isStandardInput ? terminal().in() : Files.newInputStream(file);
+    // If the caller has closed standard input, its descriptor belongs to a file that the JVM needs.
+    try (InputStream in =
+            isStandardInput
+                ? CloseShieldInputStream.wrap(terminal().in())
+                : Files.newInputStream(file);
         LoadInput input =
             new LoadInput(
                 in, regular, chosen, recordFormat != null, new HintPrinter(terminal())::warn)) {

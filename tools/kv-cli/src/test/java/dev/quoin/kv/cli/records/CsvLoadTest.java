@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
@@ -85,6 +86,16 @@ class CsvLoadTest {
     assertThat(kv.succeed("load", file, "--data", data()).err())
         .contains("skipped line 1, a tab-separated header");
     assertThat(entries()).isEqualTo("tea\t3,5\n");
+  }
+
+  @Test
+  void loadLeavesStandardInputOpen() throws IOException {
+    try (InputStream in =
+        Files.newInputStream(Files.writeString(directory.resolve("in"), "tea\t3\n"))) {
+      kv.withInput(in).succeed("load", "-", "--data", data());
+
+      assertThat(in.read()).isEqualTo(-1);
+    }
   }
 
   @Test
