@@ -38,6 +38,14 @@ class NodeConfigTest {
   }
 
   @Test
+  void configurationsWithTheSameValuesAreEqual() {
+    assertThat(parse("quoin.store.engine = mmap"))
+        .isEqualTo(parse(""))
+        .hasSameHashCodeAs(parse(""))
+        .isNotEqualTo(parse("quoin.store.engine = rocks"));
+  }
+
+  @Test
   void emptyConfigurationYieldsTheDefaults() {
     NodeConfig config = parse("");
     assertThat(config.name()).isEqualTo("node-1");
