@@ -1,7 +1,7 @@
 package dev.quoin.kv;
 
-import dev.quoin.kv.internal.TupleReader;
-import dev.quoin.kv.internal.TupleWriter;
+import dev.quoin.kv.tuple.TupleReader;
+import dev.quoin.kv.tuple.TupleWriter;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;

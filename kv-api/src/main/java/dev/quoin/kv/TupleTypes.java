@@ -4,8 +4,8 @@ import static java.util.Map.entry;
 
 import dev.quoin.kv.TupleField.Integral;
 import dev.quoin.kv.TupleField.Plain;
-import dev.quoin.kv.internal.TupleReader;
-import dev.quoin.kv.internal.TupleWriter;
+import dev.quoin.kv.tuple.TupleReader;
+import dev.quoin.kv.tuple.TupleWriter;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -22,8 +22,7 @@ final class Modules {
 
   static {
     ALL.put(
-        "kv-api",
-        new Module("kv-api", List.of("dev.quoin.kv", "dev.quoin.kv.internal"), List.of()));
+        "kv-api", new Module("kv-api", List.of("dev.quoin.kv", "dev.quoin.kv.tuple"), List.of()));
     module("kv-spi", "dev.quoin.kv.spi..", "kv-api");
     module("kv-json", "dev.quoin.kv.json..", "kv-api");
     module("kv-opentelemetry", "dev.quoin.kv.opentelemetry..", "kv-spi");

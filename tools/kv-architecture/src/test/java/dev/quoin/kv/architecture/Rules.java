@@ -112,12 +112,12 @@ final class Rules {
   static ArchRule apiAndSpiDependOnlyOnTheJdk() {
     return classes()
         .that()
-        .resideInAnyPackage("dev.quoin.kv", "dev.quoin.kv.internal", "dev.quoin.kv.spi..")
+        .resideInAnyPackage("dev.quoin.kv", "dev.quoin.kv.tuple", "dev.quoin.kv.spi..")
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage(
             "dev.quoin.kv",
-            "dev.quoin.kv.internal",
+            "dev.quoin.kv.tuple",
             "dev.quoin.kv.spi..",
             "java..",
             "com.sun.management",

@@ -3,10 +3,10 @@ package dev.quoin.kv.cli.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.internal.TupleReader;
-import dev.quoin.kv.internal.TupleReader.Kind;
 import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.internal.Utf8;
+import dev.quoin.kv.tuple.TupleReader;
+import dev.quoin.kv.tuple.TupleReader.Kind;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.Arrays;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.internal.TupleWriter;
+import dev.quoin.kv.tuple.TupleWriter;
 import java.math.BigDecimal;
 import java.util.HexFormat;
 import java.util.UUID;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.internal;
+package dev.quoin.kv.tuple;
 
 import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
