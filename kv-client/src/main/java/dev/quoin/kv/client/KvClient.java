@@ -24,6 +24,7 @@ import dev.quoin.kv.spi.internal.Redeployment;
 import dev.quoin.kv.spi.internal.SnapshotView;
 import dev.quoin.kv.spi.internal.call.AcceptedCalls;
 import dev.quoin.kv.spi.internal.call.WriteWait;
+import dev.quoin.kv.spi.internal.transaction.TransactionRunner;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
@@ -31,7 +32,6 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
-import dev.quoin.kv.spi.transaction.Transactions;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import java.time.Duration;
 import java.util.Collections;
@@ -85,7 +85,7 @@ public final class KvClient implements Kv, BackupSource {
   private final ClientListener listener;
   private final boolean ownsTransport;
   private final ClientTransactions blocking;
-  private final Transactions transactions;
+  private final TransactionRunner transactions;
   private final Closers closeActions = new Closers();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -115,7 +115,7 @@ public final class KvClient implements Kv, BackupSource {
     this.listener = listener;
     this.ownsTransport = builder.ownsTransport;
     this.blocking = new ClientTransactions(calls, this::keyspace, scheduler, isCluster);
-    this.transactions = new Transactions(blocking, platform, timeout);
+    this.transactions = new TransactionRunner(blocking, platform, timeout);
   }
 
   /** Returns a new builder with the default settings. */

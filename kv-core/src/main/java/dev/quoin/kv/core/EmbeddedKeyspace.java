@@ -24,13 +24,13 @@ import dev.quoin.kv.spi.internal.StoreMember;
 import dev.quoin.kv.spi.internal.cache.PlatformKeyspace;
 import dev.quoin.kv.spi.internal.call.BackgroundCalls;
 import dev.quoin.kv.spi.internal.call.Upkeep;
+import dev.quoin.kv.spi.internal.watch.PollingWatch;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.watch.StoreWatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -214,7 +214,7 @@ final class EmbeddedKeyspace
 
   @Override
   public Watch watch(KeyRange range, WatchOptions options) {
-    return StoreWatch.begin(
+    return PollingWatch.begin(
         new EmbeddedWatches(store), store.options.platform(), name, range, options);
   }
 

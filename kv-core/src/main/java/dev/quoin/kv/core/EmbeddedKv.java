@@ -16,10 +16,10 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.OwnKeyspaces;
 import dev.quoin.kv.spi.internal.Redeployment;
 import dev.quoin.kv.spi.internal.SnapshotView;
+import dev.quoin.kv.spi.internal.transaction.TransactionRunner;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.storage.StorageEngine;
-import dev.quoin.kv.spi.transaction.Transactions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EmbeddedKv implements Kv {
   private final EmbeddedStore store;
-  private final Transactions transactions;
+  private final TransactionRunner transactions;
 
   /** The directory that was passed to {@code open}, or null if an engine was. */
   final @Nullable Path directory;
@@ -62,7 +62,7 @@ public final class EmbeddedKv implements Kv {
     this.directory = directory;
     this.store = store;
     this.transactions =
-        new Transactions(
+        new TransactionRunner(
             new EmbeddedTransactions(store), store.options.platform(), store.options.timeout());
   }
 

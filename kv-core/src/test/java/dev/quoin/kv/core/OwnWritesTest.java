@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
+import dev.quoin.kv.spi.internal.transaction.TransactionRunner;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.transaction.Transactions;
 import dev.quoin.kv.tck.internal.FakeClock;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +23,7 @@ class OwnWritesTest {
     ahead.setWallMillis(end.toEpochMilli() + 1);
     Bytes key = utf8("k");
     try (EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory))) {
-      new Transactions(
+      new TransactionRunner(
               new EmbeddedTransactions(kv.store()),
               Platform.system().withClock(ahead),
               Duration.ofSeconds(10))

@@ -10,12 +10,12 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
+import dev.quoin.kv.spi.internal.transaction.TransactionRunner;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transaction.TransactionalStore;
-import dev.quoin.kv.spi.transaction.Transactions;
 import dev.quoin.kv.tck.Seeds;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -109,7 +109,7 @@ class TransactionScansTest {
     Scan scan = isReverse ? Scan.all().reversed() : Scan.all();
 
     int taken =
-        new Transactions(store, Platform.system(), Duration.ofHours(1))
+        new TransactionRunner(store, Platform.system(), Duration.ofHours(1))
             .run(tx -> drain(tx, scan, kept));
 
     assertThat(taken).isEqualTo(jobs - kept);

@@ -14,12 +14,12 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
+import dev.quoin.kv.spi.internal.transaction.TransactionRunner;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transaction.TransactionalStore;
-import dev.quoin.kv.spi.transaction.Transactions;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ class TryDecrementTest {
   @TempDir private Path directory;
   private EmbeddedKv kv;
   private Keyspace stock;
-  private Transactions transactions;
+  private TransactionRunner transactions;
   private int attempts;
 
   /** The time of the transactions, which stands still unless a test moves it. */
@@ -69,7 +69,7 @@ class TryDecrementTest {
         };
     Platform system = Platform.system();
     Platform platform = new Platform(clock, system.scheduler(), system.random(), system.files());
-    transactions = new Transactions(new Remote(), platform, Duration.ofMinutes(1));
+    transactions = new TransactionRunner(new Remote(), platform, Duration.ofMinutes(1));
   }
 
   private final class Remote implements TransactionalStore {

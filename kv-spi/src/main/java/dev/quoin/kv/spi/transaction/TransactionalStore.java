@@ -11,7 +11,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The store operations that {@link Transactions} needs. Implementations must be thread-safe. */
+/**
+ * The store operations that {@code TransactionRunner} needs. Implementations must be thread-safe.
+ */
 public interface TransactionalStore {
   /** Returns the named keyspace, whose reads must be linearizable by default. */
   Keyspace keyspace(String name);

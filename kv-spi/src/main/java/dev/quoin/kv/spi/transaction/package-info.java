@@ -2,8 +2,8 @@
  * The entry points through which a store offers transactions. Engines need nothing from this
  * package.
  *
- * <p>Start with {@link dev.quoin.kv.spi.transaction.Transactions}. The implementation is in {@code
- * spi.internal.transaction}.
+ * <p>Start with {@link dev.quoin.kv.spi.internal.transaction.TransactionRunner}. The implementation
+ * is in {@code spi.internal.transaction}.
  */
 @NullMarked
 package dev.quoin.kv.spi.transaction;

@@ -5,7 +5,7 @@ import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The store operations that {@link StoreWatch} needs. Implementations must be thread-safe. */
+/** The store operations that {@code PollingWatch} needs. Implementations must be thread-safe. */
 public interface WatchableStore {
   /**
    * Sends a long poll for changes, without waiting for the response.

@@ -6,8 +6,8 @@ import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.netty.json.InvalidRequestException;
 import dev.quoin.kv.netty.json.JsonTransaction;
 import dev.quoin.kv.spi.internal.RequestKeys;
+import dev.quoin.kv.spi.internal.transaction.TransactionMessages;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.transaction.Transactions;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 
@@ -21,9 +21,9 @@ final class TransactionCall {
     return request.comparisons().isEmpty() && request.operations().isEmpty()
         ? reply(transaction, new TransactionResult(true, List.of()))
         : NextAction.send(
-            Transactions.message(request),
+            TransactionMessages.message(request),
             Response.Transacted.class,
-            done -> reply(transaction, Transactions.result(done)));
+            done -> reply(transaction, TransactionMessages.result(done)));
   }
 
   private static JsonTransaction read(byte[] body) {

@@ -1,4 +1,6 @@
 package dev.quoin.kv.resp.pubsub;
+import dev.quoin.kv.Change;
+import java.util.function.BiConsumer;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
@@ -6,9 +8,9 @@ import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.netty.server.ConnectionEvent;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.spi.internal.watch.WatchStream;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Platform;
-import dev.quoin.kv.spi.watch.WatchStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.ArrayDeque;
@@ -144,8 +146,8 @@ public final class Subscriptions {
   }
 
   /** Starts streaming the changes for a watch request. */
-  void stream(Request.Watch request, KeyspaceWatch watch, WatchStream.Teller teller) {
-    WatchStream.start(connection.handler(), watch, request, platform, teller);
+  void stream(Request.Watch request, KeyspaceWatch watch, BiConsumer<List<Change>, String> sink) {
+    WatchStream.start(connection.handler(), watch, request, platform, sink);
   }
 
   /** Runs a task on the connection's event loop, then writes any pending notifications. */

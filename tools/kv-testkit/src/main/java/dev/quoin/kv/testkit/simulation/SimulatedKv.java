@@ -21,6 +21,7 @@ import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.internal.SnapshotView;
 import dev.quoin.kv.spi.internal.cache.CallObserver;
 import dev.quoin.kv.spi.internal.cache.RemoteKeyspace;
+import dev.quoin.kv.spi.internal.transaction.TransactionRunner;
 import dev.quoin.kv.spi.internal.watch.PollingWatch;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
@@ -29,7 +30,6 @@ import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transaction.TransactionalStore;
-import dev.quoin.kv.spi.transaction.Transactions;
 import dev.quoin.kv.spi.watch.WatchableStore;
 import java.time.Duration;
 import java.util.Set;
@@ -49,7 +49,7 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
   private final VirtualCluster cluster;
   private final Platform platform;
   private final CallDeadlines deadlines;
-  private final Transactions transactions;
+  private final TransactionRunner transactions;
 
   SimulatedKv(KvClient client, VirtualCluster cluster) {
     this.client = client;
@@ -71,7 +71,7 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
           }
         };
     this.platform = new Platform(clock, world.time(), random::nextLong, Platform.system().files());
-    this.transactions = new Transactions(this, platform, TIMEOUT);
+    this.transactions = new TransactionRunner(this, platform, TIMEOUT);
   }
 
   Platform platform() {

@@ -9,12 +9,12 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Transaction;
+import dev.quoin.kv.spi.internal.transaction.TransactionRunner;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.transaction.TransactionalStore;
-import dev.quoin.kv.spi.transaction.Transactions;
 import dev.quoin.kv.tck.history.Operation;
 import dev.quoin.kv.tck.history.Operation.Fate;
 import dev.quoin.kv.tck.history.TransactionHistory;
@@ -58,7 +58,7 @@ final class StockClient extends ClientLoop implements TransactionalStore {
   }
 
   private final Team team;
-  private final Transactions transactions;
+  private final TransactionRunner transactions;
 
   /** The steps that the running transaction adds to its commit. */
   private List<Request> appends = List.of();
@@ -66,7 +66,7 @@ final class StockClient extends ClientLoop implements TransactionalStore {
   private StockClient(String name, Team team, VirtualCluster cluster, Mix mix) {
     super(name, cluster, mix);
     this.team = team;
-    this.transactions = new Transactions(this, kv.platform(), mix.timeout());
+    this.transactions = new TransactionRunner(this, kv.platform(), mix.timeout());
   }
 
   static List<ClientLoop> team(VirtualCluster cluster, Mix mix) {

@@ -14,8 +14,13 @@ import dev.quoin.kv.spi.watch.WatchToken;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Polls a node for changes whenever the client of a stream is ready for more. Holds no thread. */
-public final class PollingStream {
+/**
+ * Turns repeated watch requests into one continuous stream, for transports that push changes to a
+ * client until it disconnects. The stream holds no thread, and fetches more changes only when the
+ * client is ready for them. It fails with {@code UNAVAILABLE} once the node has been unable to
+ * follow a watched shard for about ten seconds, so that the client can resume on another node.
+ */
+public final class WatchStream {
   private final RequestHandler node;
   private final Responder caller;
   private final BiConsumer<List<Change>, String> sink;
@@ -25,7 +30,7 @@ public final class PollingStream {
   private volatile boolean polling;
   private volatile boolean ended;
 
-  private PollingStream(
+  private WatchStream(
       RequestHandler node,
       Responder caller,
       Request.Watch request,
@@ -42,14 +47,22 @@ public final class PollingStream {
     this.next = new WatchPoll(platform, first);
   }
 
-  /** Implements {@link dev.quoin.kv.spi.watch.WatchStream#start}. */
+  /**
+   * Starts a stream and returns without waiting for changes.
+   *
+   * @param node executes the watch requests
+   * @param caller provides flow control and receives a failure that ends the stream
+   * @param request the range and starting token; its wait time is ignored
+   * @param sink receives each batch of changes, which is empty for a heartbeat, and the token that
+   *     resumes after it. One thread at a time calls it.
+   */
   public static void start(
       RequestHandler node,
       Responder caller,
       Request.Watch request,
       Platform platform,
       BiConsumer<List<Change>, String> sink) {
-    PollingStream stream = new PollingStream(node, caller, request, platform, sink);
+    WatchStream stream = new WatchStream(node, caller, request, platform, sink);
     caller.onReady(stream.pollTask::run);
     stream.pollTask.run();
   }
