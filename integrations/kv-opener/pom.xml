@@ -14,7 +14,7 @@
   <artifactId>kv-opener</artifactId>
 
   <name>Quoin :: kv-opener</name>
-  <description>Internal: opens a store for the starter, JCache and the command.</description>
+  <description>Internal: what the starter, JCache and the command share.</description>
 
   <properties>
     <!-- An automatic module, so that the module path resolves it along with the integrations. -->

@@ -88,8 +88,6 @@ module dev.quoin.kv.spi {
       dev.quoin.kv.server,
       dev.quoin.kv.testkit,
       dev.quoin.kv.transport.netty;
-  exports dev.quoin.kv.spi.internal.serialization to
-      dev.quoin.kv.boot;
   exports dev.quoin.kv.spi.internal.watch to
       dev.quoin.kv.client,
       dev.quoin.kv.testkit;
@@ -113,7 +111,6 @@ module dev.quoin.kv.spi {
   opens dev.quoin.kv.spi.internal.disk;
   opens dev.quoin.kv.spi.internal.range;
   opens dev.quoin.kv.spi.internal.retry;
-  opens dev.quoin.kv.spi.internal.serialization;
   opens dev.quoin.kv.spi.internal.watch;
   opens dev.quoin.kv.spi.internal.wiring;
 

@@ -1,6 +1,6 @@
 package dev.quoin.kv.jcache;
 
-import dev.quoin.kv.spi.codec.ObjectKeys;
+import dev.quoin.kv.opener.serialization.ObjectKeys;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;

@@ -2,8 +2,8 @@ package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Hold;
-import dev.quoin.kv.spi.codec.ObjectKeys;
-import dev.quoin.kv.spi.lease.SharedLease;
+import dev.quoin.kv.opener.SharedLease;
+import dev.quoin.kv.opener.serialization.ObjectKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

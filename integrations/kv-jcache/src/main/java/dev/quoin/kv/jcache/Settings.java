@@ -2,7 +2,7 @@ package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.opener.StoreOpener;
-import dev.quoin.kv.spi.codec.SerializationCodec;
+import dev.quoin.kv.opener.serialization.SerializationCodec;
 import dev.quoin.kv.spi.internal.ByteOrderMark;
 import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.internal.Units;

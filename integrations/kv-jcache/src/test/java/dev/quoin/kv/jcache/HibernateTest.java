@@ -8,7 +8,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.jcache.StoredEntries.Stored;
-import dev.quoin.kv.spi.codec.SerializationCodec;
+import dev.quoin.kv.opener.serialization.SerializationCodec;
 import dev.quoin.kv.testkit.TestKv;
 import java.io.IOException;
 import java.net.URL;

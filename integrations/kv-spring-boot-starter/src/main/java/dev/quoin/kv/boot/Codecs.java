@@ -1,8 +1,8 @@
 package dev.quoin.kv.boot;
 
 import dev.quoin.kv.Codec;
-import dev.quoin.kv.spi.codec.SerializationCodec;
-import dev.quoin.kv.spi.internal.serialization.ClassPatterns;
+import dev.quoin.kv.opener.serialization.ClassPatterns;
+import dev.quoin.kv.opener.serialization.SerializationCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -2,9 +2,8 @@
  * The field encoding shared by Quoin's binary formats, such as commands, log entries, shard maps
  * and messages between nodes.
  *
- * <p>{@link dev.quoin.kv.spi.codec.BinaryWriter} defines the encoding. {@code SerializationCodec}
- * and {@code ObjectKeys} are for integrations that store Java objects. May depend only on {@code
- * dev.quoin.kv} and {@code spi.internal.serialization}.
+ * <p>{@link dev.quoin.kv.spi.codec.BinaryWriter} defines the encoding. May depend only on {@code
+ * dev.quoin.kv}.
  */
 @NullMarked
 package dev.quoin.kv.spi.codec;

@@ -7,7 +7,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.boot.cache.CacheEntries.Found;
-import dev.quoin.kv.spi.codec.ObjectKeys;
+import dev.quoin.kv.opener.serialization.ObjectKeys;
 import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.internal.Futures;
 import java.util.Map;

@@ -4,7 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.spi.codec.ObjectKeys;
+import dev.quoin.kv.opener.serialization.ObjectKeys;
 import dev.quoin.kv.spi.internal.Futures;
 import java.time.Duration;
 import java.time.Instant;

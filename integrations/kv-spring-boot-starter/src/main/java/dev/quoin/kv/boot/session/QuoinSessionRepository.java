@@ -8,7 +8,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.Transaction;
-import dev.quoin.kv.spi.codec.ObjectKeys;
+import dev.quoin.kv.opener.serialization.ObjectKeys;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
-import dev.quoin.kv.spi.codec.SerializationCodec;
+import dev.quoin.kv.opener.serialization.SerializationCodec;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.testkit.TestKv;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.spi.codec.ObjectKeys;
+import dev.quoin.kv.opener.serialization.ObjectKeys;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.testkit.TestKv;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.codec.SerializationCodec;
+import dev.quoin.kv.opener.serialization.SerializationCodec;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.testkit.TestKv;
 import java.io.Serializable;

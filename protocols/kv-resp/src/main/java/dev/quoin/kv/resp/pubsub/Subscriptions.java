@@ -1,8 +1,7 @@
 package dev.quoin.kv.resp.pubsub;
-import dev.quoin.kv.Change;
-import java.util.function.BiConsumer;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Change;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.netty.server.ConnectionEvent;
@@ -21,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,9 +1,8 @@
-package dev.quoin.kv.spi.codec;
+package dev.quoin.kv.opener.serialization;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.serialization.TrustedSerialization;
 import java.io.InvalidClassException;
 import java.io.ObjectInputFilter;
 import java.util.Collection;

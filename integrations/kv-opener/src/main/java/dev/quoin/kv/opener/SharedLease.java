@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.lease;
+package dev.quoin.kv.opener;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Hold;

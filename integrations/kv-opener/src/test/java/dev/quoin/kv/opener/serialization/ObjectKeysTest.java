@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.codec;
+package dev.quoin.kv.opener.serialization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.codec;
+package dev.quoin.kv.opener.serialization;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;

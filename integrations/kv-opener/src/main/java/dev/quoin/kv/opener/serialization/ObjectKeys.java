@@ -1,9 +1,7 @@
-package dev.quoin.kv.spi.codec;
+package dev.quoin.kv.opener.serialization;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.serialization.CanonicalForm;
-import dev.quoin.kv.spi.internal.serialization.TrustedSerialization;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.internal.serialization;
+package dev.quoin.kv.opener.serialization;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Java serialization that reads and writes only trusted classes. It implements {@link
- * dev.quoin.kv.spi.codec.SerializationCodec}, which documents the format and the errors.
+ * dev.quoin.kv.opener.serialization.SerializationCodec}, which documents the format and the errors.
  * Thread-safe.
  */
 public final class TrustedSerialization implements Codec<Object> {

@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.internal.retry;
+package dev.quoin.kv.opener;
 
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.spi.message.Arguments;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.spi.internal.serialization;
+package dev.quoin.kv.opener.serialization;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
