@@ -39,6 +39,7 @@
     <!-- The layers: the API, the embedded store, replication, the node and the client -->
     <module>kv-api</module>
     <module>kv-spi</module>
+    <module>kv-internal</module>
     <module>kv-core</module>
     <module>kv-consensus</module>
     <module>kv-log</module>
@@ -239,6 +240,11 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>kv-spi</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-internal</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

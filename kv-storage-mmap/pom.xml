@@ -25,7 +25,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>kv-spi</artifactId>
+      <artifactId>kv-internal</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.inject</groupId>

@@ -26,7 +26,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>kv-spi</artifactId>
+      <artifactId>kv-internal</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>

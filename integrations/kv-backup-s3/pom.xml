@@ -37,7 +37,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>kv-spi</artifactId>
+      <artifactId>kv-internal</artifactId>
     </dependency>
     <!-- Only for KV_S3_CREDENTIALS=sdk. -->
     <dependency>

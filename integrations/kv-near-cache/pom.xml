@@ -23,7 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>kv-spi</artifactId>
+      <artifactId>kv-internal</artifactId>
     </dependency>
     <dependency>
       <!-- The jar holds a private copy, because Spring Boot reacts to Caffeine on the class path. -->

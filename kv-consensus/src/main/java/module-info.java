@@ -6,6 +6,7 @@
 @SuppressWarnings("module") // The targets of the exports are compiled after this module.
 module dev.quoin.kv.consensus {
   requires transitive dev.quoin.kv.core;
+  requires dev.quoin.kv.internal;
   requires microraft;
   requires org.slf4j;
   requires static com.google.errorprone.annotations;

@@ -5,6 +5,7 @@
  */
 module dev.quoin.kv.core {
   requires transitive dev.quoin.kv.spi;
+  requires dev.quoin.kv.internal;
   requires static com.google.errorprone.annotations;
   requires static com.google.guice;
 

@@ -2,6 +2,7 @@
 module dev.quoin.kv.server {
   requires transitive dev.quoin.kv.backup;
   requires transitive dev.quoin.kv.consensus;
+  requires dev.quoin.kv.internal;
   requires com.cronutils;
   // Guice needs the next two modules, but cannot declare them as an automatic module.
   requires com.google.common;

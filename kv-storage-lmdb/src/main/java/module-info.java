@@ -1,6 +1,7 @@
 /** The LMDB storage engine; see {@link dev.quoin.kv.storage.lmdb.LmdbEngine}. */
 module dev.quoin.kv.storage.lmdb {
   requires transitive dev.quoin.kv.spi;
+  requires dev.quoin.kv.internal;
   requires lmdbjava;
   requires org.jnrproject.constants;
   requires org.jnrproject.ffi;

@@ -6,6 +6,7 @@ module dev.quoin.kv.transport.netty {
   requires transitive dev.quoin.kv.spi;
   requires dev.quoin.kv.netty;
   requires dev.quoin.kv.resp;
+  requires dev.quoin.kv.internal;
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.common;

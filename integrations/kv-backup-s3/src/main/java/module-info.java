@@ -2,6 +2,7 @@
 @SuppressWarnings("module") // The digit is part of the name S3, not a version.
 module dev.quoin.kv.backup.s3 {
   requires dev.quoin.kv.spi;
+  requires dev.quoin.kv.internal;
   requires java.net.http;
   requires java.xml;
   requires static software.amazon.awssdk.auth;

@@ -5,6 +5,7 @@ module dev.quoin.kv.http {
   requires dev.quoin.kv.netty;
   // Not used here. Keeps the native transport in the module graph of existing applications.
   requires dev.quoin.kv.transport.netty;
+  requires dev.quoin.kv.internal;
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.codec.http;

@@ -2,6 +2,7 @@
 @SuppressWarnings("module") // The targets of the exports are compiled after this module.
 module dev.quoin.kv.netty {
   requires transitive dev.quoin.kv.spi;
+  requires dev.quoin.kv.internal;
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.common;

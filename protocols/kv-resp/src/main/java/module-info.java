@@ -3,6 +3,7 @@
 module dev.quoin.kv.resp {
   requires static com.google.errorprone.annotations;
   requires dev.quoin.kv.netty;
+  requires dev.quoin.kv.internal;
   requires io.netty.buffer;
   requires io.netty.common;
   requires io.netty.transport;

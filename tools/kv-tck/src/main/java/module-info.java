@@ -1,6 +1,7 @@
 /** Conformance kits, fault injection and reference implementations for Quoin plug-ins. */
 module dev.quoin.kv.tck {
   requires transitive dev.quoin.kv.spi;
+  requires dev.quoin.kv.internal;
   requires transitive org.junit.jupiter.api;
   requires transitive org.junit.jupiter.params;
   requires java.management;

@@ -5,6 +5,7 @@ module dev.quoin.kv.testkit {
   requires transitive dev.quoin.kv.server;
   requires transitive dev.quoin.kv.tck;
   requires dev.quoin.kv.storage.mmap;
+  requires dev.quoin.kv.internal;
 
   exports dev.quoin.kv.testkit;
   exports dev.quoin.kv.testkit.simulation;

@@ -5,7 +5,7 @@ import com.google.inject.Injector;
 import com.google.inject.Provider;
 import com.google.inject.spi.HasDependencies;
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.spi.internal.wiring.IgnoredBindings;
+import dev.quoin.kv.internal.wiring.IgnoredBindings;
 import dev.quoin.kv.spi.runtime.Once;
 import dev.quoin.kv.spi.trace.Tracer;
 import dev.quoin.kv.spi.transport.ClientTransport;

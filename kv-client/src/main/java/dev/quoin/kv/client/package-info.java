@@ -27,10 +27,11 @@
  *   <li>{@code Node} checks that node's circuit breaker, and its {@code Pool} picks a connection.
  * </ol>
  *
- * <p>The module depends only on {@code kv-spi} and {@code kv-api}, never on an engine, a server or
- * a specific transport. Resilience4j is confined to {@code NodeBreaker}, Micrometer to {@link
- * dev.quoin.kv.client.KvClientMetrics} and Guice to {@link dev.quoin.kv.client.KvClientModule}. The
- * client owns no threads, and only its synchronous API blocks.
+ * <p>The module depends only on {@code kv-spi}, {@code kv-internal} and {@code kv-api}, never on an
+ * engine, a server or a specific transport. Resilience4j is confined to {@code NodeBreaker},
+ * Micrometer to {@link dev.quoin.kv.client.KvClientMetrics} and Guice to {@link
+ * dev.quoin.kv.client.KvClientModule}. The client owns no threads, and only its synchronous API
+ * blocks.
  */
 @NullMarked
 package dev.quoin.kv.client;

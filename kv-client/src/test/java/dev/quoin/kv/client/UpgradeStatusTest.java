@@ -2,7 +2,7 @@ package dev.quoin.kv.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.spi.internal.StatusFacts;
+import dev.quoin.kv.internal.status.StatusFacts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

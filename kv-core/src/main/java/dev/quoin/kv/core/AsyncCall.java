@@ -6,7 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.ResultPage;
-import dev.quoin.kv.spi.internal.ResponseSize;
+import dev.quoin.kv.internal.wire.ResponseSize;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.core;
 
-import dev.quoin.kv.spi.internal.call.LargeResults;
+import dev.quoin.kv.internal.call.LargeResults;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.spi.internal.call.WriteResults;
+import dev.quoin.kv.internal.call.WriteResults;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

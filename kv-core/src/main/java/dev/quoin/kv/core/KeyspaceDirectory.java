@@ -10,7 +10,7 @@ import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.core.export.KeyspaceLifetimes;
 import dev.quoin.kv.core.operation.Evictor;
-import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Clock;

@@ -5,7 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.state.HeldSnapshots;
-import dev.quoin.kv.spi.internal.IndexFullException;
+import dev.quoin.kv.internal.engine.IndexFullException;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
 import dev.quoin.kv.spi.storage.NeighbourReader;

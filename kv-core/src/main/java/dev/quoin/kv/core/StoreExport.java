@@ -18,7 +18,7 @@ import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.core.state.HeldSnapshot;
 import dev.quoin.kv.core.state.HeldSnapshots;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.runtime.RandomSource;

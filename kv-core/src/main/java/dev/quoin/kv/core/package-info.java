@@ -7,8 +7,8 @@
  * (exactly-once writes), {@code history} (changes for watches), {@code export} (backups) and {@code
  * state} (the state of a replica).
  *
- * <p>Depends on kv-spi and kv-api, and on no engine, transport or replication library. Time,
- * threads, randomness and files come from {@code dev.quoin.kv.spi.runtime}.
+ * <p>Depends on kv-spi, kv-internal and kv-api, and on no engine, transport or replication library.
+ * Time, threads, randomness and files come from {@code dev.quoin.kv.spi.runtime}.
  */
 @NullMarked
 package dev.quoin.kv.core;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
-import dev.quoin.kv.spi.internal.transaction.TransactionRunner;
+import dev.quoin.kv.internal.transaction.TransactionRunner;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.internal.FakeClock;
 import java.nio.file.Path;

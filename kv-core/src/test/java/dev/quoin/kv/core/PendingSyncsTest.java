@@ -15,7 +15,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Watch;
-import dev.quoin.kv.spi.internal.call.Upkeep;
+import dev.quoin.kv.internal.call.Upkeep;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;

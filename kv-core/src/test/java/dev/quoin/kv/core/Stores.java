@@ -1,11 +1,11 @@
 package dev.quoin.kv.core;
 
+import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
-import dev.quoin.kv.spi.transaction.TransactionalStore;
 import dev.quoin.kv.tck.reference.ReferenceEngine;
 import java.nio.file.Path;
 

@@ -36,7 +36,7 @@ final class BoundOptionsTest {
 
   @TempDir Path directory;
 
-  private final Logger log = Logger.getLogger("dev.quoin.kv.spi.internal.wiring.IgnoredBindings");
+  private final Logger log = Logger.getLogger("dev.quoin.kv.internal.wiring.IgnoredBindings");
   private final List<String> warnings = new ArrayList<>();
 
   @BeforeEach

@@ -4,7 +4,7 @@ import dev.quoin.kv.Consistency;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.tck.api.KvTck;
 import java.nio.file.Path;
 import java.util.EnumSet;

@@ -1,9 +1,9 @@
 package dev.quoin.kv.server;
 
 import dev.quoin.kv.core.operation.EvictionLog;
+import dev.quoin.kv.internal.status.StatusFacts;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.Dispatcher;
-import dev.quoin.kv.spi.internal.StatusFacts;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.Listener;
 import java.io.IOException;

@@ -4,8 +4,8 @@ import static dev.quoin.kv.Bytes.utf8;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.server.dispatch.FakeResponder;
-import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.backup;
 
 import dev.quoin.kv.core.export.Layout;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

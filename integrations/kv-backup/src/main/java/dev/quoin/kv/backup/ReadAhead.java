@@ -2,7 +2,7 @@ package dev.quoin.kv.backup;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.util.ArrayDeque;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.backup;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.retry.Backoff;
+import dev.quoin.kv.internal.concurrent.Backoff;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.quoin.kv.backup;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.retry.Backoff;
+import dev.quoin.kv.internal.concurrent.Backoff;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;

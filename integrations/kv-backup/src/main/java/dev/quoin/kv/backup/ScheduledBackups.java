@@ -6,7 +6,7 @@ import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.StoreExport;
 import dev.quoin.kv.core.export.BackupEvent;
 import dev.quoin.kv.core.export.Export;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Change;
 import dev.quoin.kv.Watch;
-import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.jcache;
 
-import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.internal.text.Escapes;
 import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.Set;

@@ -2,9 +2,9 @@ package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.jcache.Mutations.Mode;
 import dev.quoin.kv.opener.SharedLease;
-import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Expiry;
+import dev.quoin.kv.internal.text.ByteOrderMark;
+import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.opener.StoreOpener;
 import dev.quoin.kv.opener.serialization.SerializationCodec;
-import dev.quoin.kv.spi.internal.ByteOrderMark;
-import dev.quoin.kv.spi.internal.Escapes;
 import dev.quoin.kv.spi.internal.Units;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,9 +3,9 @@ package dev.quoin.kv.jcache;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.internal.engine.TemporaryDirectory;
 import dev.quoin.kv.opener.SharedStore;
 import dev.quoin.kv.opener.StoreOpener;
-import dev.quoin.kv.spi.internal.TemporaryDirectory;
 import java.nio.file.Path;
 import javax.cache.CacheException;
 

@@ -2,8 +2,8 @@ package dev.quoin.kv.opener;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.ByteOrderMark;
-import dev.quoin.kv.spi.internal.connect.FallbackSupplier;
+import dev.quoin.kv.internal.text.ByteOrderMark;
+import dev.quoin.kv.internal.wire.FallbackSupplier;
 import dev.quoin.kv.spi.transport.Credentials;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.records;
 
-import dev.quoin.kv.spi.internal.Escapes;
-import dev.quoin.kv.spi.internal.cache.PlatformKeyspace;
+import dev.quoin.kv.internal.call.PlatformKeyspace;
+import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.lang.System.Logger;

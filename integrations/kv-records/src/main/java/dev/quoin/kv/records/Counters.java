@@ -10,7 +10,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TupleCodec;
-import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.spi.message.CounterValue;
 import java.util.Iterator;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.quoin.kv.records;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.TupleCodec;
-import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.internal.text.Escapes;
 import java.util.regex.Pattern;
 
 /** Builds keys and ranges from tuple components. */

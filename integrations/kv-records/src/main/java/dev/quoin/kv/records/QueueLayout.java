@@ -8,7 +8,7 @@ import dev.quoin.kv.Codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.TupleCodec;
-import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.internal.text.Escapes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

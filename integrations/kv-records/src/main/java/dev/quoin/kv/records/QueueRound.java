@@ -2,8 +2,8 @@ package dev.quoin.kv.records;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.records.QueueLayout.Slot;
-import dev.quoin.kv.spi.internal.Escapes;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package dev.quoin.kv.records;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
-import dev.quoin.kv.spi.internal.Escapes;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.internal.text.Escapes;
+import dev.quoin.kv.spi.internal.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -7,7 +7,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
-import dev.quoin.kv.spi.internal.EscapedWrites;
+import dev.quoin.kv.internal.transaction.EscapedWrites;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

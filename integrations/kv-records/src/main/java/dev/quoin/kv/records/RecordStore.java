@@ -8,7 +8,7 @@ import dev.quoin.kv.Codec;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.TupleCodec;
-import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.util.List;
 

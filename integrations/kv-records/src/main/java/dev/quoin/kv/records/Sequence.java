@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.Transaction;
-import dev.quoin.kv.spi.internal.EscapedWrites;
-import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.internal.text.Escapes;
+import dev.quoin.kv.internal.transaction.EscapedWrites;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 

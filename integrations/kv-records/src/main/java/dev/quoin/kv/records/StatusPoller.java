@@ -2,7 +2,7 @@ package dev.quoin.kv.records;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -6,7 +6,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.records.QueueLayout.Slot;
 import dev.quoin.kv.records.QueuedJob.Status;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.boot;
 
+import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.spi.internal.Units;
-import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.storage.Durability;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

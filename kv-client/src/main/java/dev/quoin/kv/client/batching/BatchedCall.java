@@ -7,7 +7,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
-import dev.quoin.kv.spi.internal.retry.Outcomes;
+import dev.quoin.kv.internal.call.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

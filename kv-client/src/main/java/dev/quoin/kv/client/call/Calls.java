@@ -3,9 +3,9 @@ package dev.quoin.kv.client.call;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.ClientListener;
-import dev.quoin.kv.spi.internal.cache.CallObserver;
-import dev.quoin.kv.spi.internal.call.AcceptedCalls;
-import dev.quoin.kv.spi.internal.retry.Outcomes;
+import dev.quoin.kv.internal.call.AcceptedCalls;
+import dev.quoin.kv.internal.call.CallObserver;
+import dev.quoin.kv.internal.call.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -67,7 +67,7 @@ public final class Calls {
     return accepted;
   }
 
-  /** Implements {@link dev.quoin.kv.spi.internal.cache.RemoteKeyspace#observe}. */
+  /** Implements {@link dev.quoin.kv.internal.call.RemoteKeyspace#observe}. */
   public Runnable observe(CallObserver observer) {
     return observed.add(observer);
   }

@@ -1,7 +1,7 @@
 package dev.quoin.kv.client.call;
 
-import dev.quoin.kv.spi.internal.SnapshotToken;
-import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.internal.lease.Leases;
+import dev.quoin.kv.internal.wire.SnapshotToken;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;

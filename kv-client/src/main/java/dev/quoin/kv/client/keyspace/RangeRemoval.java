@@ -4,7 +4,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
-import dev.quoin.kv.spi.internal.range.RangeDeletion;
+import dev.quoin.kv.internal.call.RangeDeletion;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

@@ -2,9 +2,9 @@ package dev.quoin.kv.client.pool;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.Futures;
-import dev.quoin.kv.spi.internal.connect.ConnectSuppliers;
-import dev.quoin.kv.spi.internal.connect.FallbackSupplier;
+import dev.quoin.kv.internal.concurrent.Futures;
+import dev.quoin.kv.internal.wire.ConnectSuppliers;
+import dev.quoin.kv.internal.wire.FallbackSupplier;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;

@@ -17,7 +17,7 @@ import dev.quoin.kv.client.routing.Race;
 import dev.quoin.kv.client.routing.Router;
 import dev.quoin.kv.client.routing.ShardMaps;
 import dev.quoin.kv.client.session.WriteClock;
-import dev.quoin.kv.spi.internal.DistinctKeys;
+import dev.quoin.kv.internal.call.DistinctKeys;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;

@@ -13,7 +13,7 @@ import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.client.pool.Node;
 import dev.quoin.kv.client.pool.Nodes;
 import dev.quoin.kv.client.session.ReadTokens;
-import dev.quoin.kv.spi.internal.SnapshotToken;
+import dev.quoin.kv.internal.wire.SnapshotToken;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

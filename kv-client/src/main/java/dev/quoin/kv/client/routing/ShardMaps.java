@@ -11,7 +11,7 @@ import dev.quoin.kv.client.pool.Node;
 import dev.quoin.kv.client.pool.Nodes;
 import dev.quoin.kv.client.pool.UnusableNodeException;
 import dev.quoin.kv.client.session.WriteClock;
-import dev.quoin.kv.spi.internal.retry.Backoff;
+import dev.quoin.kv.internal.concurrent.Backoff;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

@@ -6,7 +6,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Reply;
-import dev.quoin.kv.spi.internal.retry.Outcomes;
+import dev.quoin.kv.internal.call.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;

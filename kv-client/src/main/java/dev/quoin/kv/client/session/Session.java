@@ -10,7 +10,7 @@ import dev.quoin.kv.client.call.Renewals;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.client.call.StagedCall;
 import dev.quoin.kv.client.call.WaitingCalls;
-import dev.quoin.kv.spi.internal.retry.SequenceWindow;
+import dev.quoin.kv.internal.call.SequenceWindow;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

@@ -9,7 +9,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.ClientListener;
-import dev.quoin.kv.spi.internal.call.AcceptedCalls;
+import dev.quoin.kv.internal.call.AcceptedCalls;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.trace.Tracer;

@@ -17,7 +17,7 @@ import dev.quoin.kv.client.BatcherOptions;
 import dev.quoin.kv.client.ClientFixture;
 import dev.quoin.kv.client.ClusterFixture;
 import dev.quoin.kv.client.ScriptedCall;
-import dev.quoin.kv.spi.internal.retry.SequenceWindow;
+import dev.quoin.kv.internal.call.SequenceWindow;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;

@@ -15,7 +15,7 @@ import dev.quoin.kv.client.ClientFixture;
 import dev.quoin.kv.client.PoolOptions;
 import dev.quoin.kv.client.ScriptedCall;
 import dev.quoin.kv.client.call.CallFuture;
-import dev.quoin.kv.spi.internal.retry.SequenceWindow;
+import dev.quoin.kv.internal.call.SequenceWindow;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;

@@ -5,7 +5,7 @@
  * <p>Start at {@link dev.quoin.kv.consensus.catalog.Catalog}; {@link
  * dev.quoin.kv.consensus.catalog.CatalogCommand} lists its commands. May use only {@code
  * consensus.placement}, {@code raft.codec} for member ids, {@code core.operation} for its limits,
- * {@code kv-spi} and {@code kv-api}.
+ * {@code kv-spi}, {@code kv-internal} and {@code kv-api}.
  *
  * <p>The proposer of a command computes the placement with {@code consensus.placement}. The command
  * carries the result and the catalog only validates it, so replicas on different releases cannot

@@ -1,8 +1,8 @@
 package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.core.state.EmptyKeyspace;
-import dev.quoin.kv.spi.internal.ChangePositions;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.internal.watch.ChangePositions;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

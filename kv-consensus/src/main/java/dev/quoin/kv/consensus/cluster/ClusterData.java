@@ -7,7 +7,7 @@ import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.ShardQuery;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.core.operation.WorkingMemory;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

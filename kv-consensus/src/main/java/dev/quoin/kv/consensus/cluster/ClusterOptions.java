@@ -2,7 +2,7 @@ package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.cluster;
 
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 
 /**
  * The time of a cluster, as seen from one node.

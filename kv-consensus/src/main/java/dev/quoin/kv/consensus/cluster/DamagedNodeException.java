@@ -2,7 +2,7 @@ package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 
 /** Damage that stops a cluster node. The message ends with the procedure for the operator. */
 @Internal

@@ -2,9 +2,9 @@ package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.placement.Placement;
+import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.consensus.NodeId;
-import dev.quoin.kv.spi.internal.ReplicaHealth;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

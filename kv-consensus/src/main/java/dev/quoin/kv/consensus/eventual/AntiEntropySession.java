@@ -14,7 +14,7 @@ import dev.quoin.kv.core.state.ContentPages.Page;
 import dev.quoin.kv.core.state.ContentPages.Position;
 import dev.quoin.kv.core.state.ContentPages.Scope;
 import dev.quoin.kv.core.state.ContentPages.Summary;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.BitSet;

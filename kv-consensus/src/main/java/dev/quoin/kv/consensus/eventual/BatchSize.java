@@ -5,7 +5,7 @@ import dev.quoin.kv.core.entry.Lifespan;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.WriteCost;
-import dev.quoin.kv.spi.internal.DistinctKeys;
+import dev.quoin.kv.internal.call.DistinctKeys;
 import java.util.List;
 import java.util.function.Predicate;
 

@@ -22,7 +22,7 @@ import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.ReadMeter;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.state.Cell;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.ArrayList;

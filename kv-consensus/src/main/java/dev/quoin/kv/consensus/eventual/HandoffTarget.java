@@ -3,7 +3,7 @@ package dev.quoin.kv.consensus.eventual;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.state.Cell;
-import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.ArrayList;

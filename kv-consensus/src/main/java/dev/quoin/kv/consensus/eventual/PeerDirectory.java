@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.eventual;
 
-import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.internal.status.ReplicaHealth;
 import org.jspecify.annotations.Nullable;
 
 /** The liveness of the cluster's nodes, by node id, as eventual replicas need it. Thread-safe. */

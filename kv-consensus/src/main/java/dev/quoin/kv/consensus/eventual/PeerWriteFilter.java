@@ -7,7 +7,7 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.ContentPages.Scope;
 import dev.quoin.kv.core.state.LastWriteWinsStore;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

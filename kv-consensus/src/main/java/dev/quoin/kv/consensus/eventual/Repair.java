@@ -6,7 +6,7 @@ import dev.quoin.kv.consensus.eventual.RepairState.PeerState;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.state.ContentPages;
-import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.quoin.kv.consensus.group;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.consensus.NodeId;
-import dev.quoin.kv.spi.internal.ReplicaHealth;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 

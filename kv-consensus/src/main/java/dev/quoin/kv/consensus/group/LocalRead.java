@@ -9,7 +9,7 @@ import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.state.Locks;
 import dev.quoin.kv.core.state.Reading;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.concurrent.CompletableFuture;

@@ -7,8 +7,8 @@ import dev.quoin.kv.consensus.replica.Replica;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.consensus.NodeId;
-import dev.quoin.kv.spi.internal.Futures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.group;
 
+import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.consensus.NodeId;
-import dev.quoin.kv.spi.internal.ReplicaHealth;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;

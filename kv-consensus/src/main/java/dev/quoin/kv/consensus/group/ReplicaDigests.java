@@ -8,7 +8,7 @@ import dev.quoin.kv.consensus.replica.snapshot.Provenance;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.core.state.FrozenState;
 import dev.quoin.kv.core.state.FrozenState.Digest;
-import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.io.IOException;
 import java.time.Duration;

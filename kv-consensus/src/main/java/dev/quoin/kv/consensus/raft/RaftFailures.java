@@ -2,7 +2,7 @@ package dev.quoin.kv.consensus.raft;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import io.microraft.exception.CannotReplicateException;
 import io.microraft.exception.IndeterminateStateException;
 import io.microraft.exception.MismatchingRaftGroupMembersCommitIndexException;

@@ -2,8 +2,8 @@
  * One group's replica: batches commands into log entries and applies committed entries to an
  * engine. Independent of the consensus algorithm.
  *
- * <p>Start at {@link dev.quoin.kv.consensus.replica.Replica}. May use {@code kv-core} and {@code
- * kv-spi}. Starts no threads: work runs on the Raft loop (see {@link
+ * <p>Start at {@link dev.quoin.kv.consensus.replica.Replica}. May use {@code kv-core}, {@code
+ * kv-spi} and {@code kv-internal}. Starts no threads: work runs on the Raft loop (see {@link
  * dev.quoin.kv.consensus.replica.Proposals}) or on the supplied scheduler.
  */
 @NullMarked

@@ -2,7 +2,7 @@ package dev.quoin.kv.consensus.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.spi.internal.Burst;
+import dev.quoin.kv.internal.concurrent.Burst;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.internal.FakeClock;

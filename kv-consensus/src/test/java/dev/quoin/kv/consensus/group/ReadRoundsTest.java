@@ -9,7 +9,7 @@ import dev.quoin.kv.consensus.peer.Standing;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.spi.internal.Burst;
+import dev.quoin.kv.internal.concurrent.Burst;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.reference.LoopbackTransport;

@@ -32,7 +32,7 @@ import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.spi.internal.Burst;
+import dev.quoin.kv.internal.concurrent.Burst;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.quoin.kv.core.export;
 
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.internal.Units;
-import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.util.stream.Stream;
 
 /**

@@ -1,6 +1,6 @@
 package dev.quoin.kv.core.export;
 
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import java.util.function.Consumer;
 
 /** The content of a store or cluster at one point in time, from which it can be restored. */

@@ -3,7 +3,7 @@ package dev.quoin.kv.core.export;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**

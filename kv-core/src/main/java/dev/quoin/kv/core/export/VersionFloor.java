@@ -1,6 +1,6 @@
 package dev.quoin.kv.core.export;
 
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.runtime.RandomSource;
 
 /**

@@ -6,7 +6,7 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Row;
-import dev.quoin.kv.spi.internal.ChangePositions;
+import dev.quoin.kv.internal.watch.ChangePositions;
 import dev.quoin.kv.spi.message.Response;
 import org.jspecify.annotations.Nullable;
 

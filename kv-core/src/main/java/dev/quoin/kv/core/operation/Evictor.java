@@ -8,7 +8,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.LenientCursor;
 import dev.quoin.kv.core.entry.ValueHeader;
-import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.storage.ScanRange;

@@ -11,7 +11,7 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.entry.VerifiedLookup;
-import dev.quoin.kv.spi.internal.ValueWithExpiry;
+import dev.quoin.kv.internal.wire.ValueWithExpiry;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Cursor;

@@ -1,9 +1,9 @@
 package dev.quoin.kv.core.operation;
 
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.internal.wire.SnapshotToken;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
-import dev.quoin.kv.spi.internal.SnapshotToken;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import java.util.List;

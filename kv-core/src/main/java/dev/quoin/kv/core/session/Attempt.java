@@ -2,7 +2,7 @@ package dev.quoin.kv.core.session;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.Result;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,7 +3,7 @@ package dev.quoin.kv.core.session;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.operation.Result;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.message.RequestContext;
 import java.util.Arrays;
 import java.util.Objects;

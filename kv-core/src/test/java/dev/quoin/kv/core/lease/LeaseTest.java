@@ -14,7 +14,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Watch;
-import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.tck.internal.FakeClock;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package dev.quoin.kv.server.access;
 
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.core.RequestService;
-import dev.quoin.kv.spi.internal.Futures;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.internal.concurrent.Futures;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;

@@ -2,9 +2,9 @@ package dev.quoin.kv.server.access;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.internal.concurrent.Futures;
+import dev.quoin.kv.internal.text.ByteOrderMark;
 import dev.quoin.kv.server.config.JwksConfig;
-import dev.quoin.kv.spi.internal.ByteOrderMark;
-import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.tls.Tls;

@@ -2,7 +2,7 @@ package dev.quoin.kv.server.access;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.ByteOrderMark;
+import dev.quoin.kv.internal.text.ByteOrderMark;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

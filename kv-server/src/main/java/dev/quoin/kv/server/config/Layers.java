@@ -11,7 +11,7 @@ import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
-import dev.quoin.kv.spi.internal.EditDistance;
+import dev.quoin.kv.internal.text.EditDistance;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.server.config;
 
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import java.lang.System.Logger.Level;
 import java.util.EnumMap;
 import java.util.List;

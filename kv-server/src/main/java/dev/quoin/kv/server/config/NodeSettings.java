@@ -2,7 +2,7 @@ package dev.quoin.kv.server.config;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.core.NodeLink;
 import dev.quoin.kv.server.dispatch.DispatchOptions;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;

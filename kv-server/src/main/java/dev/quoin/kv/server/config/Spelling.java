@@ -1,6 +1,6 @@
 package dev.quoin.kv.server.config;
 
-import dev.quoin.kv.spi.internal.EditDistance;
+import dev.quoin.kv.internal.text.EditDistance;
 import java.util.Collection;
 import java.util.Optional;
 

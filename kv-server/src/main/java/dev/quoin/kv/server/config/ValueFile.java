@@ -3,7 +3,7 @@ package dev.quoin.kv.server.config;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.ByteOrderMark;
+import dev.quoin.kv.internal.text.ByteOrderMark;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

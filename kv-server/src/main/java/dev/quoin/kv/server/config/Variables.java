@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.EditDistance;
+import dev.quoin.kv.internal.text.EditDistance;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.util.Locale;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.server.dispatch;
 
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import java.time.Duration;
 
 /** Determines which threads run requests. Thread-safe. */

@@ -1,6 +1,6 @@
 package dev.quoin.kv.server.dispatch;
 
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.server.dispatch;
 
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.transport.Identity;
 
 /** An identity that gets its own share of a node's limits. All other clients share one. */

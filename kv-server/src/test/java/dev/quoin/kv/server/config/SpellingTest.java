@@ -2,7 +2,7 @@ package dev.quoin.kv.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.spi.internal.EditDistance;
+import dev.quoin.kv.internal.text.EditDistance;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,6 @@
 /**
- * Code that Quoin's own modules share, such as the transactions, leases and watches of both
- * embedded stores and clients. It is not part of the SPI and may change in any release. Depends on
- * the API and on {@code spi.message}.
+ * The few classes that the SPI's own implementation needs, and that Quoin's other modules use as
+ * well. They are not part of the SPI, and may change in any release. Depends only on the API.
  */
 @NullMarked
 package dev.quoin.kv.spi.internal;

@@ -3,7 +3,7 @@ package dev.quoin.kv.spi.message;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package dev.quoin.kv.spi.message;
 
 import dev.quoin.kv.Expiry;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 
 /**
  * Reads an entry's expiry as a part of a transaction.

@@ -4,7 +4,7 @@ import dev.quoin.kv.Acknowledgement;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.PutOptions;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.spi.runtime;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -1,7 +1,7 @@
 package dev.quoin.kv.spi.runtime;
 
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.internal.Share;
-import dev.quoin.kv.spi.internal.annotation.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package dev.quoin.kv.spi.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.IOException;
 import java.nio.file.Path;

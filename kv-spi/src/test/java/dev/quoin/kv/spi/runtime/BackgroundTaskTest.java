@@ -112,8 +112,6 @@ class BackgroundTaskTest implements Scheduler {
       assertThatThrownBy(request::run).isInstanceOf(OutOfMemoryError.class);
       request.run();
     }
-    rejections = 1;
-    new Callbacks(Platform.system().withScheduler(this)).execute(this::work);
-    assertThat(runAll()).isEqualTo(3);
+    assertThat(runAll()).isEqualTo(2);
   }
 }

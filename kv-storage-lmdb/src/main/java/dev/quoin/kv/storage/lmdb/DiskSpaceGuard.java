@@ -1,7 +1,7 @@
 package dev.quoin.kv.storage.lmdb;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.disk.EngineDisk;
+import dev.quoin.kv.internal.engine.EngineDisk;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SpaceReserve;
 import dev.quoin.kv.spi.storage.EngineStatistics;

@@ -2,8 +2,8 @@ package dev.quoin.kv.storage.lmdb;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.internal.engine.EngineDisk;
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.internal.disk.EngineDisk;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.NativeLibraries;

@@ -7,8 +7,8 @@
  * NativeBytes} refers to off-heap memory. {@code DataFile}, {@code MetaPage} and {@code
  * CommitReader} read the data file without going through LMDB.
  *
- * <p>May depend on {@code kv-spi}, {@code kv-api} and lmdbjava, whose types must not leave this
- * module. Must not depend on another engine, a transport or a higher layer.
+ * <p>May depend on {@code kv-spi}, {@code kv-internal}, {@code kv-api} and lmdbjava, whose types
+ * must not leave this module. Must not depend on another engine, a transport or a higher layer.
  */
 @NullMarked
 package dev.quoin.kv.storage.lmdb;

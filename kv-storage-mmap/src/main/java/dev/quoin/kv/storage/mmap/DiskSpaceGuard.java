@@ -3,7 +3,7 @@ package dev.quoin.kv.storage.mmap;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.spi.internal.disk.EngineDisk;
+import dev.quoin.kv.internal.engine.EngineDisk;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.SpaceReserve;
 import dev.quoin.kv.storage.mmap.index.IndexFile;

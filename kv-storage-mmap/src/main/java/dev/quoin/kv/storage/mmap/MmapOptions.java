@@ -2,10 +2,10 @@ package dev.quoin.kv.storage.mmap;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.internal.wiring.OptionValues;
+import dev.quoin.kv.internal.wiring.Setting;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.Share;
-import dev.quoin.kv.spi.internal.wiring.OptionValues;
-import dev.quoin.kv.spi.internal.wiring.Setting;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.storage.mmap.segment.Address;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.quoin.kv.storage.rocks;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.disk.EngineDisk;
+import dev.quoin.kv.internal.engine.EngineDisk;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.SpaceReserve;

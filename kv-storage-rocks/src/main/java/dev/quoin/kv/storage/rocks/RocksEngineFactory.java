@@ -1,7 +1,7 @@
 package dev.quoin.kv.storage.rocks;
 
+import dev.quoin.kv.internal.engine.OpenedEngines;
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.internal.wiring.OpenedEngines;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Damage;

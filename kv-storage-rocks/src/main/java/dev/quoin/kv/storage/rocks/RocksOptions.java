@@ -1,8 +1,8 @@
 package dev.quoin.kv.storage.rocks;
 
+import dev.quoin.kv.internal.wiring.OptionValues;
+import dev.quoin.kv.internal.wiring.Setting;
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.internal.wiring.OptionValues;
-import dev.quoin.kv.spi.internal.wiring.Setting;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.storage.Damage;

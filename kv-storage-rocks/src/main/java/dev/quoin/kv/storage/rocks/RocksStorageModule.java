@@ -6,7 +6,7 @@ import com.google.inject.Key;
 import com.google.inject.Provider;
 import com.google.inject.multibindings.Multibinder;
 import com.google.inject.multibindings.OptionalBinder;
-import dev.quoin.kv.spi.internal.wiring.Wiring;
+import dev.quoin.kv.internal.wiring.Wiring;
 import dev.quoin.kv.spi.runtime.Once;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.transport.grpc;
 
+import dev.quoin.kv.internal.wiring.Wiring;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.internal.wiring.Wiring;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.PeerTransport;

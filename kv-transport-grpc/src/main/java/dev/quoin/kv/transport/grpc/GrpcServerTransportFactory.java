@@ -1,8 +1,8 @@
 package dev.quoin.kv.transport.grpc;
 
-import dev.quoin.kv.spi.internal.wiring.OptionValues;
-import dev.quoin.kv.spi.internal.wiring.Setting;
-import dev.quoin.kv.spi.internal.wiring.Wiring;
+import dev.quoin.kv.internal.wiring.OptionValues;
+import dev.quoin.kv.internal.wiring.Setting;
+import dev.quoin.kv.internal.wiring.Wiring;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import dev.quoin.kv.spi.transport.ServerTransportFactory;

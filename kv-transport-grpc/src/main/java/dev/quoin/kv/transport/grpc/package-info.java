@@ -7,8 +7,8 @@
  * three transports, {@code mapping} converts to and from protobuf, and {@code channel} has the
  * shared networking code. The messages in {@code v1} are generated from {@code src/main/proto}.
  *
- * <p>The module depends on {@code kv-spi}, {@code kv-api} and gRPC, never on an engine, a server or
- * another transport. No gRPC type appears in its API.
+ * <p>The module depends on {@code kv-spi}, {@code kv-internal}, {@code kv-api} and gRPC, never on
+ * an engine, a server or another transport. No gRPC type appears in its API.
  */
 @NullMarked
 package dev.quoin.kv.transport.grpc;

@@ -1,11 +1,11 @@
 package dev.quoin.kv.transport.netty;
 
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.internal.wiring.OptionValues;
+import dev.quoin.kv.internal.wiring.Setting;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.Share;
-import dev.quoin.kv.spi.internal.wiring.OptionValues;
-import dev.quoin.kv.spi.internal.wiring.Setting;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.tls.Tls;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.transport.netty;
 
-import dev.quoin.kv.spi.internal.wiring.Wiring;
+import dev.quoin.kv.internal.wiring.Wiring;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import dev.quoin.kv.spi.transport.ServerTransportFactory;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.http;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.spi.internal.PercentEncoding;
+import dev.quoin.kv.internal.text.PercentEncoding;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

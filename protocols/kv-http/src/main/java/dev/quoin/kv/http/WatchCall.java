@@ -1,9 +1,9 @@
 package dev.quoin.kv.http;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.internal.watch.WatchToken;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.watch.WatchToken;
 
 /** The endpoint that streams the changes to a key range, starting now or at a resume token. */
 final class WatchCall {

@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
-import java.lang.module.ModuleDescriptor;
-import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,7 +20,7 @@ final class ModulePathTest {
   /** The jars on the module path. LMDB's native jar has no valid module name. */
   private static final Pattern ON_THE_PATH =
       Pattern.compile(
-          ".*/(kv-(api|spi|opentelemetry|http|json|records|core|backup|backup-s3|log|client|member|consensus|server|storage-[a-z]+|netty|resp|transport-netty)/target/.*"
+          ".*/(kv-(api|spi|internal|cluster|opentelemetry|http|json|records|core|backup|backup-s3|log|client|member|consensus|server|storage-[a-z]+|netty|resp|transport-netty)/target/.*"
               + "|(jspecify|opentelemetry-(api|context|common)|slf4j-api|resilience4j-[a-z]+|netty-[a-z-]+|config|microraft|rocksdbjni"
               + "|lmdbjava|jnr-[a-z0-9]+|jffi|asm|jackson-[a-z0-9-]+|guice|jakarta.inject-api|guava|failureaccess|aopalliance|jose4j|cron-utils)-[0-9][^/]*\\.jar)");
 
@@ -190,47 +187,50 @@ final class ModulePathTest {
         .isEqualTo("full\n");
   }
 
-  /** kv-transport-grpc always runs on the class path, and uses the SPI's internal packages. */
+  /** kv-transport-grpc always runs on the class path, and uses kv-internal. */
   @Test
-  void internalPackagesOfTheSpiAreHiddenFromTheCompilerButUsableFromTheClassPath()
-      throws Exception {
-    ModuleDescriptor spi =
-        ModuleFinder.of(
-                Stream.of(modulePath().split(File.pathSeparator, -1))
-                    .filter(place -> place.contains("/kv-spi/"))
-                    .map(Path::of)
-                    .toArray(Path[]::new))
-            .find("dev.quoin.kv.spi")
-            .orElseThrow()
-            .descriptor();
-    List<ModuleDescriptor.Exports> internal =
-        spi.exports().stream().filter(each -> each.source().contains(".internal")).toList();
-    assertThat(internal).isNotEmpty().allMatch(ModuleDescriptor.Exports::isQualified);
-    assertThat(spi.opens())
-        .noneMatch(ModuleDescriptor.Opens::isQualified)
-        .extracting(ModuleDescriptor.Opens::source)
-        .containsExactlyInAnyOrderElementsOf(
-            internal.stream().map(ModuleDescriptor.Exports::source).toList());
+  void internalModuleIsHiddenFromApplicationsButUsableFromTheClassPath() throws Exception {
+    String text =
+        """
+        package plugin;
 
-    Path program =
+        import dev.quoin.kv.internal.concurrent.Futures;
+        import java.util.concurrent.CompletableFuture;
+
+        class Plugin {
+          public static void main(String[] arguments) {
+            System.out.println(Futures.join(CompletableFuture.completedFuture("linked")));
+          }
+        }
+        """;
+    Path program = Files.writeString(directory.resolve("Plugin.java"), text);
+    Path descriptor =
         Files.writeString(
-            directory.resolve("Plugin.java"),
-            """
-            import dev.quoin.kv.spi.internal.Futures;
-            import java.util.concurrent.CompletableFuture;
-
-            class Plugin {
-              public static void main(String[] arguments) {
-                System.out.println(Futures.join(CompletableFuture.completedFuture("linked")));
-              }
-            }
-            """);
+            directory.resolve("module-info.java"),
+            "module plugin { requires dev.quoin.kv.client; }");
     String path = modulePath();
-    String root = "--add-modules=dev.quoin.kv.spi";
-    assertThat(run("javac", "-XDrawDiagnostics", "-d", "out", "-p", path, root, "" + program))
+    assertThat(
+            run(
+                "javac",
+                "-XDrawDiagnostics",
+                "-d",
+                "out",
+                "-p",
+                path,
+                "" + descriptor,
+                "" + program))
         .contains("compiler.err.package.not.visible");
     assertThat(run("javac", "-d", "out", "-cp", path, "" + program)).isEmpty();
-    assertThat(run("java", "-cp", "out", "-p", path, root, "Plugin")).isEqualTo("linked\n");
+    assertThat(
+            run(
+                "java",
+                "-cp",
+                "out",
+                "-p",
+                path,
+                "--add-modules=dev.quoin.kv.client",
+                "plugin.Plugin"))
+        .isEqualTo("linked\n");
   }
 
   /** Runs a JDK tool, and returns its stdout, followed by its stderr if it fails. */

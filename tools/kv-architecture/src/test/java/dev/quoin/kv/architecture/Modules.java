@@ -24,25 +24,31 @@ final class Modules {
     ALL.put(
         "kv-api", new Module("kv-api", List.of("dev.quoin.kv", "dev.quoin.kv.tuple"), List.of()));
     module("kv-spi", "dev.quoin.kv.spi..", "kv-api");
+    module("kv-internal", "dev.quoin.kv.internal..", "kv-spi");
     module("kv-json", "dev.quoin.kv.json..", "kv-api");
     module("kv-opentelemetry", "dev.quoin.kv.opentelemetry..", "kv-spi");
-    module("kv-near-cache", "dev.quoin.kv.nearcache", "kv-spi");
-    module("kv-records", "dev.quoin.kv.records", "kv-spi");
-    module("kv-backup-s3", "dev.quoin.kv.backup.s3..", "kv-spi");
-    module("kv-tck", "dev.quoin.kv.tck..", "kv-spi");
-    module("kv-core", "dev.quoin.kv.core..", "kv-spi");
+    module("kv-near-cache", "dev.quoin.kv.nearcache", "kv-internal");
+    module("kv-records", "dev.quoin.kv.records", "kv-internal");
+    module("kv-backup-s3", "dev.quoin.kv.backup.s3..", "kv-internal");
+    module("kv-tck", "dev.quoin.kv.tck..", "kv-internal");
+    module("kv-core", "dev.quoin.kv.core..", "kv-internal");
     module("kv-backup", "dev.quoin.kv.backup", "kv-core");
     module("kv-consensus", "dev.quoin.kv.consensus..", "kv-core");
     module("kv-log", "dev.quoin.kv.storage.mmap.log..", "kv-spi");
-    module("kv-storage-rocks", "dev.quoin.kv.storage.rocks..", "kv-spi");
-    module("kv-storage-lmdb", "dev.quoin.kv.storage.lmdb..", "kv-spi");
-    module("kv-storage-mmap", "dev.quoin.kv.storage.mmap..", "kv-spi");
-    module("kv-netty", "dev.quoin.kv.netty..", "kv-spi");
+    module("kv-storage-rocks", "dev.quoin.kv.storage.rocks..", "kv-internal");
+    module("kv-storage-lmdb", "dev.quoin.kv.storage.lmdb..", "kv-internal");
+    module("kv-storage-mmap", "dev.quoin.kv.storage.mmap..", "kv-internal");
+    module("kv-netty", "dev.quoin.kv.netty..", "kv-internal");
     module("kv-resp", "dev.quoin.kv.resp..", "kv-netty");
-    module("kv-transport-netty", "dev.quoin.kv.transport.netty..", "kv-spi", "kv-netty", "kv-resp");
-    module("kv-transport-grpc", "dev.quoin.kv.transport.grpc..", "kv-spi");
+    module(
+        "kv-transport-netty",
+        "dev.quoin.kv.transport.netty..",
+        "kv-internal",
+        "kv-netty",
+        "kv-resp");
+    module("kv-transport-grpc", "dev.quoin.kv.transport.grpc..", "kv-internal");
     module("kv-http", "dev.quoin.kv.http..", "kv-netty", "kv-transport-netty");
-    module("kv-client", "dev.quoin.kv.client..", "kv-spi");
+    module("kv-client", "dev.quoin.kv.client..", "kv-internal");
     module("kv-server", "dev.quoin.kv.server..", "kv-consensus", "kv-core", "kv-log", "kv-backup");
     module(
         "kv-member",

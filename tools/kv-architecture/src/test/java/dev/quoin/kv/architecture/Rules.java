@@ -18,10 +18,7 @@ import dev.quoin.kv.architecture.Modules.Module;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.KvClientBuilder;
-import dev.quoin.kv.spi.transaction.TransactionalStore;
 import dev.quoin.kv.spi.transport.Endpoint;
-import dev.quoin.kv.spi.watch.WatchToken;
-import dev.quoin.kv.spi.watch.WatchableStore;
 import dev.quoin.kv.transport.grpc.GrpcPeerTransportFactory;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import java.nio.channels.FileChannel;
@@ -108,17 +105,19 @@ final class Rules {
         .allowEmptyShould(true);
   }
 
-  /** The API and SPI may use only the JDK and JSpecify. */
+  /** The API, the SPI and kv-internal may use only the JDK and JSpecify. */
   static ArchRule apiAndSpiDependOnlyOnTheJdk() {
     return classes()
         .that()
-        .resideInAnyPackage("dev.quoin.kv", "dev.quoin.kv.tuple", "dev.quoin.kv.spi..")
+        .resideInAnyPackage(
+            "dev.quoin.kv", "dev.quoin.kv.tuple", "dev.quoin.kv.spi..", "dev.quoin.kv.internal..")
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage(
             "dev.quoin.kv",
             "dev.quoin.kv.tuple",
             "dev.quoin.kv.spi..",
+            "dev.quoin.kv.internal..",
             "java..",
             "com.sun.management",
             "javax.net.ssl..",
@@ -209,11 +208,10 @@ final class Rules {
   }
 
   /**
-   * Forbids package cycles, with three exceptions that keep public types in their packages. Routing
-   * may use {@link Endpoint}, a plain value. The implementations of transactions and watches may
-   * use the interfaces and the token next to their entry points. And the entry points of the client
-   * and the gRPC transport may assemble their subpackages, which use the public options next to
-   * those entry points.
+   * Forbids package cycles, with two exceptions that keep public types in their packages. Routing
+   * may use {@link Endpoint}, a plain value. And the entry points of the client and the gRPC
+   * transport may assemble their subpackages, which use the public options next to those entry
+   * points.
    */
   static ArchRule packagesHaveNoDependencyCycles() {
     return SlicesRuleDefinition.slices()
@@ -222,12 +220,6 @@ final class Rules {
         .beFreeOfCycles()
         .ignoreDependency(
             resideInAPackage("dev.quoin.kv.spi.routing"), equivalentTo(Endpoint.class))
-        .ignoreDependency(
-            resideInAPackage("dev.quoin.kv.spi.internal.transaction"),
-            equivalentTo(TransactionalStore.class))
-        .ignoreDependency(
-            resideInAPackage("dev.quoin.kv.spi.internal.watch"),
-            belongToAnyOf(WatchableStore.class, WatchToken.class))
         .ignoreDependency(
             belongToAnyOf(KvClient.class, KvClientBuilder.class, ClusterAdmin.class),
             resideInAPackage("dev.quoin.kv.client.*"))

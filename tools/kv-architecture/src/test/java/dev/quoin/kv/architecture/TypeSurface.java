@@ -3,7 +3,7 @@ package dev.quoin.kv.architecture;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
@@ -70,7 +70,7 @@ final class TypeSurface {
   /** The subpackages of {@link #PACKAGES} that are internal as a whole. */
   private static final List<String> INTERNAL_PACKAGES =
       List.of(
-          "dev.quoin.kv.spi.internal..",
+          "dev.quoin.kv.spi.internal",
           "dev.quoin.kv.tck.aging",
           "dev.quoin.kv.tck.internal..",
           "dev.quoin.kv.tck.search");

@@ -1,6 +1,6 @@
 package dev.quoin.kv.testkit;
 
-import dev.quoin.kv.spi.internal.InsertionOrderedSet;
+import dev.quoin.kv.internal.concurrent.InsertionOrderedSet;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;

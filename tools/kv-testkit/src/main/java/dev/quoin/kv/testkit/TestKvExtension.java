@@ -3,7 +3,7 @@ package dev.quoin.kv.testkit;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
-import dev.quoin.kv.spi.internal.TemporaryDirectory;
+import dev.quoin.kv.internal.engine.TemporaryDirectory;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;

@@ -24,7 +24,7 @@ import dev.quoin.kv.TypedWatch;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.spi.internal.EscapedWrites;
+import dev.quoin.kv.internal.transaction.EscapedWrites;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.Awaits;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.backup.s3;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.spi.internal.PercentEncoding;
+import dev.quoin.kv.internal.text.PercentEncoding;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Objects;

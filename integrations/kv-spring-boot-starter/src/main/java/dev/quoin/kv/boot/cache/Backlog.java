@@ -3,7 +3,7 @@ package dev.quoin.kv.boot.cache;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.LinkedHashMap;

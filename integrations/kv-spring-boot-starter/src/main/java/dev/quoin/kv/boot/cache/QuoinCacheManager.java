@@ -3,7 +3,7 @@ package dev.quoin.kv.boot.cache;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.internal.text.Escapes;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

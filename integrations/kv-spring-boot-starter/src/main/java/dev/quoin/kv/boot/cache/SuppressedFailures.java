@@ -1,6 +1,6 @@
 package dev.quoin.kv.boot.cache;
 
-import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -3,7 +3,7 @@ package dev.quoin.kv.boot.session;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -29,7 +29,7 @@ import dev.quoin.kv.consensus.replica.snapshot.CopyProgress;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;

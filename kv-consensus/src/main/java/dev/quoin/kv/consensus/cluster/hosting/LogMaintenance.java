@@ -8,8 +8,8 @@ import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.replica.ReplicaMemory;
 import dev.quoin.kv.consensus.space.DiskSpace;
 import dev.quoin.kv.consensus.space.Priority;
+import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.consensus.NodeId;
-import dev.quoin.kv.spi.internal.ReplicaHealth;
 import java.time.Duration;
 import java.util.List;
 

@@ -2,8 +2,8 @@ package dev.quoin.kv.consensus.cluster.hosting;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.internal.engine.OpenedEngines;
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.internal.wiring.OpenedEngines;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.EngineDirectory;

@@ -2,10 +2,10 @@ package dev.quoin.kv.consensus.cluster.membership;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.space.Fullness;
+import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
-import dev.quoin.kv.spi.internal.ReplicaHealth;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

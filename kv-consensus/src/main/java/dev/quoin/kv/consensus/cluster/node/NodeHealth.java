@@ -9,7 +9,7 @@ import dev.quoin.kv.consensus.cluster.membership.NodeAddresses;
 import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.space.Fullness;
-import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
 import java.util.HashMap;

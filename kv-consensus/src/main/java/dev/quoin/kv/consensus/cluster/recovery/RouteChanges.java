@@ -9,7 +9,7 @@ import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Row;
 import dev.quoin.kv.core.export.VersionFloor;
 import dev.quoin.kv.core.operation.EvictionLog;
-import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.transport.Identity;

@@ -14,7 +14,7 @@ import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Precondition;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.TransactOperation;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.cluster.requests;
 
-import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import java.util.List;

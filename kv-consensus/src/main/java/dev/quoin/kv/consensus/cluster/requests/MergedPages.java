@@ -9,7 +9,7 @@ import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.StoreService;
 import dev.quoin.kv.core.operation.Query;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.cluster.requests;
 
 import dev.quoin.kv.consensus.cluster.Answer;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.cluster.requests;
 
 import dev.quoin.kv.core.RequestService;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.message.Response;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

@@ -4,7 +4,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.history.PendingChanges;
 import dev.quoin.kv.core.operation.Query;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.ArrayList;

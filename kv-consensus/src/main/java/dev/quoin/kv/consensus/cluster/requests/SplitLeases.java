@@ -12,7 +12,7 @@ import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactOperation;
-import dev.quoin.kv.spi.internal.retry.Outcomes;
+import dev.quoin.kv.internal.call.Outcomes;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;

@@ -7,7 +7,7 @@ import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.spi.internal.retry.SequenceWindow;
+import dev.quoin.kv.internal.call.SequenceWindow;
 import dev.quoin.kv.spi.runtime.RandomSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;

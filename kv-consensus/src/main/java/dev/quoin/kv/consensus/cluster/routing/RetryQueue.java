@@ -6,7 +6,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.core.operation.Result;
-import dev.quoin.kv.spi.internal.retry.Outcomes;
+import dev.quoin.kv.internal.call.Outcomes;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;

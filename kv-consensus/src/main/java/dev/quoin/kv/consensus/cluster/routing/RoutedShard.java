@@ -22,7 +22,7 @@ import dev.quoin.kv.core.operation.SnapshotQuery;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.HeldSnapshots;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
-import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.RandomSource;
 import dev.quoin.kv.spi.trace.Span;

@@ -5,7 +5,7 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.ShardQuery;
-import dev.quoin.kv.spi.internal.Burst;
+import dev.quoin.kv.internal.concurrent.Burst;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.raft.loop;
 
-import dev.quoin.kv.spi.internal.Burst;
+import dev.quoin.kv.internal.concurrent.Burst;
 import dev.quoin.kv.spi.runtime.Threads;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@
  * Snapshot transfer between replicas, either incremental or as a full copy of a checkpoint.
  *
  * <p>Start at {@link dev.quoin.kv.consensus.replica.snapshot.SnapshotInstall}. May use {@code
- * kv-core} and {@code kv-spi}. Nothing here runs on the Raft loop.
+ * kv-core}, {@code kv-spi} and {@code kv-internal}. Nothing here runs on the Raft loop.
  */
 @NullMarked
 package dev.quoin.kv.consensus.replica.snapshot;

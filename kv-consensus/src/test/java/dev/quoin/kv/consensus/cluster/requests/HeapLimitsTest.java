@@ -9,7 +9,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadOptions;
-import dev.quoin.kv.spi.internal.RequestKeys;
+import dev.quoin.kv.internal.wire.RequestKeys;
 import dev.quoin.kv.spi.message.Request;
 import java.nio.file.Path;
 import java.util.Collections;

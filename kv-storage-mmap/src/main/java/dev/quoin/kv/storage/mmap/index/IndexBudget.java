@@ -2,8 +2,8 @@ package dev.quoin.kv.storage.mmap.index;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.internal.engine.IndexFullException;
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.internal.IndexFullException;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;

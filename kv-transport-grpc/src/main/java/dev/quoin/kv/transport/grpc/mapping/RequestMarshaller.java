@@ -11,7 +11,7 @@ import com.google.protobuf.Parser;
 import com.google.protobuf.WireFormat;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.RequestKeys;
+import dev.quoin.kv.internal.wire.RequestKeys;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

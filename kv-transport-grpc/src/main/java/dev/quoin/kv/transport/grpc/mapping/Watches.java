@@ -1,9 +1,9 @@
 package dev.quoin.kv.transport.grpc.mapping;
 
 import dev.quoin.kv.Change;
+import dev.quoin.kv.internal.watch.WatchToken;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.watch.WatchToken;
 import dev.quoin.kv.transport.grpc.v1.ChangesRequest;
 import dev.quoin.kv.transport.grpc.v1.ChangesResponse;
 import dev.quoin.kv.transport.grpc.v1.WatchRequest;

@@ -2,7 +2,7 @@ package dev.quoin.kv.transport.grpc.peer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.spi.internal.retry.Backoff;
+import dev.quoin.kv.internal.concurrent.Backoff;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.PeerLink;

@@ -2,7 +2,7 @@ package dev.quoin.kv.transport.grpc.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Identity;

@@ -1,9 +1,9 @@
 package dev.quoin.kv.transport.grpc.server;
 
+import dev.quoin.kv.internal.call.PostponedReads;
+import dev.quoin.kv.internal.call.WriteResults;
+import dev.quoin.kv.internal.wire.UploadHeartbeat;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.internal.call.PostponedReads;
-import dev.quoin.kv.spi.internal.call.WriteResults;
-import dev.quoin.kv.spi.internal.connect.UploadHeartbeat;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;

@@ -1,9 +1,9 @@
 package dev.quoin.kv.transport.grpc.server;
 
+import dev.quoin.kv.internal.call.PostponedReads;
+import dev.quoin.kv.internal.wire.RequestKeys;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.internal.RequestKeys;
 import dev.quoin.kv.spi.internal.Share;
-import dev.quoin.kv.spi.internal.call.PostponedReads;
 import dev.quoin.kv.spi.message.Request;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;

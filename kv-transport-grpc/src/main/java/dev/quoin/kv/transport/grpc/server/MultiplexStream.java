@@ -3,7 +3,7 @@ package dev.quoin.kv.transport.grpc.server;
 import com.google.protobuf.Message;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.retry.Outcomes;
+import dev.quoin.kv.internal.call.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.Arrival;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.transport.grpc.server;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.quoin.kv.spi.internal.call.ResultRoom;
+import dev.quoin.kv.internal.call.ResultRoom;
 import org.jspecify.annotations.Nullable;
 
 /** The memory that one call holds in its connection's account. Thread-safe. */

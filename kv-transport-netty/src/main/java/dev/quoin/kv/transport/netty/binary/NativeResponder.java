@@ -2,12 +2,12 @@ package dev.quoin.kv.transport.netty.binary;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.internal.call.PostponedReads;
+import dev.quoin.kv.internal.call.ResultRoom;
+import dev.quoin.kv.internal.call.WriteResults;
+import dev.quoin.kv.internal.concurrent.Burst;
+import dev.quoin.kv.internal.wire.ResponseSize;
 import dev.quoin.kv.netty.loop.Mailbox;
-import dev.quoin.kv.spi.internal.Burst;
-import dev.quoin.kv.spi.internal.ResponseSize;
-import dev.quoin.kv.spi.internal.call.PostponedReads;
-import dev.quoin.kv.spi.internal.call.ResultRoom;
-import dev.quoin.kv.spi.internal.call.WriteResults;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

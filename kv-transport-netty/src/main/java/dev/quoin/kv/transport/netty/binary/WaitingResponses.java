@@ -1,9 +1,9 @@
 package dev.quoin.kv.transport.netty.binary;
 
+import dev.quoin.kv.internal.call.PostponedReads;
+import dev.quoin.kv.internal.call.ResultRoom;
+import dev.quoin.kv.internal.call.WriteResults;
 import dev.quoin.kv.netty.server.ConnectionContext;
-import dev.quoin.kv.spi.internal.call.PostponedReads;
-import dev.quoin.kv.spi.internal.call.ResultRoom;
-import dev.quoin.kv.spi.internal.call.WriteResults;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.quoin.kv.transport.netty.codec;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Capacity;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.KindTable;
+import dev.quoin.kv.internal.wire.KindTable;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus.Role;
 import dev.quoin.kv.spi.message.Request;

@@ -2,8 +2,8 @@ package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.internal.concurrent.Burst;
 import dev.quoin.kv.netty.server.InputBuffers;
-import dev.quoin.kv.spi.internal.Burst;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

@@ -2,8 +2,8 @@ package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
-import dev.quoin.kv.spi.internal.DecodedKeys;
-import dev.quoin.kv.spi.internal.RequestKeys;
+import dev.quoin.kv.internal.wire.DecodedKeys;
+import dev.quoin.kv.internal.wire.RequestKeys;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.transport.netty.codec;
 
-import dev.quoin.kv.spi.internal.KindTable;
+import dev.quoin.kv.internal.wire.KindTable;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 

@@ -4,7 +4,7 @@ import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
-import dev.quoin.kv.spi.internal.KindTable;
+import dev.quoin.kv.internal.wire.KindTable;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import java.util.List;

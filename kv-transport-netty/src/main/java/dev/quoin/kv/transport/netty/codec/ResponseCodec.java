@@ -5,7 +5,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.spi.internal.KindTable;
+import dev.quoin.kv.internal.wire.KindTable;
 import dev.quoin.kv.spi.message.Response;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

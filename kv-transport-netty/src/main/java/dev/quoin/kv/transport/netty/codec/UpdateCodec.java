@@ -1,7 +1,7 @@
 package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.Expiry;
-import dev.quoin.kv.spi.internal.KindTable;
+import dev.quoin.kv.internal.wire.KindTable;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;

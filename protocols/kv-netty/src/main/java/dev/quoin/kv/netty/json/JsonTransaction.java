@@ -6,7 +6,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
 import dev.quoin.kv.TransactionResult;
-import dev.quoin.kv.spi.internal.DecodedKeys;
+import dev.quoin.kv.internal.wire.DecodedKeys;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.spi.internal.DecodedKeys;
+import dev.quoin.kv.internal.wire.DecodedKeys;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

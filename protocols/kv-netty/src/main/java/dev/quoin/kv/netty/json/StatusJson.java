@@ -1,7 +1,7 @@
 package dev.quoin.kv.netty.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ClusterStatus.Group;
 import dev.quoin.kv.spi.message.ReplicaStatus;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.netty.loop;
 
-import dev.quoin.kv.spi.internal.Redeployment;
+import dev.quoin.kv.internal.concurrent.Redeployment;
 import io.netty.util.internal.PlatformDependent;
 
 /**

@@ -2,9 +2,9 @@ package dev.quoin.kv.netty.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.internal.call.PostponedReads;
+import dev.quoin.kv.internal.call.WriteResults;
 import dev.quoin.kv.spi.internal.Share;
-import dev.quoin.kv.spi.internal.call.PostponedReads;
-import dev.quoin.kv.spi.internal.call.WriteResults;
 import dev.quoin.kv.spi.message.Response;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;

@@ -1,8 +1,8 @@
 package dev.quoin.kv.netty.server;
 
+import dev.quoin.kv.internal.call.PostponedReads;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.Share;
-import dev.quoin.kv.spi.internal.call.PostponedReads;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

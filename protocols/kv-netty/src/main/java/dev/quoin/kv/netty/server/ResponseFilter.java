@@ -1,7 +1,7 @@
 package dev.quoin.kv.netty.server;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.ResponseSize;
+import dev.quoin.kv.internal.wire.ResponseSize;
 import dev.quoin.kv.spi.message.Response;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@
  *
  * <p>Start at {@link dev.quoin.kv.netty.server.WireProtocol}, which a protocol implements, and
  * {@link dev.quoin.kv.netty.server.ConnectionContext}, which the protocol receives for each
- * connection. May depend on kv-spi and Netty, but not on a particular protocol.
+ * connection. May depend on kv-spi, kv-internal and Netty, but not on a particular protocol.
  */
 @NullMarked
 package dev.quoin.kv.netty.server;

@@ -2,7 +2,7 @@ package dev.quoin.kv.netty.text;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.spi.internal.ResponseSize;
+import dev.quoin.kv.internal.wire.ResponseSize;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.netty.text;
 
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.netty.server.ConnectionContext;
-import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

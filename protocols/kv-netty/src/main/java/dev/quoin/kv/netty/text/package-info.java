@@ -4,7 +4,7 @@
  *
  * <p>Start at {@link dev.quoin.kv.netty.text.TextConnection}. A protocol supplies a {@link
  * dev.quoin.kv.netty.text.Dialect}, which parses bytes into {@link dev.quoin.kv.netty.text.Step}s.
- * May depend on kv-spi, Netty and {@code netty.server}.
+ * May depend on kv-spi, kv-internal, Netty and {@code netty.server}.
  */
 @NullMarked
 package dev.quoin.kv.netty.text;

@@ -3,7 +3,7 @@ package dev.quoin.kv.netty.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.kv.spi.internal.Burst;
+import dev.quoin.kv.internal.concurrent.Burst;
 import dev.quoin.kv.tck.Awaits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package dev.quoin.kv.resp.command;
 
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.internal.call.PagedCount;
+import dev.quoin.kv.internal.status.StatusFacts;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespWriter;
-import dev.quoin.kv.spi.internal.StatusFacts;
-import dev.quoin.kv.spi.internal.range.PagedCount;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

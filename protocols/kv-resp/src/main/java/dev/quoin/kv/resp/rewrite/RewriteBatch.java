@@ -1,8 +1,8 @@
 package dev.quoin.kv.resp.rewrite;
 
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.internal.call.BusyKeys;
 import dev.quoin.kv.netty.text.Step;
-import dev.quoin.kv.spi.internal.BusyKeys;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.resp.rewrite;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.spi.internal.BusyKeys;
+import dev.quoin.kv.internal.call.BusyKeys;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import java.util.Map;

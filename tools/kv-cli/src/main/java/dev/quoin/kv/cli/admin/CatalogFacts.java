@@ -3,7 +3,7 @@ package dev.quoin.kv.cli.admin;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.spi.internal.StatusFacts;
+import dev.quoin.kv.internal.status.StatusFacts;
 import dev.quoin.kv.spi.routing.ShardMap;
 
 /**

@@ -2,10 +2,10 @@ package dev.quoin.kv.cli.admin;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.ClusterAdmin;
+import dev.quoin.kv.internal.status.ReplicaHealth;
+import dev.quoin.kv.internal.status.ResourceUse;
+import dev.quoin.kv.internal.status.StatusFacts;
 import dev.quoin.kv.server.backup.NodeBackups;
-import dev.quoin.kv.spi.internal.ReplicaHealth;
-import dev.quoin.kv.spi.internal.ResourceUse;
-import dev.quoin.kv.spi.internal.StatusFacts;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import java.util.LinkedHashMap;

@@ -9,7 +9,7 @@ import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
 import dev.quoin.kv.consensus.placement.Placement;
-import dev.quoin.kv.spi.internal.StatusFacts;
+import dev.quoin.kv.internal.status.StatusFacts;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap;

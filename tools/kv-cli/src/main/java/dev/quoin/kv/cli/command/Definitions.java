@@ -7,7 +7,7 @@ import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.StoreKeyspaces;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
-import dev.quoin.kv.spi.internal.StatusFacts;
+import dev.quoin.kv.internal.status.StatusFacts;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.cli.command;
 
 import dev.quoin.kv.UnsafeBytes;
-import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.internal.text.Escapes;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -3,7 +3,7 @@ package dev.quoin.kv.cli.command;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.spi.internal.Utf8;
+import dev.quoin.kv.internal.text.Utf8;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Base64;

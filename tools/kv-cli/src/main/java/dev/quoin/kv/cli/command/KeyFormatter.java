@@ -3,8 +3,8 @@ package dev.quoin.kv.cli.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.spi.internal.Escapes;
-import dev.quoin.kv.spi.internal.Utf8;
+import dev.quoin.kv.internal.text.Escapes;
+import dev.quoin.kv.internal.text.Utf8;
 import dev.quoin.kv.tuple.TupleReader;
 import dev.quoin.kv.tuple.TupleReader.Kind;
 import java.math.BigDecimal;

@@ -6,7 +6,7 @@ import dev.quoin.kv.Change;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.internal.text.Escapes;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.cli.command;
 
-import dev.quoin.kv.spi.internal.EditDistance;
+import dev.quoin.kv.internal.text.EditDistance;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.quoin.kv.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.quoin.kv.spi.internal.ByteOrderMark;
+import dev.quoin.kv.internal.text.ByteOrderMark;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;

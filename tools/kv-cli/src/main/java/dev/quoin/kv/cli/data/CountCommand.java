@@ -8,7 +8,7 @@ import dev.quoin.kv.cli.command.KeyCommand;
 import dev.quoin.kv.cli.command.OpenStore;
 import dev.quoin.kv.cli.command.RangeOptions;
 import dev.quoin.kv.cli.command.Terminal;
-import dev.quoin.kv.spi.internal.range.PagedCount;
+import dev.quoin.kv.internal.call.PagedCount;
 import dev.quoin.kv.spi.message.Response;
 import java.io.IOException;
 import java.util.Map;

@@ -2,8 +2,8 @@ package dev.quoin.kv.cli.logging;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.server.config.LoggingConfig.Component;
-import dev.quoin.kv.spi.internal.Escapes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,7 +3,7 @@ package dev.quoin.kv.cli.records;
 import static java.util.stream.Collectors.joining;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.spi.internal.Escapes;
+import dev.quoin.kv.internal.text.Escapes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
-import dev.quoin.kv.spi.internal.ValueWithExpiry;
+import dev.quoin.kv.internal.wire.ValueWithExpiry;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;

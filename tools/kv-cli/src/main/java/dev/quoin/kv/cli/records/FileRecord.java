@@ -2,7 +2,7 @@ package dev.quoin.kv.cli.records;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
-import dev.quoin.kv.spi.internal.Utf8;
+import dev.quoin.kv.internal.text.Utf8;
 
 /** A record that is loaded or dumped. Its expiry is a point in time or {@link Expiry#NEVER}. */
 record FileRecord(Bytes key, Bytes value, Expiry expiry) {

@@ -9,7 +9,7 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.cli.command.Timestamps;
 import dev.quoin.kv.cli.command.UsageException;
-import dev.quoin.kv.spi.internal.Utf8;
+import dev.quoin.kv.internal.text.Utf8;
 import java.io.IOException;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;

@@ -2,7 +2,7 @@ package dev.quoin.kv.cli.records;
 
 import dev.quoin.kv.cli.command.Progress;
 import dev.quoin.kv.cli.command.UsageException;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

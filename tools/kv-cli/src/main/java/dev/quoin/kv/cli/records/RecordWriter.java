@@ -8,7 +8,7 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.cli.command.JsonOutput;
 import dev.quoin.kv.cli.command.UsageException;
-import dev.quoin.kv.spi.internal.ByteOrderMark;
+import dev.quoin.kv.internal.text.ByteOrderMark;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;

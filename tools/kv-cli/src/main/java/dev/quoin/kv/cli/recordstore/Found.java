@@ -2,10 +2,10 @@ package dev.quoin.kv.cli.recordstore;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
+import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.records.RecordStore;
 import dev.quoin.kv.records.Table;
 import dev.quoin.kv.records.WorkQueue;
-import dev.quoin.kv.spi.internal.Escapes;
 
 /** A queue or a table, and where it is stored. The commands read its values as bytes. */
 record Found(String keyspace, String storeName, RecordStore store, String name) {

@@ -3,8 +3,8 @@ package dev.quoin.kv.cli.recordstore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.spi.internal.Escapes;
-import dev.quoin.kv.spi.internal.Utf8;
+import dev.quoin.kv.internal.text.Escapes;
+import dev.quoin.kv.internal.text.Utf8;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.regex.Matcher;

@@ -3,7 +3,7 @@ package dev.quoin.kv.cli.shell;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.cli.command.LineReader;
 import dev.quoin.kv.cli.command.UsageException;
-import dev.quoin.kv.spi.internal.Utf8;
+import dev.quoin.kv.internal.text.Utf8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.cli.command.OutputFormat;
 import dev.quoin.kv.cli.command.Terminal;
-import dev.quoin.kv.spi.internal.ReplicaHealth;
-import dev.quoin.kv.spi.internal.ResourceUse;
+import dev.quoin.kv.internal.status.ReplicaHealth;
+import dev.quoin.kv.internal.status.ResourceUse;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus.Role;

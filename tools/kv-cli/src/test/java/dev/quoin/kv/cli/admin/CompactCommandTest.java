@@ -3,7 +3,7 @@ package dev.quoin.kv.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.kv.spi.internal.StatusFacts;
+import dev.quoin.kv.internal.status.StatusFacts;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -11,7 +11,7 @@ import dev.quoin.kv.Lease;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
-import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.internal.lease.Leases;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;

@@ -3,7 +3,7 @@ package dev.quoin.kv.tck.search;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.ReadOptions;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

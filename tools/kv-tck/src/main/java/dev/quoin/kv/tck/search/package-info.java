@@ -3,7 +3,7 @@
  * part of the API.
  *
  * <p>Start at {@link dev.quoin.kv.tck.search.ApiSearch}. The classes named {@code …Steps} generate
- * the calls, and {@code ModelDraft} defines their results. May use kv-api and kv-spi.
+ * the calls, and {@code ModelDraft} defines their results. May use kv-api, kv-spi and kv-internal.
  */
 @NullMarked
 package dev.quoin.kv.tck.search;

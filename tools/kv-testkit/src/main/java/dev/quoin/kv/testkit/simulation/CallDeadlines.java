@@ -5,7 +5,7 @@ import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.testkit.simulation.CallFailures.Kind;

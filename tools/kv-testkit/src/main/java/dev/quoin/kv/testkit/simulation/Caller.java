@@ -1,6 +1,6 @@
 package dev.quoin.kv.testkit.simulation;
 
-import dev.quoin.kv.spi.internal.annotation.Internal;
+import dev.quoin.kv.spi.internal.Internal;
 
 /**
  * One kind of call that an {@link OrdinaryTenant} makes, with the checks of its results. It knows

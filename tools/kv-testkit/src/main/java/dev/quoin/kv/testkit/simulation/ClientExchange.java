@@ -2,7 +2,7 @@ package dev.quoin.kv.testkit.simulation;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.internal.retry.Outcomes;
+import dev.quoin.kv.internal.call.Outcomes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

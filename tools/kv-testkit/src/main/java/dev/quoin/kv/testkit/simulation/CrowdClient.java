@@ -10,7 +10,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.routing.RouteRule;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package dev.quoin.kv.testkit.simulation;
 
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.Lease;
-import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.spi.routing.RouteRule;
 import java.time.Duration;
 import java.util.ArrayList;

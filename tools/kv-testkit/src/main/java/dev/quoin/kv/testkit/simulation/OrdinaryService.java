@@ -3,7 +3,7 @@ package dev.quoin.kv.testkit.simulation;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.testkit.simulation.RoutineEvents.Event;
 import dev.quoin.kv.testkit.simulation.Simulation.Outcome;
 import java.time.Duration;

@@ -19,7 +19,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.RouteRule;

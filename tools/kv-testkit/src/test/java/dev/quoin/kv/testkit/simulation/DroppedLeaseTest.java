@@ -9,7 +9,7 @@ import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Lease;
-import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Semaphore;
 import dev.quoin.kv.client.ClientListener;
 import dev.quoin.kv.client.Verb;
-import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;

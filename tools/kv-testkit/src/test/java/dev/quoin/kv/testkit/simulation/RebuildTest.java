@@ -17,7 +17,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.Verdict;
-import dev.quoin.kv.spi.internal.ReplicaHealth;
+import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.tck.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.spi.internal.SnapshotToken;
+import dev.quoin.kv.internal.wire.SnapshotToken;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import dev.quoin.kv.bench.load.Batches;
 import dev.quoin.kv.bench.load.Load;
 import dev.quoin.kv.bench.load.LoadConnection;
 import dev.quoin.kv.bench.load.LoadTarget;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

@@ -9,7 +9,7 @@ import dev.quoin.kv.bench.load.LoadConnection;
 import dev.quoin.kv.bench.load.LoadTarget;
 import dev.quoin.kv.bench.load.Operation;
 import dev.quoin.kv.bench.run.CpuTime;
-import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.internal.concurrent.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;

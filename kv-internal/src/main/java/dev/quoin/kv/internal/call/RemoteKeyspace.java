@@ -1,0 +1,32 @@
+package dev.quoin.kv.internal.call;
+
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** What Quoin's libraries need of a client's keyspace. Its calls have the keyspace's timeout. */
+public interface RemoteKeyspace extends PlatformKeyspace {
+  /** Executes a request, and blocks until it has a response. */
+  Response execute(Request request);
+
+  /** Executes a request without blocking. */
+  CompletableFuture<Response> send(Request request, Duration timeout);
+
+  /** Like {@link #send}, but the result does not wait for the application's continuations. */
+  default CompletableFuture<Response> sendInBackground(Request request, Duration timeout) {
+    return send(request, timeout);
+  }
+
+  /** Returns a view whose gets are {@linkplain RequestContext#isValidated validated}. */
+  Keyspace validatedReads();
+
+  /**
+   * Passes every call of this client, in any keyspace, to an observer.
+   *
+   * @return a task that removes the observer
+   */
+  Runnable observe(CallObserver observer);
+}

@@ -1,0 +1,38 @@
+package dev.quoin.kv.internal.lease;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Lease;
+import dev.quoin.kv.internal.transaction.TransactionalStore;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.time.Duration;
+
+/** Implements {@link Kv#lease} for any store that supports transactions. */
+public final class Leases {
+  /** The name of the keyspace that stores locks, elections and semaphores. */
+  public static final String KEYSPACE = RunningLease.KEYSPACE;
+
+  /** The minimum lease time, which must allow three renewals even on a busy machine. */
+  public static final Duration MIN_TIME = Duration.ofMillis(100);
+
+  /** The maximum lease time. A longer one would only delay recovery from a crashed holder. */
+  public static final Duration MAX_TIME = Duration.ofDays(30);
+
+  private Leases() {}
+
+  /**
+   * Creates a server-side lease, whose renewal cost does not depend on the number of entries.
+   *
+   * @param store the transactional view of {@code kv}. Among keys that can share a batch, a later
+   *     write must get a greater version
+   */
+  public static Lease begin(Kv kv, TransactionalStore store, Platform platform, Duration time) {
+    if (time.compareTo(MIN_TIME) < 0 || time.compareTo(MAX_TIME) > 0) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "lease: %s (expected: %s to %s)".formatted(time, MIN_TIME, MAX_TIME));
+    }
+    return RunningLease.begin(kv, store, platform, time);
+  }
+}

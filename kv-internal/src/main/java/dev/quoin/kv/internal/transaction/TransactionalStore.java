@@ -1,0 +1,71 @@
+package dev.quoin.kv.internal.transaction;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The store operations that {@code TransactionRunner} needs. Implementations must be thread-safe.
+ */
+public interface TransactionalStore {
+  /** Returns the named keyspace, whose reads must be linearizable by default. */
+  Keyspace keyspace(String name);
+
+  /**
+   * Returns the keyspace for gets whose results the commit will validate. They may be stale, if
+   * that saves time, but must include this store's own earlier writes.
+   */
+  default Keyspace validatedReads(String name) {
+    return keyspace(name);
+  }
+
+  /**
+   * Executes a transaction request atomically, blocking until it completes. A failed check is
+   * reported in the response, not as an exception. A store that does not know a kind of check must
+   * reject the request with {@code UNSUPPORTED}.
+   *
+   * @param nanos the time limit in nanoseconds
+   */
+  Response.Transacted commit(Request.Transact request, long nanos);
+
+  /**
+   * Blocks until the writes to a key that a read may have seen are durable. A transaction calls
+   * this instead of committing if that read is all it has done. By default, reads see only durable
+   * writes.
+   *
+   * @param nanos the time limit in nanoseconds
+   */
+  default void awaitDurable(String keyspace, Bytes key, long nanos) {}
+
+  /** Runs {@link #commit} asynchronously, by default on a thread of {@code scheduler}. */
+  default CompletableFuture<Response.Transacted> commitAsync(
+      Request.Transact request, long nanos, Scheduler scheduler) {
+    return CompletableFuture.supplyAsync(() -> commit(request, nanos), scheduler::execute);
+  }
+
+  /** Sleeps for the given time. May return early if the store is closed. */
+  void pause(Duration time);
+
+  /**
+   * Waits until another transaction completes {@code event}, the time elapses or the thread is
+   * interrupted. The interrupt status is preserved.
+   */
+  default void await(CompletableFuture<?> event, Duration atMost) {
+    try {
+      event.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      // The caller checks its own deadline.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("the awaited event failed unexpectedly", e);
+    }
+  }
+}

@@ -1,0 +1,10 @@
+/**
+ * Optimistic transactions for any store that can read entries and commit a request atomically.
+ *
+ * <p>Start with {@link dev.quoin.kv.internal.transaction.TransactionRunner}. A store implements
+ * {@link dev.quoin.kv.internal.transaction.TransactionalStore}.
+ */
+@NullMarked
+package dev.quoin.kv.internal.transaction;
+
+import org.jspecify.annotations.NullMarked;

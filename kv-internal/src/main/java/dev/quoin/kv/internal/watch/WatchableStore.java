@@ -1,0 +1,28 @@
+package dev.quoin.kv.internal.watch;
+
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** The store operations that {@code PollingWatch} needs. Implementations must be thread-safe. */
+public interface WatchableStore {
+  /**
+   * Sends a long poll for changes, without waiting for the response.
+   *
+   * @return the response, which may complete on a thread that must not block. Cancelling the future
+   *     cancels the poll.
+   */
+  CompletableFuture<Response.Changes> ask(Request.Watch request);
+
+  /**
+   * Blocks until a future returned by {@link #ask} completes, and returns its response.
+   *
+   * @throws dev.quoin.kv.KvException the failure of the poll, or {@code CANCELLED} if the thread is
+   *     interrupted, in which case its interrupt status stays set
+   */
+  Response.Changes await(CompletableFuture<Response.Changes> answer);
+
+  /** Sleeps for the given time. May return early if the store is closed. */
+  void pause(Duration time);
+}
