@@ -3,7 +3,6 @@ package dev.quoin.kv.core;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
-import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -19,19 +18,21 @@ import java.util.List;
  *
  * @param index the log index at which the replica starts; later writes get higher versions than
  *     every existing entry
+ * @param timestamp the time at which the replica's clock starts
  * @param keyspaces the keyspaces, which are not yet assigned to a pool
  * @param lastKeyspace the highest keyspace number ever assigned
  */
 @Internal
-public record ReplicaSeed(long index, List<KeyspaceDefinition> keyspaces, int lastKeyspace) {
+public record ReplicaSeed(
+    long index, long timestamp, List<KeyspaceDefinition> keyspaces, int lastKeyspace) {
   public ReplicaSeed {
     keyspaces = List.copyOf(keyspaces);
   }
 
   /**
-   * Converts a private copy of an embedded store into the engine of a replica. Entries are
-   * unchanged. Sessions end, so a retried write fails as IN_DOUBT. The conversion is durable on
-   * return; after a failure, the copy is unusable.
+   * Removes from a private copy of an embedded store what a replica does not keep. Entries are
+   * unchanged. Sessions end, so a retried write fails as IN_DOUBT. The caller must then initialize
+   * the replica's state; until it has, and after a failure, the copy is unusable.
    *
    * @throws dev.quoin.kv.KvException WRONG_ENGINE if the copy already belongs to a replica;
    *     DAMAGED, FORMAT_TOO_NEW or IO_ERROR
@@ -50,6 +51,7 @@ public record ReplicaSeed(long index, List<KeyspaceDefinition> keyspaces, int la
     ReplicaSeed seed =
         new ReplicaSeed(
             Math.max(1, revisions.ceiling()),
+            revisions.timestamp(),
             directory.routes().stream()
                 .map(
                     route ->
@@ -61,7 +63,7 @@ public record ReplicaSeed(long index, List<KeyspaceDefinition> keyspaces, int la
       copy.dropTable(copy.table(StoreLayout.SESSIONS));
     }
     removeAll(copy, meta);
-    KeyspaceStateMachine.initialize(copy, seed.index(), revisions.timestamp());
+
     return seed;
   }
 

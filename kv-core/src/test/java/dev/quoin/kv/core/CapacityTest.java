@@ -22,6 +22,7 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.transport.Identity;
+import dev.quoin.kv.tck.internal.Stores;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -12,6 +12,7 @@ import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
-import static dev.quoin.kv.core.Failures.failureOf;
+import static dev.quoin.kv.tck.internal.Failures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Batch;
@@ -17,7 +17,9 @@ import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.internal.EngineDecorator;
 import dev.quoin.kv.tck.internal.FakeClock;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,6 +7,8 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.internal.EngineDecorator;
+import dev.quoin.kv.tck.internal.Stores;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

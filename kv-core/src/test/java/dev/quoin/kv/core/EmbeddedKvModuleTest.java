@@ -9,6 +9,7 @@ import com.google.inject.Injector;
 import com.google.inject.Stage;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

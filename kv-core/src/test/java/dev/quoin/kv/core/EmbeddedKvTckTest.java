@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.tck.api.KvTck;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 

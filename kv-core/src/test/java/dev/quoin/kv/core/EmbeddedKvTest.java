@@ -1,7 +1,7 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
-import static dev.quoin.kv.core.Failures.failureOf;
+import static dev.quoin.kv.tck.internal.Failures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +18,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -5,6 +5,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.tck.internal.Stores;
 import dev.quoin.kv.tck.replication.ReplicatedStore;
 import dev.quoin.kv.tck.replication.ReplicationTck;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
-import static dev.quoin.kv.core.Failures.failureOf;
+import static dev.quoin.kv.tck.internal.Failures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Batch;
@@ -12,6 +12,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

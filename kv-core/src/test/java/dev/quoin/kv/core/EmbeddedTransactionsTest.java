@@ -22,6 +22,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.Workers;
 import dev.quoin.kv.tck.internal.FakeClock;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -13,6 +13,7 @@ import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.tck.internal.Stores;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;

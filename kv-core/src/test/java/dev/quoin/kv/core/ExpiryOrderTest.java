@@ -1,10 +1,10 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
-import static dev.quoin.kv.core.Failures.failureOf;
 import static dev.quoin.kv.core.ServedStore.lease;
 import static dev.quoin.kv.core.ServedStore.put;
 import static dev.quoin.kv.core.ServedStore.transact;
+import static dev.quoin.kv.tck.internal.Failures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -29,7 +29,9 @@ import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.internal.EngineDecorator;
 import dev.quoin.kv.tck.internal.FakeClock;
+import dev.quoin.kv.tck.internal.Stores;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;

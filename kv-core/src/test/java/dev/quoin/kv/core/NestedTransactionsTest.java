@@ -12,6 +12,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -8,6 +8,7 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.internal.transaction.TransactionRunner;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.internal.FakeClock;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -20,6 +20,8 @@ import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.EngineDecorator;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

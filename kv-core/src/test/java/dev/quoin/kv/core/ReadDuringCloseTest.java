@@ -9,6 +9,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.internal.Stores;
 import dev.quoin.kv.tck.reference.ManualScheduler;
 import java.nio.file.Path;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package dev.quoin.kv.core;
 
-import static dev.quoin.kv.core.Failures.failureOf;
 import static dev.quoin.kv.core.ServedStore.put;
 import static dev.quoin.kv.core.ServedStore.putIfAbsent;
+import static dev.quoin.kv.tck.internal.Failures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;
@@ -14,6 +14,8 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.WriteBatch;
+import dev.quoin.kv.tck.internal.EngineDecorator;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,6 +11,8 @@ import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
+import dev.quoin.kv.tck.internal.Stores;
+import dev.quoin.kv.tck.internal.TrackedEngine;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;

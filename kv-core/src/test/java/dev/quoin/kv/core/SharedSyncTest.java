@@ -1,10 +1,10 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
-import static dev.quoin.kv.core.Failures.failureOf;
 import static dev.quoin.kv.core.ServedStore.delete;
 import static dev.quoin.kv.core.ServedStore.put;
 import static dev.quoin.kv.core.ServedStore.putIfAbsent;
+import static dev.quoin.kv.tck.internal.Failures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;
@@ -21,6 +21,7 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FileOperation;
+import dev.quoin.kv.tck.internal.EngineDecorator;
 import dev.quoin.kv.tck.reference.ReferenceEngine;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -8,6 +8,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.tck.Workers;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

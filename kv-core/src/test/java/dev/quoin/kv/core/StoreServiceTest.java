@@ -1,9 +1,9 @@
 package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
-import static dev.quoin.kv.core.Failures.failureOf;
 import static dev.quoin.kv.core.ServedStore.delete;
 import static dev.quoin.kv.core.ServedStore.putIfAbsent;
+import static dev.quoin.kv.tck.internal.Failures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Batch;
@@ -22,6 +22,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

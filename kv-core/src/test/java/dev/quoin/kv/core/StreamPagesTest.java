@@ -10,6 +10,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.TypedKeyspace;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;

@@ -12,6 +12,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.internal.FakeClock;
+import dev.quoin.kv.tck.internal.Stores;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;

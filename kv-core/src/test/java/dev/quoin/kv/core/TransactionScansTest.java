@@ -17,6 +17,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.internal.Stores;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;

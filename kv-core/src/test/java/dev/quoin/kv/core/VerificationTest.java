@@ -12,6 +12,8 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.internal.Failures;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

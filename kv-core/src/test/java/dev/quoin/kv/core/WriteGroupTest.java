@@ -19,6 +19,8 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.internal.EngineDecorator;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

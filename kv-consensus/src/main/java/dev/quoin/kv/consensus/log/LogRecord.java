@@ -6,6 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.consensus.GroupSnapshot;
 import dev.quoin.kv.spi.consensus.LoggedEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -129,7 +130,7 @@ sealed interface LogRecord {
     long snapshotIndex = index(in, 0);
     int snapshotTerm = term(in);
     Bytes snapshotMembers = in.bytes("snapshot members", MAX_FIELD_BYTES);
-    int count = in.number("chunks", 0, SnapshotMetadata.MAX_CHUNKS);
+    int count = in.number("chunks", 0, GroupSnapshot.MAX_CHUNKS);
     List<Bytes> chunks = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       chunks.add(in.bytes("chunk", SnapshotMetadata.MAX_CHUNKS_BYTES));

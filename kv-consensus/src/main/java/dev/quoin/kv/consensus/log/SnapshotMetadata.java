@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.log;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.consensus.GroupSnapshot;
 import java.util.List;
 
 /**
@@ -23,16 +24,14 @@ public record SnapshotMetadata(long index, int term, Bytes members, List<Bytes> 
    */
   public static final int MAX_CHUNKS_BYTES = 4 << 20;
 
-  public static final int MAX_CHUNKS = 1 << 10;
-
   public SnapshotMetadata {
     chunks = List.copyOf(chunks);
     int bytes = chunks.stream().mapToInt(Bytes::length).sum();
-    if (bytes > MAX_CHUNKS_BYTES || chunks.size() > MAX_CHUNKS) {
+    if (bytes > MAX_CHUNKS_BYTES || chunks.size() > GroupSnapshot.MAX_CHUNKS) {
       throw KvException.notApplied(
           ErrorCode.TOO_LARGE,
           "snapshot is too large: %s chunks totaling %s bytes (expected: <= %s chunks and <= %s bytes)"
-              .formatted(chunks.size(), bytes, MAX_CHUNKS, MAX_CHUNKS_BYTES));
+              .formatted(chunks.size(), bytes, GroupSnapshot.MAX_CHUNKS, MAX_CHUNKS_BYTES));
     }
   }
 }

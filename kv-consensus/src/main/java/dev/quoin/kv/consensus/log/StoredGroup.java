@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.log;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.internal.wire.MembershipCodec;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.consensus.GroupSnapshot;

@@ -1,8 +1,8 @@
 package dev.quoin.kv.consensus.catalog;
 
-import static dev.quoin.kv.consensus.FailureAssertions.assertThrown;
-import static dev.quoin.kv.consensus.Hex.bytes;
-import static dev.quoin.kv.consensus.Hex.hex;
+import static dev.quoin.kv.tck.internal.FailureAssertions.assertThrown;
+import static dev.quoin.kv.tck.internal.Hex.bytes;
+import static dev.quoin.kv.tck.internal.Hex.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.eventual;
 
-import static dev.quoin.kv.consensus.FailureAssertions.assertFailed;
-import static dev.quoin.kv.consensus.FailureAssertions.failure;
+import static dev.quoin.kv.tck.internal.FailureAssertions.assertFailed;
+import static dev.quoin.kv.tck.internal.FailureAssertions.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;

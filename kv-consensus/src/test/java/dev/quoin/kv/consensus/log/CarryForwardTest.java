@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.log;
 
 import static dev.quoin.kv.Bytes.utf8;
-import static dev.quoin.kv.consensus.FailureAssertions.assertThrown;
+import static dev.quoin.kv.tck.internal.FailureAssertions.assertThrown;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;

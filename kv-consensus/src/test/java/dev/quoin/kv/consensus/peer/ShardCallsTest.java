@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.peer;
 
 import static dev.quoin.kv.Bytes.utf8;
-import static dev.quoin.kv.consensus.FailureAssertions.assertFailed;
+import static dev.quoin.kv.tck.internal.FailureAssertions.assertFailed;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.replica;
 
-import static dev.quoin.kv.consensus.FailureAssertions.assertFailed;
+import static dev.quoin.kv.tck.internal.FailureAssertions.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;

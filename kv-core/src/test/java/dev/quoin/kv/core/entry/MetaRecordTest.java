@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.core.Failures;
-import dev.quoin.kv.core.Stores;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.tck.internal.Failures;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HexFormat;

@@ -9,7 +9,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.core.Failures;
+import dev.quoin.kv.tck.internal.Failures;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;

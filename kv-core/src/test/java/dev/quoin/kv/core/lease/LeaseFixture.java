@@ -6,7 +6,7 @@ import dev.quoin.kv.Lease;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
-import dev.quoin.kv.core.Stores;
+import dev.quoin.kv.core.Internals;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.internal.lease.Leases;
@@ -17,6 +17,7 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.internal.FakeClock;
+import dev.quoin.kv.tck.internal.Stores;
 import dev.quoin.kv.tck.reference.ManualScheduler;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
@@ -63,12 +64,12 @@ final class LeaseFixture implements AutoCloseable {
 
   /** Returns a lease whose client has its own clock and threads. */
   Lease lease(Platform platform) {
-    return Leases.begin(kv, Stores.transactions(kv), platform, TTL);
+    return Leases.begin(kv, Internals.transactions(kv), platform, TTL);
   }
 
   /** Returns a lease whose next commits fail: before they run if NOT_APPLIED, otherwise after. */
   Lease failingLease(Deque<KvException> failures) {
-    TransactionalStore store = Stores.transactions(kv);
+    TransactionalStore store = Internals.transactions(kv);
     TransactionalStore failing =
         new TransactionalStore() {
           @Override

@@ -4,7 +4,6 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.core.Stores;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.CopyPage;
@@ -16,6 +15,7 @@ import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.core.EngineDecorator;
-import dev.quoin.kv.core.Stores;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.Command;
@@ -20,6 +18,8 @@ import dev.quoin.kv.spi.storage.EngineLimits;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.internal.EngineDecorator;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,6 @@ package dev.quoin.kv.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.core.Stores;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.Lifespan;
@@ -18,6 +17,7 @@ import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

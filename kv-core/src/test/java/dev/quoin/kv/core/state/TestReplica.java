@@ -1,7 +1,6 @@
 package dev.quoin.kv.core.state;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.core.Stores;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.EntryCodec;
@@ -9,6 +8,7 @@ import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.tck.internal.Stores;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

@@ -12,6 +12,9 @@ import java.util.List;
  * @param chunks what {@link GroupStateMachine#snapshot} returned
  */
 public record GroupSnapshot(long index, int term, Membership membership, List<Bytes> chunks) {
+  /** The maximum number of chunks that a log stores. */
+  public static final int MAX_CHUNKS = 1 << 10;
+
   /** Copies the chunks. */
   public GroupSnapshot {
     chunks = List.copyOf(chunks);

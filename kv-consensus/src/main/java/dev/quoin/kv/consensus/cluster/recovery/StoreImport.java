@@ -21,6 +21,7 @@ import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.core.ReplicaSeed;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.core.operation.CommandCodec;
+import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -127,7 +128,9 @@ public final class StoreImport {
       engine.checkpoint(home);
     }
     try (StorageEngine copy = open(home)) {
-      return ReplicaSeed.convert(copy, parts.platform());
+      ReplicaSeed seed = ReplicaSeed.convert(copy, parts.platform());
+      KeyspaceStateMachine.initialize(copy, seed.index(), seed.timestamp());
+      return seed;
     }
   }
 

@@ -4,7 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
-import dev.quoin.kv.consensus.log.MembershipCodec;
+import dev.quoin.kv.internal.wire.MembershipCodec;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.consensus.LoggedEntry;

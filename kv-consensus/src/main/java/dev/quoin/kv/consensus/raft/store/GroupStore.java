@@ -3,7 +3,6 @@ package dev.quoin.kv.consensus.raft.store;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.log.SnapshotMetadata;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
 import dev.quoin.kv.consensus.raft.codec.RaftId;
@@ -147,11 +146,11 @@ public final class GroupStore implements RaftStore {
       long index = chunk.getIndex();
       int number = chunk.getSnapshotChunkIndex();
       int count = chunk.getSnapshotChunkCount();
-      if (number < 0 || number >= count || count > SnapshotMetadata.MAX_CHUNKS) {
+      if (number < 0 || number >= count || count > GroupSnapshot.MAX_CHUNKS) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
             "invalid chunk %s of %s in the snapshot at index %s (expected: chunk < count <= %s)"
-                .formatted(number, count, index, SnapshotMetadata.MAX_CHUNKS));
+                .formatted(number, count, index, GroupSnapshot.MAX_CHUNKS));
       }
       if (!(chunk.getOperation() instanceof Operation operation)) {
         throw KvException.notApplied(

@@ -1,8 +1,8 @@
 package dev.quoin.kv.consensus.raft.transport;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.consensus.log.MembershipCodec;
 import dev.quoin.kv.consensus.raft.codec.RaftId;
+import dev.quoin.kv.internal.wire.MembershipCodec;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.consensus.NodeId;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.cluster.membership;
 
-import static dev.quoin.kv.consensus.FailureAssertions.assertThrown;
+import static dev.quoin.kv.tck.internal.FailureAssertions.assertThrown;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;

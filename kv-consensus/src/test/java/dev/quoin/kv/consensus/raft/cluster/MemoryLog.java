@@ -3,41 +3,39 @@ package dev.quoin.kv.consensus.raft.cluster;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.consensus.log.SharedLog;
-import dev.quoin.kv.consensus.log.StoredGroup;
 import dev.quoin.kv.consensus.raft.loop.Barrier;
-import dev.quoin.kv.consensus.raft.simulation.MemoryDisk;
 import dev.quoin.kv.consensus.raft.store.GroupStore;
 import dev.quoin.kv.consensus.raft.store.PayloadBudget;
 import dev.quoin.kv.consensus.raft.store.RestoredGroup;
+import dev.quoin.kv.tck.internal.MemoryStorage;
 import io.microraft.persistence.RestoredRaftState;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A node's shared log on a {@link MemoryDisk}, which can fail and lose power. */
+/** The storage of a node's groups in memory, which can fail and lose power. */
 public final class MemoryLog implements Barrier {
-  private final MemoryDisk disk = new MemoryDisk();
-  private SharedLog shared = open();
+  private final Map<Long, MemoryStorage> groups = new HashMap<>();
   private int syncs;
   private boolean broken;
 
-  private SharedLog open() {
-    return SharedLog.open(disk, SharedLog.MIN_TARGET_BYTES);
+  private MemoryStorage storage(long group) {
+    return groups.computeIfAbsent(group, absent -> new MemoryStorage());
   }
 
   /** Returns the store of a group. */
   public synchronized GroupStore store(long group) {
-    return new GroupStore(
-        new StoredGroup(shared.group(group)), new PayloadBudget(() -> Long.MAX_VALUE));
+    return new GroupStore(storage(group), new PayloadBudget(() -> Long.MAX_VALUE));
   }
 
   /** Reads a group's state from the disk. Returns null if the group never started. */
-  public @Nullable RestoredRaftState restore(long group) {
-    return RestoredGroup.of(group, new StoredGroup(open().group(group)));
+  public synchronized @Nullable RestoredRaftState restore(long group) {
+    return RestoredGroup.of(group, storage(group));
   }
 
   @Override
-  public long written() {
-    return disk.size();
+  public synchronized long written() {
+    return groups.values().stream().mapToLong(MemoryStorage::written).sum();
   }
 
   @Override
@@ -46,7 +44,7 @@ public final class MemoryLog implements Barrier {
       throw new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "the disk is broken");
     }
     syncs++;
-    disk.sync();
+    groups.values().forEach(storage -> storage.syncUpTo(storage.written()));
   }
 
   /** Makes every later sync fail. */
@@ -61,7 +59,6 @@ public final class MemoryLog implements Barrier {
 
   /** Loses all unsynced records. */
   public synchronized void losePower() {
-    disk.loseUnsynced();
-    shared = open();
+    groups.replaceAll((group, storage) -> storage.afterPowerLoss());
   }
 }

@@ -31,11 +31,6 @@ public final class MemoryDisk implements PhysicalLog {
     keep(random.nextInt(synced, records.size() + 1));
   }
 
-  /** Keeps only the synced records. */
-  public synchronized void loseUnsynced() {
-    keep(synced);
-  }
-
   /** Returns the disk as it would be after a power loss that spares {@code count} records. */
   MemoryDisk prefix(int count) {
     MemoryDisk copy = new MemoryDisk();

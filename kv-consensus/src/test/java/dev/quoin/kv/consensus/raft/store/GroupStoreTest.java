@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.raft.store;
 
 import static dev.quoin.kv.Bytes.utf8;
-import static dev.quoin.kv.consensus.FailureAssertions.assertThrown;
+import static dev.quoin.kv.tck.internal.FailureAssertions.assertThrown;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

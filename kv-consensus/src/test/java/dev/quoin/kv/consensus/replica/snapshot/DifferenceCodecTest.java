@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.replica.snapshot;
 
 import static dev.quoin.kv.Bytes.utf8;
-import static dev.quoin.kv.consensus.Hex.hex;
+import static dev.quoin.kv.tck.internal.Hex.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

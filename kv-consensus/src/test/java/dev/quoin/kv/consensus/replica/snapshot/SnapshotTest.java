@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.replica.snapshot;
 
-import static dev.quoin.kv.consensus.FailureAssertions.assertFailed;
+import static dev.quoin.kv.tck.internal.FailureAssertions.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

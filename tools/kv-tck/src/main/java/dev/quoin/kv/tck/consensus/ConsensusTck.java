@@ -15,6 +15,7 @@ import dev.quoin.kv.spi.consensus.LoggedEntry;
 import dev.quoin.kv.spi.consensus.Membership;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.message.ReplicaStatus;
+import dev.quoin.kv.tck.internal.MemoryStorage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.consensus.GroupConfig;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.transport.PeerLink;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.MemoryStorage;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

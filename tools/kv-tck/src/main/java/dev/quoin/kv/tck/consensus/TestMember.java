@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.consensus.ConsensusGroup;
 import dev.quoin.kv.spi.consensus.GroupConfig;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.internal.MemoryStorage;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

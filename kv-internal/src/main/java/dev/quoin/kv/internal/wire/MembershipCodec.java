@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.log;
+package dev.quoin.kv.internal.wire;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;

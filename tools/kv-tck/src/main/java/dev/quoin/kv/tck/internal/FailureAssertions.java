@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus;
+package dev.quoin.kv.tck.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

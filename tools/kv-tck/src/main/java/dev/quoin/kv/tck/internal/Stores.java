@@ -1,6 +1,5 @@
-package dev.quoin.kv.core;
+package dev.quoin.kv.tck.internal;
 
-import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
@@ -27,9 +26,5 @@ public final class Stores {
       }
     }
     return count;
-  }
-
-  public static TransactionalStore transactions(EmbeddedKv kv) {
-    return new EmbeddedTransactions(kv.store());
   }
 }

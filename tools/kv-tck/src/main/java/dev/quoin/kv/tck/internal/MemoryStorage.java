@@ -1,4 +1,4 @@
-package dev.quoin.kv.tck.consensus;
+package dev.quoin.kv.tck.internal;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A group's storage in memory, whose unsynced writes a loss of power discards. Thread-safe. */
-final class MemoryStorage implements GroupStorage {
+public final class MemoryStorage implements GroupStorage {
   /** All writes so far, from which the durable state is rebuilt. */
   private final List<Consumer<MemoryStorage>> journal = new ArrayList<>();
 
@@ -30,12 +30,12 @@ final class MemoryStorage implements GroupStorage {
   private @Nullable GroupSnapshot snapshot;
   private long retained = Long.MAX_VALUE;
 
-  synchronized int written() {
+  public synchronized int written() {
     return journal.size();
   }
 
   /** Makes the first {@code writes} writes durable. */
-  synchronized void syncUpTo(int writes) {
+  public synchronized void syncUpTo(int writes) {
     MemoryStorage copy = durable();
     for (; synced < writes; synced++) {
       copy.write(journal.get(synced));
@@ -50,7 +50,7 @@ final class MemoryStorage implements GroupStorage {
   }
 
   /** Returns a storage with only the durable writes. */
-  synchronized MemoryStorage afterPowerLoss() {
+  public synchronized MemoryStorage afterPowerLoss() {
     MemoryStorage next = new MemoryStorage();
     journal.subList(0, synced).forEach(next::write);
     next.syncUpTo(synced);
@@ -58,7 +58,7 @@ final class MemoryStorage implements GroupStorage {
   }
 
   /** Returns whether a command, or a snapshot that covers it, would survive a loss of power. */
-  synchronized boolean isDurable(long index, Bytes command) {
+  public synchronized boolean isDurable(long index, Bytes command) {
     MemoryStorage copy = durable();
     LoggedEntry entry = copy.entries.get(index);
     return index <= copy.snapshotIndex() || (entry != null && entry.data().equals(command));
@@ -67,7 +67,7 @@ final class MemoryStorage implements GroupStorage {
   /**
    * Returns whether a vote, or a later term that has replaced it, would survive a loss of power.
    */
-  synchronized boolean hasVoted(int inTerm, NodeId leader) {
+  public synchronized boolean hasVoted(int inTerm, NodeId leader) {
     MemoryStorage copy = durable();
     return copy.term > inTerm || (copy.term == inTerm && leader.equals(copy.vote));
   }

@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus;
+package dev.quoin.kv.tck.internal;
 
 import dev.quoin.kv.Bytes;
 import java.util.HexFormat;

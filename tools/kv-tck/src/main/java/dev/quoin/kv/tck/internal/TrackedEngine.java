@@ -1,4 +1,4 @@
-package dev.quoin.kv.core;
+package dev.quoin.kv.tck.internal;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
