@@ -42,6 +42,7 @@
     <module>kv-internal</module>
     <module>kv-core</module>
     <module>kv-consensus</module>
+    <module>kv-cluster</module>
     <module>kv-log</module>
     <module>kv-client</module>
     <module>kv-server</module>
@@ -295,6 +296,11 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>kv-consensus</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-cluster</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

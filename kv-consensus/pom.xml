@@ -13,7 +13,7 @@
   <artifactId>kv-consensus</artifactId>
 
   <name>Quoin :: kv-consensus</name>
-  <description>Replication: Raft groups, eventual pools, the catalog and cluster membership.</description>
+  <description>The default consensus, on MicroRaft.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.consensus</quoin.module.name>
@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>kv-core</artifactId>
+      <artifactId>kv-internal</artifactId>
     </dependency>
     <dependency>
       <groupId>io.microraft</groupId>
@@ -42,16 +42,6 @@
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
       <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.quoin</groupId>
-      <artifactId>kv-log</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.quoin</groupId>
-      <artifactId>kv-storage-mmap</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>

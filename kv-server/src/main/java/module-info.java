@@ -1,6 +1,7 @@
 /** The Quoin server. Start at {@link dev.quoin.kv.server.Node}. */
 module dev.quoin.kv.server {
   requires transitive dev.quoin.kv.backup;
+  requires transitive dev.quoin.kv.cluster;
   requires transitive dev.quoin.kv.consensus;
   requires dev.quoin.kv.internal;
   requires com.cronutils;

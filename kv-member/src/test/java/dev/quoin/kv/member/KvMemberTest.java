@@ -14,7 +14,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.space.Fullness;
+import dev.quoin.kv.consensus.cluster.shard.space.Fullness;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;

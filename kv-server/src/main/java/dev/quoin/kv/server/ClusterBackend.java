@@ -2,11 +2,11 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.cluster.LayoutOptions;
+import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.node.ClusterNode;
 import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
 import dev.quoin.kv.consensus.cluster.requests.ClusterRequests;

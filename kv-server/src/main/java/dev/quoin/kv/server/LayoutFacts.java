@@ -1,11 +1,11 @@
 package dev.quoin.kv.server;
 
-import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ComparisonProgress;
 import dev.quoin.kv.consensus.cluster.Verdict;
+import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.placement.Move;
 import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
-import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.internal.status.ComparisonFacts;
 import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.internal.status.StatusFacts;

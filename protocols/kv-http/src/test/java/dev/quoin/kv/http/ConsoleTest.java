@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.TupleCodec;
-import dev.quoin.kv.consensus.catalog.CatalogCommand;
+import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand;
 import dev.quoin.kv.internal.text.PercentEncoding;
 import dev.quoin.kv.spi.runtime.ProcessMemory;
 import dev.quoin.kv.tck.Awaits;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.quoin.kv.consensus.catalog.CatalogCommand;
+import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import java.io.IOException;

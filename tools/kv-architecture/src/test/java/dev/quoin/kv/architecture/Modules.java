@@ -33,7 +33,8 @@ final class Modules {
     module("kv-tck", "dev.quoin.kv.tck..", "kv-internal");
     module("kv-core", "dev.quoin.kv.core..", "kv-internal");
     module("kv-backup", "dev.quoin.kv.backup", "kv-core");
-    module("kv-consensus", "dev.quoin.kv.consensus..", "kv-core");
+    module("kv-consensus", "dev.quoin.kv.consensus.raft..", "kv-internal");
+    module("kv-cluster", "dev.quoin.kv.consensus.cluster..", "kv-core");
     module("kv-log", "dev.quoin.kv.storage.mmap.log..", "kv-spi");
     module("kv-storage-rocks", "dev.quoin.kv.storage.rocks..", "kv-internal");
     module("kv-storage-lmdb", "dev.quoin.kv.storage.lmdb..", "kv-internal");
@@ -49,7 +50,14 @@ final class Modules {
     module("kv-transport-grpc", "dev.quoin.kv.transport.grpc..", "kv-internal");
     module("kv-http", "dev.quoin.kv.http..", "kv-netty", "kv-transport-netty");
     module("kv-client", "dev.quoin.kv.client..", "kv-internal");
-    module("kv-server", "dev.quoin.kv.server..", "kv-consensus", "kv-core", "kv-log", "kv-backup");
+    module(
+        "kv-server",
+        "dev.quoin.kv.server..",
+        "kv-consensus",
+        "kv-cluster",
+        "kv-core",
+        "kv-log",
+        "kv-backup");
     module(
         "kv-member",
         "dev.quoin.kv.member",

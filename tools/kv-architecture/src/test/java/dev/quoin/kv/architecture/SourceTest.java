@@ -33,7 +33,7 @@ final class SourceTest {
       Map.ofEntries(
           Map.entry("kv-backup", Set.of("kv-storage-mmap")),
           Map.entry("kv-client", Set.of("kv-core")),
-          Map.entry("kv-consensus", Set.of("kv-log", "kv-storage-mmap")),
+          Map.entry("kv-cluster", Set.of("kv-consensus", "kv-log", "kv-storage-mmap")),
           Map.entry("kv-storage-mmap", Set.of("kv-log")),
           Map.entry("kv-server", Set.of("kv-storage-mmap")),
           Map.entry("kv-resp", Set.of("kv-core")),

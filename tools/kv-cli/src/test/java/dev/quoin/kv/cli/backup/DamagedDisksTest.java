@@ -10,7 +10,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.dev.LocalNodes;
 import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
+import dev.quoin.kv.consensus.cluster.shard.snapshot.ReplicaDirectory;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Response;

@@ -14,7 +14,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.consensus.cluster.LayoutOptions;
-import dev.quoin.kv.consensus.space.Fullness;
+import dev.quoin.kv.consensus.cluster.shard.space.Fullness;
 import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.message.Request;

@@ -1,10 +1,10 @@
 package dev.quoin.kv.testkit.simulation;
 
-import dev.quoin.kv.consensus.catalog.CatalogCommand;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.AdmitNode;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.DrainNode;
-import dev.quoin.kv.consensus.catalog.CatalogCommand.SetMaintenance;
 import dev.quoin.kv.consensus.cluster.LayoutOptions;
+import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand;
+import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.AdmitNode;
+import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.DrainNode;
+import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand.SetMaintenance;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;

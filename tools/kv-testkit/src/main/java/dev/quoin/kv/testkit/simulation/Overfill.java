@@ -16,7 +16,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
-import dev.quoin.kv.consensus.space.Fullness;
+import dev.quoin.kv.consensus.cluster.shard.space.Fullness;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import java.time.Duration;

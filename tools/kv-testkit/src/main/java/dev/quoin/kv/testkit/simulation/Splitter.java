@@ -1,7 +1,7 @@
 package dev.quoin.kv.testkit.simulation;
 
-import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
+import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.util.List;

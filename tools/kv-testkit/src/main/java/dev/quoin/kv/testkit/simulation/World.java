@@ -1,6 +1,6 @@
 package dev.quoin.kv.testkit.simulation;
 
-import dev.quoin.kv.consensus.replica.ExecutionListener;
+import dev.quoin.kv.consensus.cluster.shard.replica.ExecutionListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transport.Endpoint;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.membership.ClusterClock;
-import dev.quoin.kv.consensus.space.DiskSpace;
-import dev.quoin.kv.consensus.space.Fullness;
+import dev.quoin.kv.consensus.cluster.shard.space.DiskSpace;
+import dev.quoin.kv.consensus.cluster.shard.space.Fullness;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.storage.mmap.log.MmapLog;
 import dev.quoin.kv.storage.mmap.log.MmapLogOptions;

@@ -15,7 +15,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.replica.Applied;
+import dev.quoin.kv.consensus.cluster.shard.replica.Applied;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Operation;

@@ -25,7 +25,7 @@ import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.eventual.Members;
+import dev.quoin.kv.consensus.cluster.shard.eventual.Members;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.PutOperation;

@@ -21,7 +21,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
-import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
+import dev.quoin.kv.consensus.cluster.shard.snapshot.ReplicaDirectory;
 import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.storage.Cursor;

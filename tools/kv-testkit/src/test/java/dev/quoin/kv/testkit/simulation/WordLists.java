@@ -9,7 +9,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.Shard;
-import dev.quoin.kv.consensus.replica.ReadResult;
+import dev.quoin.kv.consensus.cluster.shard.replica.ReadResult;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.ReplicaStatus;

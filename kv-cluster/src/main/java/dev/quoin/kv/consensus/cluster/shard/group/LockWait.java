@@ -1,0 +1,137 @@
+package dev.quoin.kv.consensus.cluster.shard.group;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.core.operation.CompoundQuery;
+import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.state.Locks;
+import dev.quoin.kv.spi.message.Response;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The wait of one {@link LocalRead} for keys that transactions have locked. Its attempts never
+ * overlap, so it needs no synchronization.
+ *
+ * <p>A transaction that was prepared before the read began may already be visible on another shard,
+ * so the read waits for it. A later one was undecided when its prepare committed, so the read may
+ * take effect at that instant, if it shows nothing newer. A single key has not changed since it was
+ * locked. Several keys are known not to have changed only if the newest entry took the lock. Counts
+ * and sequential reads need no such instant, and pass all later locks.
+ *
+ * <p>While transactions overlap, a wide read may never meet such a state: it is <em>overtaken</em>.
+ * The leader then holds back new transactions on its keys until those in progress have ended. A
+ * follower cannot, so it fails such a read with CONFLICT, and its caller asks the leader.
+ */
+final class LockWait {
+  /**
+   * How long a read waits for the next entry, so that its caller can check the leader. It also
+   * waits this long before it holds back transactions, so that frequent reads rarely pause them.
+   */
+  private static final long PATIENCE_NANOS = Duration.ofMillis(300).toNanos();
+
+  /** The whole wait of a {@link CompoundQuery}, whose caller can queue for the locks instead. */
+  private static final long COMPOUND_TIMEOUT_NANOS = Duration.ofMillis(5).toNanos();
+
+  private final LocalRead read;
+  private final boolean isLinearizable;
+  private final long beganNanos;
+  private final long endNanos;
+
+  /** The read began before the entry after this one committed. */
+  private final long beganIndex;
+
+  /** The keys that matter. For a page, those that it last covered, or null until it was read. */
+  private @Nullable Query keys;
+
+  private boolean isOvertaken;
+
+  /** Ends the holding back of transactions, or null. */
+  private @Nullable Runnable release;
+
+  LockWait(LocalRead read, long beganIndex, boolean isLinearizable) {
+    this.read = read;
+    this.beganIndex = beganIndex;
+    this.isLinearizable = isLinearizable;
+    this.keys = read.query() instanceof Query.ReadPage ? null : read.query();
+    this.beganNanos = read.clock().nanos();
+    long half = (read.deadlineNanos() - beganNanos) / 2;
+    this.endNanos = beganNanos + (isCompound() ? Math.min(COMPOUND_TIMEOUT_NANOS, half) : half);
+  }
+
+  private boolean isCompound() {
+    return read.query() instanceof CompoundQuery;
+  }
+
+  /** Returns whether the query is worth executing, on the state at {@code index} or a later one. */
+  boolean beginAttempt(Locks locks, long index) {
+    return keys == null || passes(locks.firstIndex(keys), index);
+  }
+
+  /** Returns whether a response may be used, given the locks from before it was read. */
+  boolean accepts(Locks locks, Response response, long stateIndex) {
+    Query covered =
+        read.query() instanceof Query.ReadPage query && response instanceof Response.Page page
+            ? new Query.Count(query.keyspace(), rangeOf(page, query.scan()))
+            : read.query();
+    if (!covered.equals(keys)) {
+      admitTransactions();
+      keys = covered;
+    }
+    return passes(locks.firstIndex(covered), stateIndex);
+  }
+
+  private boolean passes(long lockedAt, long stateIndex) {
+    isOvertaken = lockedAt > beganIndex;
+    return isOvertaken && (lockedAt >= stateIndex || ignoresLaterLocks());
+  }
+
+  /** A count and a sequential read do not promise to show one instant of the serial order. */
+  private boolean ignoresLaterLocks() {
+    return !isLinearizable
+        || read.query().extent() == Query.Extent.KEY
+        || read.query() instanceof Query.Count;
+  }
+
+  /** Returns the part of a scan's range whose keys can change a page. */
+  private static KeyRange rangeOf(Response.Page page, Scan scan) {
+    List<Entry> entries = page.entries();
+    if (entries.isEmpty() || !(page.more() || entries.size() >= scan.limit())) {
+      return scan.range();
+    }
+    Bytes last = entries.get(entries.size() - 1).key();
+    return scan.isReverse()
+        ? new KeyRange(last, scan.range().to())
+        : new KeyRange(scan.range().from(), KeyRange.after(last));
+  }
+
+  /**
+   * Returns when to read again after an attempt at {@code index} has met a lock, or null to give
+   * up.
+   */
+  @Nullable CompletableFuture<Long> after(long index) {
+    long now = read.clock().nanos();
+    boolean leads = read.member().leads();
+    boolean needsLeader = !isCompound() && !(isLinearizable && ignoresLaterLocks());
+    if (now - endNanos >= 0 || (needsLeader && !leads)) {
+      return null;
+    }
+    boolean isDue = now - beganNanos >= Math.min(PATIENCE_NANOS, (endNanos - beganNanos) / 2);
+    if (isOvertaken && isDue && !isCompound() && release == null && keys != null) {
+      release = read.replica().holdBackTransactions(keys);
+    }
+    return read.replica().sequential(index + 1, now + Math.min(PATIENCE_NANOS, endNanos - now));
+  }
+
+  /** Lets the transactions proceed that this read has held back, if any. */
+  void admitTransactions() {
+    if (release != null) {
+      release.run();
+      release = null;
+    }
+  }
+}

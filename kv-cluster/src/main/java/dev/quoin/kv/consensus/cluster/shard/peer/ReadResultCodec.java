@@ -1,0 +1,152 @@
+package dev.quoin.kv.consensus.cluster.shard.peer;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.consensus.cluster.shard.replica.ReadResult;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.message.Response;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Encodes a {@link ReadResult} as a format byte, the index, a kind byte and the fields of the
+ * response. Supports only responses to queries.
+ */
+final class ReadResultCodec {
+  private static final int FORMAT = 1;
+  private static final int NOTHING = 1;
+  private static final int FOUND = 2;
+  private static final int ENTRIES = 3;
+  private static final int PAGE = 4;
+  private static final int COUNTED = 5;
+
+  private static final int LIFETIME = 6;
+  private static final int CHANGES = 7;
+  private static final int ENCODED = 8;
+  private static final int LOADED = 9;
+
+  private ReadResultCodec() {}
+
+  static Bytes encode(ReadResult result) {
+    BinaryWriter out = new BinaryWriter().octet(FORMAT).number(result.index());
+    Response response = result.response();
+    if (response instanceof Response.Found found) {
+      if (found.entry() == null) {
+        out.octet(NOTHING);
+      } else {
+        put(found.entry(), out.octet(FOUND));
+      }
+    } else if (response instanceof Response.Entries several) {
+      put(several.entries(), out.octet(ENTRIES));
+    } else if (response instanceof Response.Page page) {
+      put(page.entries(), out.octet(PAGE).octet(page.more() ? 1 : 0));
+    } else if (response instanceof Response.Counted counted) {
+      out.octet(COUNTED).number(counted.count());
+    } else if (response instanceof Response.Lifetime lifetime) {
+      out.octet(LIFETIME).octet(lifetime.exists() ? 1 : 0).number(lifetime.expiresAtMillis());
+    } else if (response instanceof Response.Changes changes) {
+      put(changes, out.octet(CHANGES));
+    } else if (response instanceof Response.Loaded loaded) {
+      out.octet(LOADED).flag(loaded.entry() != null);
+      if (loaded.entry() != null) {
+        put(loaded.entry(), out);
+      }
+      out.number(loaded.lifetimeMillis());
+    } else if (response instanceof Response.Exported encoded) {
+      out.octet(ENCODED).bytes(encoded.answer());
+    } else {
+      throw new IllegalArgumentException(
+          "response: " + response + " (expected: a response to a query)");
+    }
+    return out.finish();
+  }
+
+  /** Decodes a read result. Its byte strings are views of the input. */
+  static ReadResult decode(Bytes input) {
+    BinaryReader in = new BinaryReader(input, "read result");
+    in.format(FORMAT);
+    long index = in.number();
+    int kind = in.octet();
+    Response response =
+        switch (kind) {
+          case NOTHING -> Response.Found.NOTHING;
+          case FOUND -> new Response.Found(entry(in));
+          case ENTRIES -> new Response.Entries(entries(in));
+          case PAGE -> {
+            boolean more = in.flag("more");
+            yield new Response.Page(entries(in), more);
+          }
+          case COUNTED -> new Response.Counted(in.number());
+          case LIFETIME -> new Response.Lifetime(in.flag("exists"), in.number());
+          case CHANGES -> changes(in);
+          case LOADED -> new Response.Loaded(in.flag("exists") ? entry(in) : null, in.number());
+          case ENCODED -> new Response.Exported(in.bytes("answer", PeerCalls.MAX_BYTES));
+          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 9)");
+        };
+    in.end();
+    return new ReadResult(index, response);
+  }
+
+  private static void put(Response.Changes changes, BinaryWriter out) {
+    out.number(changes.keyspace()).number(changes.parts().size());
+    for (Response.Changes.Part part : changes.parts()) {
+      out.number(part.group()).number(part.position()).number(part.changes().size());
+      for (Response.Changed each : part.changes()) {
+        out.number(each.position()).bytes(each.key()).optional(each.value());
+        out.version(each.version()).number(each.millis()).optional(each.previous());
+        out.octet(each.isExpiry() ? 1 : 0);
+      }
+    }
+  }
+
+  private static Response changes(BinaryReader in) {
+    int keyspace = in.number("keyspace", 1, Integer.MAX_VALUE);
+    int count = in.number("parts", 0, in.remaining() / 3);
+    List<Response.Changes.Part> parts = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      parts.add(new Response.Changes.Part(in.number(), in.number(), changed(in)));
+    }
+    return new Response.Changes(keyspace, parts);
+  }
+
+  private static List<Response.Changed> changed(BinaryReader in) {
+    int count = in.number("changes", 0, in.remaining() / 8);
+    List<Response.Changed> changes = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      changes.add(
+          new Response.Changed(
+              in.number(),
+              in.bytes("key", PeerCalls.MAX_BYTES),
+              in.optional("value", PeerCalls.MAX_BYTES),
+              in.version(),
+              in.number(),
+              in.optional("previous", PeerCalls.MAX_BYTES),
+              in.flag("expiry")));
+    }
+    return changes;
+  }
+
+  private static void put(List<Entry> entries, BinaryWriter out) {
+    out.list(entries, entry -> put(entry, out));
+  }
+
+  private static void put(Entry entry, BinaryWriter out) {
+    out.bytes(entry.key()).bytes(entry.value()).version(entry.version());
+  }
+
+  private static List<Entry> entries(BinaryReader in) {
+    // An entry takes at least four bytes, which bounds the allocation for corrupt input.
+    int count = in.number("entries", 0, in.remaining() / 4);
+    List<Entry> entries = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      entries.add(entry(in));
+    }
+    return entries;
+  }
+
+  private static Entry entry(BinaryReader in) {
+    Bytes key = in.bytes("key", PeerCalls.MAX_BYTES);
+    return new Entry(key, in.bytes("value", PeerCalls.MAX_BYTES), in.version());
+  }
+}

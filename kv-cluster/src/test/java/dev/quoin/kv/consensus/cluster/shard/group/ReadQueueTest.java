@@ -1,0 +1,56 @@
+package dev.quoin.kv.consensus.cluster.shard.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.internal.concurrent.Burst;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.internal.FakeClock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+class ReadQueueTest {
+  private final FakeClock clock = new FakeClock();
+  private final ReadQueue queue = new ReadQueue(Platform.system().withClock(clock));
+  private final List<String> events = new CopyOnWriteArrayList<>();
+  private final Runnable flush = this::flush;
+
+  private void flush() {
+    events.add("flush");
+  }
+
+  private void get(Duration time) {
+    queue.execute(
+        () -> {
+          events.add("get");
+          clock.advance(time);
+          Burst.atEnd(flush);
+        });
+  }
+
+  @Test
+  void responsesOfQuickGetsLeaveTogether() throws Exception {
+    Burst.run(
+        () -> {
+          get(Duration.ZERO);
+          get(Duration.ZERO);
+        });
+
+    Awaits.until(() -> events.size() == 3);
+    assertThat(events).containsExactly("get", "get", "flush");
+  }
+
+  @Test
+  void responseOfASlowGetLeavesBeforeTheNextGetRuns() throws Exception {
+    Burst.run(
+        () -> {
+          get(Duration.ofMillis(1));
+          get(Duration.ZERO);
+        });
+
+    Awaits.until(() -> events.size() == 4);
+    assertThat(events).containsExactly("get", "flush", "get", "flush");
+  }
+}
