@@ -27,6 +27,8 @@ module dev.quoin.kv.cluster {
       dev.quoin.kv.testkit;
   exports dev.quoin.kv.consensus.cluster.shard.replica to
       dev.quoin.kv.testkit;
+  exports dev.quoin.kv.consensus.cluster.shard.state to
+      dev.quoin.kv.testkit;
   exports dev.quoin.kv.consensus.cluster.shard.space to
       dev.quoin.kv.server,
       dev.quoin.kv.testkit;

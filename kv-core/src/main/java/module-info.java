@@ -15,7 +15,7 @@ module dev.quoin.kv.core {
   exports dev.quoin.kv.core.export;
   exports dev.quoin.kv.core.history;
   exports dev.quoin.kv.core.session;
-  exports dev.quoin.kv.core.state;
+  exports dev.quoin.kv.core.snapshot;
 
   uses dev.quoin.kv.spi.storage.StorageEngineFactory;
 }

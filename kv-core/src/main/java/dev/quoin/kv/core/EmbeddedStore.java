@@ -6,7 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.operation.WorkingMemory;
-import dev.quoin.kv.core.state.HeldSnapshots;
+import dev.quoin.kv.core.snapshot.HeldSnapshots;
 import dev.quoin.kv.internal.call.AcceptedCalls;
 import dev.quoin.kv.internal.concurrent.Callbacks;
 import dev.quoin.kv.spi.internal.HeapShare;

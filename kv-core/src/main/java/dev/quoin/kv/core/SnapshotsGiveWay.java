@@ -4,7 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.core.state.HeldSnapshots;
+import dev.quoin.kv.core.snapshot.HeldSnapshots;
 import dev.quoin.kv.internal.engine.IndexFullException;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ForwardingStorageEngine;

@@ -5,7 +5,7 @@
  * network requests on the same store. The subpackages are internal, and shared with replicas:
  * {@code entry} (storage format), {@code operation} (one class per operation), {@code session}
  * (exactly-once writes), {@code history} (changes for watches), {@code export} (backups) and {@code
- * state} (the state of a replica).
+ * snapshot} (open snapshots).
  *
  * <p>Depends on kv-spi, kv-internal and kv-api, and on no engine, transport or replication library.
  * Time, threads, randomness and files come from {@code dev.quoin.kv.spi.runtime}.

@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.cluster;
 
-import dev.quoin.kv.core.state.EmptyKeyspace;
+import dev.quoin.kv.core.operation.EmptyKeyspace;
 import dev.quoin.kv.internal.watch.ChangePositions;
 import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.message.Request;

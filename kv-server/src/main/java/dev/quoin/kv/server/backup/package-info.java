@@ -1,6 +1,6 @@
 /**
  * The server side of backups: runs scheduled backups, and restores into new directories. May use
- * kv-backup, kv-consensus, kv-core and {@code server.config}.
+ * kv-backup, kv-cluster, kv-core and {@code server.config}.
  */
 @NullMarked
 package dev.quoin.kv.server.backup;

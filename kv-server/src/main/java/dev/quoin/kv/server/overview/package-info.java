@@ -2,7 +2,7 @@
  * Reports the state and traffic of a node and its cluster to operators and monitoring tools.
  *
  * <p>Start at {@link dev.quoin.kv.server.overview.Overviews}. May use {@code server.dispatch},
- * kv-consensus and kv-spi.
+ * kv-cluster and kv-spi.
  */
 @NullMarked
 package dev.quoin.kv.server.overview;

@@ -10,7 +10,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.operation.CopyPage;
-import dev.quoin.kv.core.state.HeldSnapshot;
+import dev.quoin.kv.core.snapshot.HeldSnapshot;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.log.PhysicalLog;

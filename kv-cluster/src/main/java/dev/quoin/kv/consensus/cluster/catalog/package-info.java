@@ -4,8 +4,8 @@
  *
  * <p>Start at {@link dev.quoin.kv.consensus.cluster.catalog.Catalog}; {@link
  * dev.quoin.kv.consensus.cluster.catalog.CatalogCommand} lists its commands. May use only {@code
- * consensus.cluster.placement}, {@code raft.codec} for member ids, {@code core.operation} for its
- * limits, {@code kv-spi}, {@code kv-internal} and {@code kv-api}.
+ * consensus.cluster.placement}, {@code core.operation} for its limits, {@code kv-spi}, {@code
+ * kv-internal} and {@code kv-api}.
  *
  * <p>The proposer of a command computes the placement with {@code consensus.cluster.placement}. The
  * command carries the result and the catalog only validates it, so replicas on different releases

@@ -32,7 +32,7 @@ import dev.quoin.kv.consensus.cluster.shard.space.Admission;
 import dev.quoin.kv.consensus.cluster.shard.space.DiskSpace;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.history.HistoryBudget;
-import dev.quoin.kv.core.state.HeldSnapshots;
+import dev.quoin.kv.core.snapshot.HeldSnapshots;
 import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.consensus.Consensus;

@@ -1,11 +1,11 @@
 package dev.quoin.kv.consensus.cluster.recovery;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.consensus.cluster.shard.state.Cell;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Export.Entries;
 import dev.quoin.kv.core.export.Export.Scanned;
-import dev.quoin.kv.core.state.Cell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

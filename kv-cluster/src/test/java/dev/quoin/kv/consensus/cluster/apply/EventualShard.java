@@ -4,10 +4,10 @@ import static dev.quoin.kv.Bytes.utf8;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.cluster.shard.eventual.CellCodec;
+import dev.quoin.kv.consensus.cluster.shard.state.Cell;
+import dev.quoin.kv.consensus.cluster.shard.state.LastWriteWinsStore;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
-import dev.quoin.kv.core.state.Cell;
-import dev.quoin.kv.core.state.LastWriteWinsStore;
 import dev.quoin.kv.spi.storage.Durability;
 import java.util.ArrayList;
 import java.util.List;

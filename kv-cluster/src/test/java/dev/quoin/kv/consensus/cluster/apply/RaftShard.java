@@ -1,10 +1,10 @@
 package dev.quoin.kv.consensus.cluster.apply;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.consensus.cluster.shard.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.Result;
-import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.storage.Durability;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 /**
- * Persists Raft state in the node's shared log.
+ * Persists Raft state in a group's storage.
  *
- * <p>Start at {@link dev.quoin.kv.consensus.raft.store.GroupStore}. May use {@code
- * consensus.cluster.shard.log}, {@code consensus.raft.codec} and MicroRaft.
+ * <p>Start at {@link dev.quoin.kv.consensus.raft.store.GroupStore}. May use {@code spi.consensus},
+ * {@code raft.codec} and MicroRaft.
  */
 @NullMarked
 package dev.quoin.kv.consensus.raft.store;

@@ -14,6 +14,7 @@ final class LoggerComponents {
           entry("io.microraft", Component.RAFT),
           entry("dev.quoin", Component.NODE),
           entry("dev.quoin.kv.consensus", Component.CLUSTER),
+          entry("dev.quoin.kv.consensus.cluster.shard.state", Component.STORAGE),
           entry("dev.quoin.kv.core", Component.STORAGE),
           entry("dev.quoin.kv.storage", Component.STORAGE),
           entry("dev.quoin.kv.backup", Component.BACKUP),

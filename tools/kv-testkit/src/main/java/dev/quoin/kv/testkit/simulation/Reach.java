@@ -2,10 +2,10 @@ package dev.quoin.kv.testkit.simulation;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.consensus.cluster.shard.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

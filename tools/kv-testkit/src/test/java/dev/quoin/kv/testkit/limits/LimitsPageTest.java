@@ -38,7 +38,7 @@ final class LimitsPageTest {
               "tools/kv-testkit TooManyKeysTest.requestFailsAsTooLargeAndItsConnectionContinues"),
           Map.entry(
               "Batch or transaction in a cluster",
-              "kv-consensus HeapLimitsTest.onlyASmallHeapLowersTheLimitOfABatch"),
+              "kv-cluster HeapLimitsTest.onlyASmallHeapLowersTheLimitOfABatch"),
           Map.entry(
               "Embedded or standalone write, by heap",
               "kv-core WriteLimitsTest.onlyASmallHeapLowersTheLimitOfABatch"),
@@ -77,11 +77,10 @@ final class LimitsPageTest {
           Map.entry(
               "Handlers of one `start` call that are stuck after their time limit",
               "integrations/kv-records QueueTimingTest.hungHandlerFreesItsWorkerUpToALimitOfThreads"),
-          Map.entry("Nodes", "kv-consensus CatalogTest.registerNodeRejectsInvalidArguments"),
+          Map.entry("Nodes", "kv-cluster CatalogTest.registerNodeRejectsInvalidArguments"),
           Map.entry(
-              "Pools", "kv-consensus CatalogTest.createPoolAddsGroupsAndRejectsInvalidArguments"),
-          Map.entry(
-              "Shards per pool", "kv-consensus CatalogTest.createPoolAcceptsAtMost4096Shards"),
+              "Pools", "kv-cluster CatalogTest.createPoolAddsGroupsAndRejectsInvalidArguments"),
+          Map.entry("Shards per pool", "kv-cluster CatalogTest.createPoolAcceptsAtMost4096Shards"),
           Map.entry(
               "Size of a keyspace",
               "tools/kv-testkit RepairTest.keyspaceOverItsQuotaRejectsOnlyItsOwnWrites"),

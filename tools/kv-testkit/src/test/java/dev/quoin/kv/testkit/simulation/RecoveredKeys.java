@@ -2,7 +2,7 @@ package dev.quoin.kv.testkit.simulation;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.cluster.recovery.QuorumLossRecovery;
-import dev.quoin.kv.core.state.Cell;
+import dev.quoin.kv.consensus.cluster.shard.state.Cell;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import java.io.IOException;

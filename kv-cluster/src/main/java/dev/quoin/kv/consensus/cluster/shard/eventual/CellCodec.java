@@ -1,9 +1,9 @@
 package dev.quoin.kv.consensus.cluster.shard.eventual;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.consensus.cluster.shard.state.Cell;
 import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.ResultCodec;
-import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.storage.EngineLimits;

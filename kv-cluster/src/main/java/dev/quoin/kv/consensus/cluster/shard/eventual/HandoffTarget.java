@@ -1,8 +1,8 @@
 package dev.quoin.kv.consensus.cluster.shard.eventual;
 
 import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.shard.state.Cell;
 import dev.quoin.kv.core.entry.ValueHeader;
-import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;

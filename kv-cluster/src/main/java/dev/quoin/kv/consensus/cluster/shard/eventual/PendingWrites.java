@@ -1,8 +1,8 @@
 package dev.quoin.kv.consensus.cluster.shard.eventual;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.shard.state.Cell;
 import dev.quoin.kv.core.operation.WorkingMemory;
-import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.Share;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.cluster.shard.eventual;
 
-import dev.quoin.kv.core.state.LateDeletions;
+import dev.quoin.kv.consensus.cluster.shard.state.LateDeletions;
 import java.util.function.BooleanSupplier;
 
 /**

@@ -4,14 +4,14 @@ import static dev.quoin.kv.spi.storage.Damage.UNNAMED_TABLE;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.shard.state.Cell;
+import dev.quoin.kv.consensus.cluster.shard.state.ClockRecord;
+import dev.quoin.kv.consensus.cluster.shard.state.ContentPages;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.TableReader;
 import dev.quoin.kv.core.entry.ValueHeader;
-import dev.quoin.kv.core.state.Cell;
-import dev.quoin.kv.core.state.ClockRecord;
-import dev.quoin.kv.core.state.ContentPages;
 import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.quoin.kv.consensus.cluster.shard.eventual;
 
 import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.shard.state.ContentPages;
+import dev.quoin.kv.consensus.cluster.shard.state.ContentPages.Position;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
-import dev.quoin.kv.core.state.ContentPages;
-import dev.quoin.kv.core.state.ContentPages.Position;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -6,7 +6,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.cluster.shard.group.GroupParts;
 import dev.quoin.kv.consensus.cluster.shard.space.Fullness;
 import dev.quoin.kv.consensus.cluster.shard.space.Priority;
-import dev.quoin.kv.core.state.LastWriteWinsStore;
+import dev.quoin.kv.consensus.cluster.shard.state.LastWriteWinsStore;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;

@@ -1,9 +1,9 @@
 package dev.quoin.kv.consensus.cluster.shard.eventual;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.consensus.cluster.shard.state.Cell;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
-import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.cluster.shard.eventual;
 
-import dev.quoin.kv.core.state.Cell;
+import dev.quoin.kv.consensus.cluster.shard.state.Cell;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.Share;
 import dev.quoin.kv.spi.runtime.Clock;

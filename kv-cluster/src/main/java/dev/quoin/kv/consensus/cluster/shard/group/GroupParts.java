@@ -11,7 +11,7 @@ import dev.quoin.kv.consensus.cluster.shard.snapshot.Throttle;
 import dev.quoin.kv.consensus.cluster.shard.space.Admission;
 import dev.quoin.kv.consensus.cluster.shard.space.DiskSpace;
 import dev.quoin.kv.core.history.HistoryBudget;
-import dev.quoin.kv.core.state.HeldSnapshots;
+import dev.quoin.kv.core.snapshot.HeldSnapshots;
 import dev.quoin.kv.spi.consensus.Consensus;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.Platform;

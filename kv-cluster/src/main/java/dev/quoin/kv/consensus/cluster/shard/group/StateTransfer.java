@@ -8,7 +8,7 @@ import dev.quoin.kv.consensus.cluster.shard.replica.Replica;
 import dev.quoin.kv.consensus.cluster.shard.snapshot.CopyProgress;
 import dev.quoin.kv.consensus.cluster.shard.snapshot.ReplicaEngine;
 import dev.quoin.kv.consensus.cluster.shard.snapshot.SnapshotInstall;
-import dev.quoin.kv.core.state.FrozenState;
+import dev.quoin.kv.consensus.cluster.shard.state.FrozenState;
 import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.Units;

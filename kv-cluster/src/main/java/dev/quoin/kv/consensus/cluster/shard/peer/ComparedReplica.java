@@ -2,8 +2,8 @@ package dev.quoin.kv.consensus.cluster.shard.peer;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.cluster.shard.snapshot.Provenance;
-import dev.quoin.kv.core.state.ContentPages.Position;
-import dev.quoin.kv.core.state.FrozenState.Digest;
+import dev.quoin.kv.consensus.cluster.shard.state.ContentPages.Position;
+import dev.quoin.kv.consensus.cluster.shard.state.FrozenState.Digest;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import java.util.concurrent.CompletableFuture;

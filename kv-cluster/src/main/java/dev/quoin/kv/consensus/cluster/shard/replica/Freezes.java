@@ -1,8 +1,8 @@
 package dev.quoin.kv.consensus.cluster.shard.replica;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.state.FrozenState;
-import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.consensus.cluster.shard.state.FrozenState;
+import dev.quoin.kv.consensus.cluster.shard.state.KeyspaceStateMachine;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;

@@ -3,13 +3,13 @@ package dev.quoin.kv.consensus.cluster.shard.replica;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.shard.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.operation.CombinedWrites;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.core.operation.EntryCodec;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,10 @@ package dev.quoin.kv.consensus.cluster.shard.replica;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.shard.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.core.operation.WorkingMemory;
-import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.internal.Share;
 import java.time.Duration;

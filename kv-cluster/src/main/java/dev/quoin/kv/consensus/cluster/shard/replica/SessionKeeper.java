@@ -2,11 +2,11 @@ package dev.quoin.kv.consensus.cluster.shard.replica;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.shard.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -2,9 +2,9 @@ package dev.quoin.kv.consensus.cluster.shard.snapshot;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.shard.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.TableReader;
-import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.EngineStatistics;
 import dev.quoin.kv.spi.storage.StorageEngine;

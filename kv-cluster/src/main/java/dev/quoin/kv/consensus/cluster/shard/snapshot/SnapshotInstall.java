@@ -2,7 +2,7 @@ package dev.quoin.kv.consensus.cluster.shard.snapshot;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.state.FrozenState;
+import dev.quoin.kv.consensus.cluster.shard.state.FrozenState;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.lang.System.Logger.Level;
 import java.util.Objects;

@@ -6,7 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.consensus.cluster.shard.snapshot.SnapshotManifest.SnapshotFile;
-import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.consensus.cluster.shard.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.StorageFile;

@@ -2,9 +2,9 @@ package dev.quoin.kv.consensus.cluster.shard.snapshot;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.shard.state.KeyspaceStateMachine;
+import dev.quoin.kv.consensus.cluster.shard.state.Scrub;
 import dev.quoin.kv.core.entry.StoreLayout;
-import dev.quoin.kv.core.state.KeyspaceStateMachine;
-import dev.quoin.kv.core.state.Scrub;
 import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.storage.Capability;

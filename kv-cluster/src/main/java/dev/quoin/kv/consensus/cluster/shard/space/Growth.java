@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.cluster.shard.space;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
+import dev.quoin.kv.consensus.cluster.shard.state.Cell;
 import dev.quoin.kv.core.operation.AppendOperation;
 import dev.quoin.kv.core.operation.BatchOperation;
 import dev.quoin.kv.core.operation.Command;
@@ -13,7 +14,6 @@ import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.operation.TransactOperation;
 import dev.quoin.kv.core.operation.WriteAllOperation;
 import dev.quoin.kv.core.operation.WriteCost;
-import dev.quoin.kv.core.state.Cell;
 import java.util.List;
 import java.util.function.IntPredicate;
 

@@ -23,7 +23,7 @@ import dev.quoin.kv.consensus.cluster.shard.space.DiskSpace;
 import dev.quoin.kv.consensus.raft.MicroRaftFactory;
 import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.core.state.HeldSnapshots;
+import dev.quoin.kv.core.snapshot.HeldSnapshots;
 import dev.quoin.kv.spi.consensus.Consensus;
 import dev.quoin.kv.spi.consensus.NodeId;
 import dev.quoin.kv.spi.internal.HeapShare;

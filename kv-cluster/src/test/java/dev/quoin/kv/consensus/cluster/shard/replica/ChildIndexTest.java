@@ -3,11 +3,11 @@ package dev.quoin.kv.consensus.cluster.shard.replica;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.consensus.cluster.shard.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.CopyPage;
 import dev.quoin.kv.core.operation.LogEntry;
 import dev.quoin.kv.core.operation.Submission;
-import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapOptions;
