@@ -65,11 +65,11 @@ final class BackupDrill implements AutoCloseable {
   private final RestoreChecks checks;
   private final BackupConfig config;
   private final List<String> story = new ArrayList<>();
-  private VirtualCluster owner;
+  private ClusterDriver owner;
   private Kv client;
 
   /** A second cluster with the same settings, which must be refused. */
-  private @Nullable VirtualCluster rival;
+  private @Nullable ClusterDriver rival;
 
   private Duration clockError = Duration.ZERO;
 
@@ -96,7 +96,7 @@ final class BackupDrill implements AutoCloseable {
             Backup.DEFAULT_RATE);
     this.config = new BackupConfig(platform -> location, schedule, null, Path.of("/trials"));
     this.checks = new RestoreChecks(model, retention.log());
-    try (VirtualCluster founded = VirtualCluster.start(options, seed)) {
+    try (ClusterDriver founded = ClusterDriver.start(options, seed)) {
       this.owner = fork(founded, ClusterDisks.of(founded));
     }
     this.client = owner.client();
@@ -149,11 +149,11 @@ final class BackupDrill implements AutoCloseable {
     story.add(owner.world().time().nanos() / 1_000_000 + " ms " + event);
   }
 
-  private VirtualCluster fork(VirtualCluster from, ClusterDisks disks) {
+  private ClusterDriver fork(ClusterDriver from, ClusterDisks disks) {
     return from.fork(
         disks,
         options,
-        VirtualCluster.QUICK_LAYOUT,
+        ClusterDriver.QUICK_LAYOUT,
         node -> {
           node.setBackupsAtStart(config);
           node.setClockAtStart(clockError);
@@ -198,7 +198,7 @@ final class BackupDrill implements AutoCloseable {
   }
 
   /** Returns the node that runs the backups. */
-  static String leader(VirtualCluster cluster) {
+  static String leader(ClusterDriver cluster) {
     Supplier<@Nullable String> leader =
         () ->
             Objects.requireNonNull(cluster.shardMap().pools().get(CatalogState.CATALOG_POOL))
@@ -284,11 +284,11 @@ final class BackupDrill implements AutoCloseable {
     }
   }
 
-  private VirtualCluster startRival() {
+  private ClusterDriver startRival() {
     settle();
     ClusterDisks disks = random.nextBoolean() ? ClusterDisks.of(owner) : restoreLatest();
     pass(Duration.ofSeconds(1));
-    VirtualCluster copy = fork(owner, disks);
+    ClusterDriver copy = fork(owner, disks);
     rival = copy;
     pass(POLL);
     model.write(copy.client(), Kv.DEFAULT_KEYSPACE, random);
@@ -299,7 +299,7 @@ final class BackupDrill implements AutoCloseable {
     return copy;
   }
 
-  private void awaitRefusal(VirtualCluster cluster) {
+  private void awaitRefusal(ClusterDriver cluster) {
     await(
         "the second writer to be refused",
         () -> facts(cluster, PROBLEM).anyMatch(problem -> problem.contains("--take-over")));
@@ -318,10 +318,10 @@ final class BackupDrill implements AutoCloseable {
   }
 
   private void takeOver() {
-    VirtualCluster copy = startRival();
+    ClusterDriver copy = startRival();
     read(model::observe);
     model.endEra(location.endMillis());
-    VirtualCluster former = owner;
+    ClusterDriver former = owner;
     rival = former;
     owner = copy;
     client = copy.client();
@@ -370,7 +370,7 @@ final class BackupDrill implements AutoCloseable {
   private void pass(Duration time) {
     long end = Math.max(nanos(owner), rival == null ? 0 : nanos(rival)) + time.toNanos();
     while (true) {
-      VirtualCluster behind = rival != null && nanos(rival) < nanos(owner) ? rival : owner;
+      ClusterDriver behind = rival != null && nanos(rival) < nanos(owner) ? rival : owner;
       if (nanos(behind) >= end) {
         return;
       }
@@ -378,7 +378,7 @@ final class BackupDrill implements AutoCloseable {
     }
   }
 
-  private static long nanos(VirtualCluster cluster) {
+  private static long nanos(ClusterDriver cluster) {
     return cluster.world().time().nanos();
   }
 
@@ -406,7 +406,7 @@ final class BackupDrill implements AutoCloseable {
     }
   }
 
-  private static Stream<String> facts(VirtualCluster cluster, String name) {
+  private static Stream<String> facts(ClusterDriver cluster, String name) {
     return cluster.nodes().stream()
         .flatMap(node -> Stream.ofNullable(cluster.node(node).facts().all().get(name)));
   }

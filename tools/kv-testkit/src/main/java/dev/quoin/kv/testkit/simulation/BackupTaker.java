@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 final class BackupTaker implements Workload {
   private static final int MAX_PAUSE_MILLIS = 600;
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final SplittableRandom random;
   private final Backup backup;
   private final Backups backups;
@@ -42,7 +42,7 @@ final class BackupTaker implements Workload {
   private final List<Taken> taken = new ArrayList<>();
   private boolean ending;
 
-  BackupTaker(VirtualCluster cluster) {
+  BackupTaker(ClusterDriver cluster) {
     this.cluster = cluster;
     this.random = cluster.world().random().split();
     this.backup = Backup.of(cluster.client());

@@ -33,11 +33,11 @@ final class BulkJobs {
   /** Allows one step of each kind of sweep, but not a whole dropped keyspace. */
   private static final int MAX_APPLY_ROWS = 8_000;
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final Kv client;
   private int jobs;
 
-  BulkJobs(VirtualCluster cluster, Kv client) {
+  BulkJobs(ClusterDriver cluster, Kv client) {
     this.cluster = cluster;
     this.client = client;
   }
@@ -62,7 +62,7 @@ final class BulkJobs {
       keyspaces.forEach(keyspace -> cluster.await(keyspace.put(utf8("report"), value)));
       cluster.run(Duration.ofSeconds(1).dividedBy(PUTS_PER_SECOND));
       for (String node : healthyNodes) {
-        long bytes = EventualDrill.node(cluster, node).logBytes();
+        long bytes = cluster.running(node).logBytes();
         if (bytes > limit) {
           throw new AssertionError(
               "the log of %s has %s bytes (expected: <= %s)".formatted(node, bytes, limit));
@@ -89,8 +89,7 @@ final class BulkJobs {
     List<SimulatedNode> nodes = cluster.nodes().stream().map(cluster::node).toList();
     nodes.forEach(SimulatedNode::takeLongestApplyRows);
     cluster.setUp(new Request.DropKeyspace(keyspace));
-    EventualDrill.poll(
-        cluster,
+    cluster.poll(
         "the tables of " + keyspace + " to be removed",
         () -> nodes.stream().noneMatch(node -> node.engines().hasTable(number)));
     for (SimulatedNode node : nodes) {

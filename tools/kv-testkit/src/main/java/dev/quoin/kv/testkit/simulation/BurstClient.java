@@ -30,7 +30,7 @@ final class BurstClient extends ClientLoop {
   private long acknowledged;
   private long inDoubt;
 
-  BurstClient(VirtualCluster cluster, Mix mix) {
+  BurstClient(ClusterDriver cluster, Mix mix) {
     super("burst", cluster, mix);
   }
 

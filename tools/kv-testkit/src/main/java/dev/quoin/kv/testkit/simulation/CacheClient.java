@@ -33,7 +33,7 @@ final class CacheClient extends ClientLoop {
   private final Set<Bytes> inDoubt = new HashSet<>();
 
   /** Sets the capacity, which needs a cluster without faults. */
-  CacheClient(VirtualCluster cluster, Mix mix) {
+  CacheClient(ClusterDriver cluster, Mix mix) {
     super("cache", cluster, mix);
     cluster.setUp(new Request.SetCapacity(KEYSPACE, Capacity.ofEntries(capacity)));
   }

@@ -30,7 +30,7 @@ abstract class ClientLoop {
   /** The rounds that must succeed after the faults, so that no check passes on an empty run. */
   private static final int FINAL_ROUNDS = 3;
 
-  final VirtualCluster cluster;
+  final ClusterDriver cluster;
   final Mix mix;
   final SplittableRandom random;
   final SimulatedKv kv;
@@ -44,7 +44,7 @@ abstract class ClientLoop {
   private boolean hasStopped;
   private int roundsLeft = Integer.MAX_VALUE;
 
-  ClientLoop(String name, VirtualCluster cluster, Mix mix) {
+  ClientLoop(String name, ClusterDriver cluster, Mix mix) {
     this.name = name;
     this.cluster = cluster;
     this.mix = mix;

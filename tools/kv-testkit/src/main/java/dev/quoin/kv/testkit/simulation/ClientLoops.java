@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /** The clients that have keyspaces of their own. */
-record ClientLoops(VirtualCluster cluster, List<ClientLoop> loops) implements Workload {
+record ClientLoops(ClusterDriver cluster, List<ClientLoop> loops) implements Workload {
   /** Creates the clients of a mix, and their keyspaces. */
-  static List<ClientLoop> choose(VirtualCluster cluster, Mix mix) {
+  static List<ClientLoop> choose(ClusterDriver cluster, Mix mix) {
     List<ClientLoop> loops = new ArrayList<>();
     if (mix.orderTeams() > 0) {
       OrderClient.createKeyspaces(cluster);
@@ -83,8 +83,7 @@ record ClientLoops(VirtualCluster cluster, List<ClientLoop> loops) implements Wo
     loops.forEach(ClientLoop::check);
     for (String keyspace : keyspaces()) {
       cluster.until(
-          "replicas of " + keyspace + " to be equal",
-          () -> Simulation.areReplicasEqual(cluster, keyspace));
+          "replicas of " + keyspace + " to be equal", () -> Replicas.areEqual(cluster, keyspace));
     }
   }
 

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /** The disks from which a second cluster can start, by node. */
 record ClusterDisks(Map<String, CrashableFiles> disks) {
   /** Takes a snapshot of every disk of a running cluster. */
-  static ClusterDisks of(VirtualCluster cluster) {
+  static ClusterDisks of(ClusterDriver cluster) {
     Map<String, CrashableFiles> disks = new TreeMap<>();
     cluster.nodes().forEach(name -> disks.put(name, cluster.node(name).copyDisk()));
     return new ClusterDisks(disks);

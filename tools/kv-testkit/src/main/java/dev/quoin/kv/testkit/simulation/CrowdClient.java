@@ -36,7 +36,7 @@ final class CrowdClient extends ClientLoop {
   /** The entry of each key, unless one of its writes is in doubt and may still be applied. */
   private final Map<Bytes, Optional<Entry>> known = new LinkedHashMap<>();
 
-  CrowdClient(VirtualCluster cluster, Mix mix) {
+  CrowdClient(ClusterDriver cluster, Mix mix) {
     super("crowd", cluster, mix);
     // The keys of a batch have different routes, so a split separates them.
     cluster.createKeyspace(KEYSPACE, "", RouteRule.tag());

@@ -31,7 +31,7 @@ final class DirectClients {
   private static final int MAX_PAUSE_MILLIS = 120;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final SplittableRandom random;
 
   /** The keys whose writes were acknowledged. Each is written once, with itself as its value. */
@@ -43,7 +43,7 @@ final class DirectClients {
   private int inFlight;
   private boolean hasEnded;
 
-  DirectClients(VirtualCluster cluster) {
+  DirectClients(ClusterDriver cluster) {
     this.cluster = cluster;
     this.random = cluster.world().random().split();
   }

@@ -51,23 +51,23 @@ final class DropDrill {
     KILL
   }
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final SplittableRandom random;
   private int calls;
   private int keyspaces;
 
   /** Starts three nodes, or four so that one lacks a replica of each shard. */
-  static VirtualCluster start(SimulationOptions options, long seed) {
+  static ClusterDriver start(SimulationOptions options, long seed) {
     SplittableRandom random = new SplittableRandom(~seed);
-    VirtualCluster cluster =
-        VirtualCluster.start(
+    ClusterDriver cluster =
+        ClusterDriver.start(
             options.nodes(3 + random.nextInt(2)).shards(1 + random.nextInt(3)), seed);
     cluster.until("placement to settle", cluster::isSettled);
     cluster.setUp(new Request.CreatePool(EVENTUAL_POOL, PoolMode.EVENTUAL, 2, ""));
     return cluster;
   }
 
-  DropDrill(VirtualCluster cluster) {
+  DropDrill(ClusterDriver cluster) {
     this.cluster = cluster;
     this.random = cluster.world().random().split();
   }

@@ -11,7 +11,6 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
-import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.consensus.cluster.LayoutOptions;
 import dev.quoin.kv.consensus.cluster.shard.space.Fullness;
@@ -27,8 +26,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -67,22 +64,22 @@ final class EventualDrill {
   private static final int BATCH_ENTRIES = 100;
   private static final int MAX_BATCHES = 2_000;
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final SplittableRandom random;
   private final EventualModel model = new EventualModel();
   private final List<EventualClient> clients = new ArrayList<>();
 
   /** Starts three nodes, or four of which one can replace another, with the pool. */
-  static VirtualCluster start(SimulationOptions options, long seed) {
+  static ClusterDriver start(SimulationOptions options, long seed) {
     SplittableRandom random = new SplittableRandom(~seed);
     return start(options.nodes(random.nextInt(4) == 0 ? 3 : 4), 1 + random.nextInt(2), seed);
   }
 
-  static VirtualCluster start(SimulationOptions options, int shards, long seed) {
+  static ClusterDriver start(SimulationOptions options, int shards, long seed) {
     LayoutOptions layout = new LayoutOptions("", Duration.ofSeconds(4), Duration.ofSeconds(2));
     NodeLimits limits = NodeLimits.TIGHT.withShortGrace().withClockSkew(Duration.ofMillis(200));
-    VirtualCluster cluster =
-        VirtualCluster.start(options.shards(1), limits, node -> layout, options.nodes(), seed);
+    ClusterDriver cluster =
+        ClusterDriver.start(options.shards(1), limits, node -> layout, options.nodes(), seed);
     cluster.until("placement to settle", cluster::isSettled);
     cluster.setUp(new Request.CreatePool(POOL, PoolMode.EVENTUAL, shards, ""));
     cluster.setUp(new Request.CreateKeyspace(POOL, POOL, RouteRule.tag()));
@@ -92,45 +89,23 @@ final class EventualDrill {
   }
 
   /** Runs until no replica moves, and all are healthy. */
-  static void awaitHealth(VirtualCluster cluster) {
+  static void awaitHealth(ClusterDriver cluster) {
     cluster.run(Duration.ofSeconds(1));
-    poll(
-        cluster,
+    cluster.poll(
         "all replicas to be in place and healthy",
         () ->
             cluster.isSettled()
                 && cluster.nodes().stream()
-                    .allMatch(name -> node(cluster, name).replicaHealth().isEmpty()));
-  }
-
-  /** Like {@link VirtualCluster#until}, for a condition that is too costly for every event. */
-  static void poll(VirtualCluster cluster, String what, BooleanSupplier condition) {
-    for (int polls = 0; !condition.getAsBoolean(); polls++) {
-      check(polls < 480, "timed out waiting for " + what);
-      cluster.run(Duration.ofMillis(250));
-    }
-  }
-
-  static Cluster node(VirtualCluster cluster, String name) {
-    return Objects.requireNonNull(cluster.node(name).cluster());
-  }
-
-  /** Returns the sum of a statistic of the pool over the running nodes. */
-  static long total(VirtualCluster cluster, ToLongFunction<EventualPoolStatus> statistic) {
-    return cluster.nodes().stream()
-        .filter(name -> cluster.node(name).isRunning())
-        .flatMap(name -> node(cluster, name).eventualStatus().values().stream())
-        .mapToLong(statistic)
-        .sum();
+                    .allMatch(name -> cluster.running(name).replicaHealth().isEmpty()));
   }
 
   /** Returns the first shard of the pool. */
-  static long group(VirtualCluster cluster) {
+  static long group(ClusterDriver cluster) {
     return Objects.requireNonNull(cluster.catalog().pools().get(POOL)).groups().get(0);
   }
 
   /** Returns the names of the nodes that hold the first shard. */
-  static List<String> holders(VirtualCluster cluster) {
+  static List<String> holders(ClusterDriver cluster) {
     return Objects.requireNonNull(cluster.catalog().groups().get(group(cluster)))
         .replicas()
         .stream()
@@ -139,11 +114,11 @@ final class EventualDrill {
   }
 
   /** Returns the pool's keyspace for a client that can reach only one node. */
-  static Keyspace through(VirtualCluster cluster, String node) {
+  static Keyspace through(ClusterDriver cluster, String node) {
     return new SimulatedKv(cluster.connect(Set.of(node)), cluster).keyspace(POOL);
   }
 
-  EventualDrill(VirtualCluster cluster) {
+  EventualDrill(ClusterDriver cluster) {
     this.cluster = cluster;
     this.random = cluster.world().random().split();
   }
@@ -182,12 +157,11 @@ final class EventualDrill {
       model.check(cluster.contents(POOL));
     }
     if (!episodes.contains(Episode.WRONG_CLOCK)) {
-      long before = total(cluster, EventualPoolStatus::purgedTombstones);
+      long before = Replicas.total(cluster, EventualPoolStatus::purgedTombstones);
       cluster.client().keyspace(POOL).delete(utf8("last"));
-      poll(
-          cluster,
+      cluster.poll(
           "tombstones to be purged",
-          () -> total(cluster, EventualPoolStatus::purgedTombstones) > before);
+          () -> Replicas.total(cluster, EventualPoolStatus::purgedTombstones) > before);
       model.check(cluster.contents(POOL));
     }
     return clients.stream().mapToInt(EventualClient::calls).sum();
@@ -207,7 +181,7 @@ final class EventualDrill {
     awaitHealth(cluster);
     // Also lets a returning node hand over its writes, and entries expire.
     cluster.run(EventualClient.MAX_EXPIRY.plus(GAP));
-    poll(cluster, "the replicas to be equal", () -> Simulation.areReplicasEqual(cluster, POOL));
+    cluster.poll("the replicas to be equal", () -> Replicas.areEqual(cluster, POOL));
   }
 
   private void restart(String node) {
@@ -309,8 +283,8 @@ final class EventualDrill {
     cluster.heal();
     awaitClients();
     restart(victim);
-    poll(cluster, "the full node to be ready", cluster.node(victim)::isReady);
-    ReplicaHealth health = node(cluster, victim).replicaHealth().get(group(cluster));
+    cluster.poll("the full node to be ready", cluster.node(victim)::isReady);
+    ReplicaHealth health = cluster.running(victim).replicaHealth().get(group(cluster));
     check(
         health == ReplicaHealth.FULL || !holders(cluster).contains(victim),
         "the replica on the full disk is " + health);
@@ -322,7 +296,7 @@ final class EventualDrill {
     Keyspace local = through(cluster, victim);
     for (Bytes key : model.deleted()) {
       boolean isHere =
-          node(cluster, victim).replicaHealth().get(groupOf(key)) == ReplicaHealth.FULL;
+          cluster.running(victim).replicaHealth().get(groupOf(key)) == ReplicaHealth.FULL;
       check(!isHere || local.get(key).isEmpty(), "the full node still serves the deleted " + key);
     }
     cluster.heal();
@@ -330,7 +304,7 @@ final class EventualDrill {
   }
 
   private Fullness.Use memory(String node) {
-    return Objects.requireNonNull(node(cluster, node).fullness().get(node)).memory();
+    return Objects.requireNonNull(cluster.running(node).fullness().get(node)).memory();
   }
 
   private void fillMemory() {
@@ -358,15 +332,11 @@ final class EventualDrill {
         load.batch(batch.build());
       }
     }
-    poll(
-        cluster,
+    cluster.poll(
         "the deletes to free the memory",
         () -> cluster.nodes().stream().noneMatch(name -> memory(name).isLow()));
     awaitHealth(cluster);
-    poll(
-        cluster,
-        "the deletes to reach all replicas",
-        () -> Simulation.areReplicasEqual(cluster, LOAD));
+    cluster.poll("the deletes to reach all replicas", () -> Replicas.areEqual(cluster, LOAD));
     check(load.count(KeyRange.all()) == 0, "deleted entries remain in the pool that was full");
     cluster.nodes().forEach(name -> cluster.node(name).setMemoryAtStart(1L << 30));
     cluster.nodes().forEach(this::restart);

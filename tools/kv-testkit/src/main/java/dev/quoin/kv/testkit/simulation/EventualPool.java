@@ -50,7 +50,7 @@ final class EventualPool implements Workload {
   private static final int MAX_PAUSE_NANOS = 30_000_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final RandomCalls.Surroundings around;
   private final History history = new History();
   private final List<RandomCalls> strong = new ArrayList<>();
@@ -71,7 +71,7 @@ final class EventualPool implements Workload {
    * @param hasLostDisk whether a node has lost its disk, in which case FAST writes may be lost
    */
   EventualPool(
-      VirtualCluster cluster,
+      ClusterDriver cluster,
       Function<Consumer<Operation>, RandomCalls.Surroundings> around,
       BooleanSupplier hasLostDisk) {
     this.hasLostDisk = hasLostDisk;
@@ -157,21 +157,17 @@ final class EventualPool implements Workload {
     history.check();
     cluster.run(SoleWriter.MAX_LIFETIME);
     checkConverged(lostDisk);
-    long before = EventualDrill.total(cluster, EventualPoolStatus::purgedTombstones);
+    long before = Replicas.total(cluster, EventualPoolStatus::purgedTombstones);
     cluster.await(cluster.asyncKeyspace(FAST).delete(Bytes.utf8("last")));
-    EventualDrill.poll(
-        cluster,
+    cluster.poll(
         "tombstones to be purged",
-        () -> EventualDrill.total(cluster, EventualPoolStatus::purgedTombstones) > before);
+        () -> Replicas.total(cluster, EventualPoolStatus::purgedTombstones) > before);
     checkConverged(lostDisk);
   }
 
   private void checkConverged(boolean lostDisk) {
     for (String name : List.of(FAST, STRONG)) {
-      EventualDrill.poll(
-          cluster,
-          "replicas of " + name + " to be equal",
-          () -> Simulation.areReplicasEqual(cluster, name));
+      cluster.poll("replicas of " + name + " to be equal", () -> Replicas.areEqual(cluster, name));
     }
     if (!lostDisk) {
       sole.check();

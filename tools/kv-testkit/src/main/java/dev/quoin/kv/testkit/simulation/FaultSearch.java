@@ -17,11 +17,11 @@ import java.util.Map;
  */
 final class FaultSearch {
   private final Scenario.Run run;
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final Mix mix;
   private final RandomFaults faults;
 
-  private FaultSearch(Scenario.Run run, VirtualCluster cluster, Mix mix) {
+  private FaultSearch(Scenario.Run run, ClusterDriver cluster, Mix mix) {
     this.run = run;
     this.cluster = cluster;
     this.mix = mix;
@@ -55,8 +55,7 @@ final class FaultSearch {
     Map<Bytes, Bytes> contents = cluster.contents(Kv.DEFAULT_KEYSPACE);
     workloads.forEach(workload -> workload.check(contents));
     cluster.until(
-        "all replicas to be equal",
-        () -> Simulation.areReplicasEqual(cluster, Kv.DEFAULT_KEYSPACE));
+        "all replicas to be equal", () -> Replicas.areEqual(cluster, Kv.DEFAULT_KEYSPACE));
     int calls = workloads.stream().mapToInt(Workload::calls).sum();
     return new Outcome(run.seed(), calls, faults.faults(), cluster.digest());
   }

@@ -33,12 +33,12 @@ final class GuardedClient extends ClientLoop {
   private final boolean increments;
   private final Set<Bytes> guards = new LinkedHashSet<>();
 
-  private GuardedClient(String name, boolean increments, VirtualCluster cluster, Mix mix) {
+  private GuardedClient(String name, boolean increments, ClusterDriver cluster, Mix mix) {
     super(name, cluster, mix);
     this.increments = increments;
   }
 
-  static List<ClientLoop> team(VirtualCluster cluster, Mix mix) {
+  static List<ClientLoop> team(ClusterDriver cluster, Mix mix) {
     String pool = cluster.shardMap().keyspace(Kv.DEFAULT_KEYSPACE).pool();
     cluster.createKeyspace(KEYSPACE, pool, RouteRule.whole());
     return List.of(

@@ -51,26 +51,26 @@ final class ImpatientOperator {
   private static final Duration POLL = Duration.ofMillis(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final SplittableRandom random;
   private final Signal signal;
   private final Predicate<SimulatedNode> isReady;
   private final List<SimulatedNode> members = new ArrayList<>();
   private final Deque<SimulatedNode> spares = new ArrayDeque<>();
 
-  static VirtualCluster start(SimulationOptions options, long seed) {
+  static ClusterDriver start(SimulationOptions options, long seed) {
     int shards = new SplittableRandom(~seed).nextInt(1, 4);
-    return VirtualCluster.start(
+    return ClusterDriver.start(
         options.nodes(FOUNDERS + SPARES).shards(shards), NodeLimits.TIGHT, FOUNDERS, seed);
   }
 
   /** Creates an operator who waits for a random signal. */
-  static ImpatientOperator of(VirtualCluster cluster) {
+  static ImpatientOperator of(ClusterDriver cluster) {
     Signal signal = Signal.values()[cluster.world().random().nextInt(Signal.values().length)];
     return new ImpatientOperator(cluster, signal, SimulatedNode::isReady);
   }
 
-  ImpatientOperator(VirtualCluster cluster, Signal signal, Predicate<SimulatedNode> isReady) {
+  ImpatientOperator(ClusterDriver cluster, Signal signal, Predicate<SimulatedNode> isReady) {
     this.cluster = cluster;
     this.random = cluster.world().random().split();
     this.signal = signal;

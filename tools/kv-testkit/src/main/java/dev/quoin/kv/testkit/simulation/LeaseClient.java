@@ -12,7 +12,7 @@ import java.util.Map;
 final class LeaseClient extends ClientLoop {
   private static final String KEYSPACE = "leased";
 
-  LeaseClient(VirtualCluster cluster, Mix mix) {
+  LeaseClient(ClusterDriver cluster, Mix mix) {
     super("lease", cluster, mix);
   }
 

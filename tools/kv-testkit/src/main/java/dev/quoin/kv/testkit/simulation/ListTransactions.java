@@ -14,12 +14,12 @@ final class ListTransactions implements Workload {
   /** A run lasts until each client has made more successful calls than this. */
   private static final int MIN_CALLS = 26;
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final int count;
   private final TransactionHistory history = new TransactionHistory();
   private final List<RandomTransactions> clients = new ArrayList<>();
 
-  ListTransactions(VirtualCluster cluster, int count) {
+  ListTransactions(ClusterDriver cluster, int count) {
     this.cluster = cluster;
     this.count = count;
   }

@@ -57,12 +57,7 @@ final class LockClient extends ClientLoop {
   private final Lease lasting;
 
   private LockClient(
-      String name,
-      Kind kind,
-      Holders holders,
-      ArrivalOrder order,
-      VirtualCluster cluster,
-      Mix mix) {
+      String name, Kind kind, Holders holders, ArrivalOrder order, ClusterDriver cluster, Mix mix) {
     super(name, cluster, mix);
     this.kind = kind;
     this.holders = holders;
@@ -75,7 +70,7 @@ final class LockClient extends ClientLoop {
    * Returns enough rivals of each kind for two to wait. Their queues are sometimes spread over the
    * shards.
    */
-  static List<LockClient> rivals(VirtualCluster cluster, Mix mix) {
+  static List<LockClient> rivals(ClusterDriver cluster, Mix mix) {
     if (cluster.world().random().nextBoolean()) {
       cluster.createKeyspace(Leases.KEYSPACE, "", RouteRule.tag());
     }

@@ -42,16 +42,16 @@ enum MembershipChange {
     };
   }
 
-  VirtualCluster start(SimulationOptions options, NodeLimits limits, long seed) {
+  ClusterDriver start(SimulationOptions options, NodeLimits limits, long seed) {
     int nodes = options.nodes();
     return switch (this) {
-      case NONE -> VirtualCluster.start(options, limits, nodes, seed);
-      case FROM_ONE -> VirtualCluster.start(options, limits, 1, seed);
+      case NONE -> ClusterDriver.start(options, limits, nodes, seed);
+      case FROM_ONE -> ClusterDriver.start(options, limits, 1, seed);
       case REPAIR ->
-          VirtualCluster.start(
+          ClusterDriver.start(
               options.nodes(nodes + 2), limits, MembershipChange::zoned, nodes + 2, seed);
       case EXCHANGE, EXCHANGE_WITH_MAINTENANCE ->
-          VirtualCluster.start(options.nodes(nodes + 1), limits, nodes, seed);
+          ClusterDriver.start(options.nodes(nodes + 1), limits, nodes, seed);
     };
   }
 
@@ -59,11 +59,11 @@ enum MembershipChange {
     return new LayoutOptions(
         "zone-" + Integer.parseInt(node.substring(1)) % 3,
         REPAIR_DELAY,
-        VirtualCluster.QUICK_LAYOUT.parentRetention());
+        ClusterDriver.QUICK_LAYOUT.parentRetention());
   }
 
   /** Schedules the change, which runs concurrently with the workload and the faults. */
-  void begin(VirtualCluster cluster) {
+  void begin(ClusterDriver cluster) {
     SplittableRandom random = cluster.world().random().split();
     List<String> nodes = cluster.nodes();
     switch (this) {
@@ -91,7 +91,7 @@ enum MembershipChange {
   }
 
   /** Lets the last node join and drains another, in either order. */
-  static void exchange(VirtualCluster cluster, String drained) {
+  static void exchange(ClusterDriver cluster, String drained) {
     SplittableRandom random = cluster.world().random().split();
     join(cluster, cluster.nodes().get(cluster.nodes().size() - 1), random);
     cluster.after(
@@ -100,7 +100,7 @@ enum MembershipChange {
 
   /** Puts one node after another into maintenance, so that transfers overlap with the moves. */
   private static void rotateMaintenance(
-      VirtualCluster cluster, List<String> nodes, SplittableRandom random, int rounds) {
+      ClusterDriver cluster, List<String> nodes, SplittableRandom random, int rounds) {
     if (rounds == 0) {
       return;
     }
@@ -113,7 +113,7 @@ enum MembershipChange {
         () -> cluster.after(random.nextInt(MAX_MAINTENANCE_MILLIS), leave));
   }
 
-  private static void join(VirtualCluster cluster, String name, SplittableRandom random) {
+  private static void join(ClusterDriver cluster, String name, SplittableRandom random) {
     cluster.after(
         random.nextInt(MAX_START_MILLIS),
         () -> {
@@ -124,12 +124,12 @@ enum MembershipChange {
         });
   }
 
-  private static void change(VirtualCluster cluster, CatalogCommand command) {
+  private static void change(ClusterDriver cluster, CatalogCommand command) {
     change(cluster, command, () -> {});
   }
 
   /** Retries a command on random nodes until it succeeds, since a new node may not be known yet. */
-  private static void change(VirtualCluster cluster, CatalogCommand command, Runnable then) {
+  private static void change(ClusterDriver cluster, CatalogCommand command, Runnable then) {
     List<SimulatedNode> running =
         cluster.nodes().stream().map(cluster::node).filter(SimulatedNode::isRunning).toList();
     if (running.isEmpty()) {

@@ -28,14 +28,14 @@ final class MirrorClient extends ClientLoop {
   private final AtomicLong highestSeen;
 
   private MirrorClient(
-      String name, boolean writes, AtomicLong highestSeen, VirtualCluster cluster, Mix mix) {
+      String name, boolean writes, AtomicLong highestSeen, ClusterDriver cluster, Mix mix) {
     super(name, cluster, mix);
     this.writes = writes;
     this.highestSeen = highestSeen;
   }
 
   /** Creates the keyspaces, and returns a writer and two readers. */
-  static List<ClientLoop> team(VirtualCluster cluster, Mix mix) {
+  static List<ClientLoop> team(ClusterDriver cluster, Mix mix) {
     String pool = cluster.shardMap().keyspace(Kv.DEFAULT_KEYSPACE).pool();
     SIDES.forEach(side -> cluster.createKeyspace(side, pool, RouteRule.single()));
     AtomicLong highestSeen = new AtomicLong();

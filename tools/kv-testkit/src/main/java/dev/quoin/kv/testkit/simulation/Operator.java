@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /** Follows the runbook for a cluster whose default pool has one shard. */
-record Operator(VirtualCluster cluster) {
+record Operator(ClusterDriver cluster) {
   private static final Duration MAX_WAIT = Duration.ofMinutes(3);
   private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);

@@ -58,14 +58,14 @@ final class OrderClient extends ClientLoop {
   private final Map<Bytes, Version> versions = new HashMap<>();
 
   /** Creates a client that shares its flags with the others of its team. */
-  OrderClient(String name, int team, VirtualCluster cluster, Mix mix) {
+  OrderClient(String name, int team, ClusterDriver cluster, Mix mix) {
     super(name, cluster, mix);
     this.team = team + "-";
     this.flagKeys = keys(this.team, 3);
   }
 
   /** Sometimes puts the receipts into a second pool, so that the decider holds no flags. */
-  static void createKeyspaces(VirtualCluster cluster) {
+  static void createKeyspaces(ClusterDriver cluster) {
     String pool = cluster.shardMap().keyspace(Kv.DEFAULT_KEYSPACE).pool();
     cluster.setUp(new Request.CreateKeyspace(FLAGS, pool, RouteRule.whole()));
     if (cluster.world().random().nextInt(3) == 0) {

@@ -25,14 +25,14 @@ final class OrdinaryService {
   private static final int EVENTS = 3;
   private static final int MAX_CLIENTS = 2;
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final SplittableRandom random;
   private final Mix mix;
   private final RoutineEvents events;
   private final WebShop shop;
   private int calls;
 
-  OrdinaryService(VirtualCluster cluster) {
+  OrdinaryService(ClusterDriver cluster) {
     this.cluster = cluster;
     this.random = cluster.world().random().split();
     List<SimulatedKv> clients =

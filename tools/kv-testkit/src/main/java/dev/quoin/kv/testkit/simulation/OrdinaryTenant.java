@@ -60,7 +60,7 @@ public final class OrdinaryTenant {
   /** A kind of call, and an event that it has met. */
   public record Pair(String call, String event) {}
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final Testbed.ClientProcess process;
   private final SplittableRandom random;
   private final CallFailures failures;
@@ -74,7 +74,7 @@ public final class OrdinaryTenant {
   /** When the current event's condition ended; the maximum while it holds, the minimum before. */
   private long conditionEndNanos = Long.MIN_VALUE;
 
-  private OrdinaryTenant(VirtualCluster cluster) {
+  private OrdinaryTenant(ClusterDriver cluster) {
     this.cluster = cluster;
     this.process = new Testbed(cluster).startAccountedProcess();
     this.random = cluster.world().random().split();
@@ -93,7 +93,7 @@ public final class OrdinaryTenant {
    * @throws AssertionError for a violation
    */
   public static Set<Pair> run(long seed, Map<String, Function<OrdinaryTenant, Caller>> callers) {
-    VirtualCluster cluster = RoutineEvents.startForTenant(seed);
+    ClusterDriver cluster = RoutineEvents.startForTenant(seed);
     OrdinaryTenant tenant = new OrdinaryTenant(cluster);
     return Simulation.explained(
         cluster,

@@ -53,12 +53,12 @@ final class OutboxClient extends ClientLoop {
 
   private @Nullable Watch watch;
 
-  private OutboxClient(String name, Calls calls, VirtualCluster cluster, Mix mix) {
+  private OutboxClient(String name, Calls calls, ClusterDriver cluster, Mix mix) {
     super(name, cluster, mix);
     this.calls = calls;
   }
 
-  static List<OutboxClient> team(VirtualCluster cluster, Mix mix) {
+  static List<OutboxClient> team(ClusterDriver cluster, Mix mix) {
     cluster.createKeyspace(KEYSPACE, "", RouteRule.tag());
     Calls calls = new Calls();
     return List.of(

@@ -71,7 +71,7 @@ final class Overfill {
   private static final Duration PAUSE = Duration.ofMillis(50);
   private static final Duration LEASE = Duration.ofSeconds(10);
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final SplittableRandom random;
   private final Resource resource;
   private final Bytes value;
@@ -84,16 +84,16 @@ final class Overfill {
   private boolean hasWarned;
 
   /** Starts a cluster in which every node holds every shard. */
-  static VirtualCluster start(SimulationOptions options, long seed) {
-    return VirtualCluster.start(options.nodes(3).shards(2), seed);
+  static ClusterDriver start(SimulationOptions options, long seed) {
+    return ClusterDriver.start(options.nodes(3).shards(2), seed);
   }
 
   /** Creates the check, in which a random one of the two resources runs out. */
-  Overfill(VirtualCluster cluster) {
+  Overfill(ClusterDriver cluster) {
     this(cluster, cluster.world().random().nextBoolean() ? Resource.MEMORY : Resource.DISK);
   }
 
-  Overfill(VirtualCluster cluster, Resource resource) {
+  Overfill(ClusterDriver cluster, Resource resource) {
     this.cluster = cluster;
     this.random = cluster.world().random().split();
     this.resource = resource;

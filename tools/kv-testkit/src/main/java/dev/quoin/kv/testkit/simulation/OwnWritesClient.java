@@ -35,7 +35,7 @@ final class OwnWritesClient extends ClientLoop {
   private final Set<Bytes> expiring = new HashSet<>();
   private final Keyspace keyspace = kv.keyspace(KEYSPACE);
 
-  OwnWritesClient(VirtualCluster cluster, Mix mix) {
+  OwnWritesClient(ClusterDriver cluster, Mix mix) {
     super("own", cluster, mix);
   }
 

@@ -20,20 +20,20 @@ final class PlainCalls implements Workload {
   private static final List<Bytes> KEYS =
       IntStream.range(0, 8).mapToObj(i -> Bytes.utf8("key-" + i)).toList();
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final Mix mix;
   private final List<Operation> observed = new ArrayList<>();
   private final List<RandomCalls> clients = new ArrayList<>();
   private @Nullable Watcher watcher;
 
-  PlainCalls(VirtualCluster cluster, Mix mix) {
+  PlainCalls(ClusterDriver cluster, Mix mix) {
     this.cluster = cluster;
     this.mix = mix;
   }
 
   /** Returns the environment of clients that report their calls to {@code observed}. */
   static RandomCalls.Surroundings around(
-      VirtualCluster cluster, Mix mix, Consumer<Operation> observed) {
+      ClusterDriver cluster, Mix mix, Consumer<Operation> observed) {
     World world = cluster.world();
     return new RandomCalls.Surroundings(
         new SlowScheduler(world.time(), mix.slowdown()),

@@ -36,7 +36,7 @@ final class RandomFaults {
   private static final long RESERVE_ONLY_BYTES = 50L << 20;
   private static final long MAX_STEP_SECONDS = 86_400;
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final List<Fault> kinds;
   private final int maxPauseMillis;
   private final RequestFaults.Plan clientFaults;
@@ -50,12 +50,12 @@ final class RandomFaults {
   private boolean isClockWrong;
   private boolean over;
 
-  RandomFaults(VirtualCluster cluster, Mix mix) {
+  RandomFaults(ClusterDriver cluster, Mix mix) {
     this(cluster, mix.nodeFaults(), mix.faultPauseMillis(), mix.clientFaults(), mix.peerFaults());
   }
 
   RandomFaults(
-      VirtualCluster cluster,
+      ClusterDriver cluster,
       List<Fault> kinds,
       int maxPauseMillis,
       RequestFaults.Plan clientFaults,

@@ -33,7 +33,7 @@ final class RangeDeleter implements Workload {
   /** A run splits a shard at most twice, and each descendant may repeat its count. */
   private static final int MAX_DESCENDANTS = 4;
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final SplittableRandom random;
   private final int largeRange;
   private final Duration length;
@@ -44,7 +44,7 @@ final class RangeDeleter implements Workload {
   /**
    * Writes the ranges, which needs a cluster without faults. The calls will take {@code length}.
    */
-  RangeDeleter(VirtualCluster cluster, boolean hasLargeRange, Duration length) {
+  RangeDeleter(ClusterDriver cluster, boolean hasLargeRange, Duration length) {
     this.length = length;
     this.cluster = cluster;
     this.random = cluster.world().random().split();

@@ -37,7 +37,7 @@ final class RawSessionClient extends ClientLoop {
   private final Map<Bytes, Bounds> counters = new HashMap<>();
 
   /** Creates the keyspaces, which needs a cluster without faults. */
-  RawSessionClient(VirtualCluster cluster, Mix mix) {
+  RawSessionClient(ClusterDriver cluster, Mix mix) {
     super("raw", cluster, mix);
     String pool = cluster.shardMap().keyspace(SimulatedKv.DEFAULT_KEYSPACE).pool();
     cluster.setUp(new Request.CreateKeyspace(KEYSPACE, pool, RouteRule.whole()));

@@ -8,7 +8,7 @@ final class Renewals implements Scheduler {
   private final Scheduler time;
   private boolean isStopped;
 
-  Renewals(VirtualCluster cluster) {
+  Renewals(ClusterDriver cluster) {
     this.time = cluster.world().time();
   }
 

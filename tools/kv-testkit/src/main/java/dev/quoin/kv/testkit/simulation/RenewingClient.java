@@ -25,13 +25,13 @@ final class RenewingClient extends ClientLoop {
   private final History history;
   private final RecordedKeyspace keyspace;
 
-  private RenewingClient(String name, History history, VirtualCluster cluster, Mix mix) {
+  private RenewingClient(String name, History history, ClusterDriver cluster, Mix mix) {
     super(name, cluster, mix);
     this.history = history;
     this.keyspace = new RecordedKeyspace(kv.keyspace(KEYSPACE), history, name);
   }
 
-  static List<ClientLoop> team(VirtualCluster cluster, Mix mix) {
+  static List<ClientLoop> team(ClusterDriver cluster, Mix mix) {
     History history = new History();
     return List.of(
         new RenewingClient("renewing0", history, cluster, mix),

@@ -50,7 +50,7 @@ final class RepairDrill {
   /** Enough for writes, but not for a second copy beside the margin that a transfer leaves. */
   private static final long NEARLY_FULL_BYTES = 120L << 20;
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final SplittableRandom random;
   private final Operator operator;
   private final Fault fault;
@@ -61,9 +61,9 @@ final class RepairDrill {
   private boolean isWriting;
 
   /** Starts a cluster in which the shard has one node that the catalog lacks. */
-  static VirtualCluster start(SimulationOptions options, long seed) {
+  static ClusterDriver start(SimulationOptions options, long seed) {
     int snapshotEvery = new SplittableRandom(seed).nextBoolean() ? 20 : 100;
-    return VirtualCluster.start(
+    return ClusterDriver.start(
         options.nodes(NODES).shards(1),
         new NodeLimits(NodeLimits.TIGHT.bytes(), snapshotEvery),
         NODES,
@@ -71,12 +71,12 @@ final class RepairDrill {
   }
 
   /** Creates the check with a random fault. */
-  static RepairDrill of(VirtualCluster cluster) {
+  static RepairDrill of(ClusterDriver cluster) {
     return new RepairDrill(
         cluster, Fault.values()[cluster.world().random().nextInt(Fault.values().length)]);
   }
 
-  RepairDrill(VirtualCluster cluster, Fault fault) {
+  RepairDrill(ClusterDriver cluster, Fault fault) {
     this.cluster = cluster;
     this.random = cluster.world().random().split();
     this.operator = new Operator(cluster);

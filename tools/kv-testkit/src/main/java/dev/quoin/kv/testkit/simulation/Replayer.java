@@ -25,14 +25,14 @@ final class Replayer implements Workload {
   /** The number of writes that stay unacknowledged, and so may be repeated. */
   private static final int WINDOW = 16;
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final SplittableRandom random;
   private final Map<Long, Response> results = new TreeMap<>();
   private long last;
   private boolean ending;
 
   /** Opens the session on every shard, which needs a cluster without faults. */
-  Replayer(VirtualCluster cluster) {
+  Replayer(ClusterDriver cluster) {
     this.cluster = cluster;
     this.random = cluster.world().random().split();
     cluster.await(cluster.call(new Request.OpenSession(SESSION), UnaryOperator.identity()));

@@ -49,12 +49,12 @@ final class ReservationClient extends ClientLoop {
 
   private final Team team;
 
-  private ReservationClient(String name, Team team, VirtualCluster cluster, Mix mix) {
+  private ReservationClient(String name, Team team, ClusterDriver cluster, Mix mix) {
     super(name, cluster, mix);
     this.team = team;
   }
 
-  static List<ClientLoop> team(VirtualCluster cluster, Mix mix) {
+  static List<ClientLoop> team(ClusterDriver cluster, Mix mix) {
     String pool = cluster.shardMap().keyspace(Kv.DEFAULT_KEYSPACE).pool();
     // On one shard, the calls that only read must agree on the expiry without a log entry.
     boolean spansShards = cluster.world().random().nextInt(3) > 0;

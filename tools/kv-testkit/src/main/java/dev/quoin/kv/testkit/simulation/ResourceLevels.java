@@ -35,20 +35,20 @@ final class ResourceLevels {
   /** The grace periods from the first measurement to the last, in which a steady leak doubles. */
   private static final int TOTAL_PERIODS = 4;
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final Duration grace;
   private final Map<Resource, Long> usual = new EnumMap<>(Resource.class);
   private final int usualGroups;
   private long measuredNanos;
 
-  private ResourceLevels(VirtualCluster cluster, Duration grace) {
+  private ResourceLevels(ClusterDriver cluster, Duration grace) {
     this.cluster = cluster;
     this.grace = grace;
     this.usualGroups = groups();
   }
 
   /** Runs a healthy cluster until its levels are steady, and records them. */
-  static ResourceLevels measureUsual(VirtualCluster cluster, Duration grace) {
+  static ResourceLevels measureUsual(ClusterDriver cluster, Duration grace) {
     ResourceLevels levels = new ResourceLevels(cluster, grace);
     cluster.run(grace.multipliedBy(WARM_UP_PERIODS));
     for (long left = grace.dividedBy(INTERVAL); left > 0; left--) {

@@ -34,7 +34,7 @@ final class RevokingClient extends ClientLoop {
   private final List<String> removed = new ArrayList<>();
   private int openProbes;
 
-  RevokingClient(VirtualCluster cluster, Mix mix) {
+  RevokingClient(ClusterDriver cluster, Mix mix) {
     super("revoker", cluster, mix);
     // During the faults, a delayed copy of a put could create its user again.
     Batch.Builder all = Batch.builder();

@@ -94,7 +94,7 @@ final class RoutineEvents {
   private static final LayoutOptions LAYOUT =
       new LayoutOptions("", Duration.ofSeconds(8), Duration.ofSeconds(2));
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final WebShop shop;
   private final BulkJobs jobs;
   private final CallFailures failures;
@@ -105,19 +105,19 @@ final class RoutineEvents {
   private final Deque<String> spares = new ArrayDeque<>();
 
   /** Starts three or four nodes, and keeps one more for a replacement. */
-  static VirtualCluster start(SimulationOptions options, long seed) {
+  static ClusterDriver start(SimulationOptions options, long seed) {
     SplittableRandom random = new SplittableRandom(~seed);
     int founders = random.nextInt(3, 5);
     return start(options, seed, founders, random.nextInt(1, 3), LAYOUT, random);
   }
 
   /** Keeps the parents of a split for longer than a tenant's watch may pause. */
-  static VirtualCluster startForTenant(long seed) {
+  static ClusterDriver startForTenant(long seed) {
     LayoutOptions layout = new LayoutOptions("", LAYOUT.repairDelay(), Duration.ofSeconds(6));
     return start(SimulationOptions.defaults(), seed, 3, 1, layout, new SplittableRandom(~seed));
   }
 
-  private static VirtualCluster start(
+  private static ClusterDriver start(
       SimulationOptions options,
       long seed,
       int founders,
@@ -127,7 +127,7 @@ final class RoutineEvents {
     // With the default interval between snapshots, only its size limits the log.
     NodeLimits limits =
         random.nextBoolean() ? NodeLimits.TIGHT : new NodeLimits(NodeLimits.TIGHT.bytes(), 10_000);
-    return VirtualCluster.start(
+    return ClusterDriver.start(
         options.nodes(founders + 1).shards(shards),
         limits.withShortGrace().withClockSkew(Duration.ofMillis(200)),
         node -> layout,
@@ -137,7 +137,7 @@ final class RoutineEvents {
 
   /** Returns the events for a cluster of {@link #startForTenant}, with a client of their own. */
   static RoutineEvents of(
-      VirtualCluster cluster, CallFailures failures, @Nullable OrdinaryTenant tenant) {
+      ClusterDriver cluster, CallFailures failures, @Nullable OrdinaryTenant tenant) {
     SimulatedKv client = new SimulatedKv(cluster.connect(), cluster);
     Mix mix = Mix.ordinary(cluster.world().random().split(), List.of(client));
     return new RoutineEvents(
@@ -145,7 +145,7 @@ final class RoutineEvents {
   }
 
   RoutineEvents(
-      VirtualCluster cluster,
+      ClusterDriver cluster,
       WebShop shop,
       BulkJobs jobs,
       CallFailures failures,
@@ -399,7 +399,7 @@ final class RoutineEvents {
     command(new Request.ChangeNode(successor, NodeChange.ADD, false));
     members.set(members.indexOf(node), successor);
     command(new Request.ChangeNode(node, NodeChange.DRAIN, false));
-    EventualDrill.poll(cluster, node + " to be drained", () -> !cluster.holdsReplicas(node));
+    cluster.poll(node + " to be drained", () -> !cluster.holdsReplicas(node));
     command(new Request.ChangeNode(node, NodeChange.REMOVE, false));
   }
 
@@ -462,20 +462,18 @@ final class RoutineEvents {
 
   private void awaitHealth() {
     cluster.run(Duration.ofSeconds(1));
-    EventualDrill.poll(
-        cluster,
+    cluster.poll(
         "all nodes to be ready, with their replicas in place",
         () -> cluster.isSettled() && members.stream().allMatch(this::isHealthy));
   }
 
   private boolean isHealthy(String member) {
-    return cluster.node(member).isReady()
-        && EventualDrill.node(cluster, member).replicaHealth().isEmpty();
+    return cluster.node(member).isReady() && cluster.running(member).replicaHealth().isEmpty();
   }
 
   /** Repeats a command until it is accepted, as a node that has just started may not be known. */
   private void command(Request request) {
-    EventualDrill.poll(cluster, request + " to be accepted", () -> isAccepted(request));
+    cluster.poll(request + " to be accepted", () -> isAccepted(request));
   }
 
   private boolean isAccepted(Request request) {

@@ -28,7 +28,7 @@ enum Scenario {
 
   /** Starts the cluster that a scenario needs. */
   interface Starter {
-    VirtualCluster start(SimulationOptions options, long seed);
+    ClusterDriver start(SimulationOptions options, long seed);
   }
 
   /**
@@ -56,14 +56,14 @@ enum Scenario {
     }
 
     /** Runs a check that injects one fault and returns its number of calls. */
-    Outcome drill(Starter starter, ToIntFunction<VirtualCluster> check) {
+    Outcome drill(Starter starter, ToIntFunction<ClusterDriver> check) {
       return on(
           starter.start(options, seed),
           cluster -> new Outcome(seed, check.applyAsInt(cluster), 1, cluster.digest()));
     }
 
     /** Runs a check and closes its cluster. */
-    Outcome on(VirtualCluster cluster, Function<VirtualCluster, Outcome> check) {
+    Outcome on(ClusterDriver cluster, Function<ClusterDriver, Outcome> check) {
       cluster.world().measure(reach);
       return Simulation.explained(cluster, seed, () -> check.apply(cluster));
     }

@@ -34,7 +34,7 @@ final class ShardOutage {
   /** Lasts longer than the client's timeout, so that calls to the lost shards reach it. */
   private static final int ROUNDS_DURING = 600;
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final World world;
   private final SplittableRandom random;
   private final KvClient client;
@@ -44,16 +44,16 @@ final class ShardOutage {
   private int failedLostCalls;
 
   /** Starts a cluster on which some pair of nodes holds the majority of only some shards. */
-  static VirtualCluster start(SimulationOptions options, long seed) {
-    return VirtualCluster.start(options.nodes(NODES).shards(SHARDS), seed);
+  static ClusterDriver start(SimulationOptions options, long seed) {
+    return ClusterDriver.start(options.nodes(NODES).shards(SHARDS), seed);
   }
 
-  static ShardOutage of(VirtualCluster cluster) {
+  static ShardOutage of(ClusterDriver cluster) {
     return new ShardOutage(cluster, UnaryOperator.identity());
   }
 
   /** Creates the check. {@code transport} wraps the client's transport. */
-  ShardOutage(VirtualCluster cluster, UnaryOperator<ClientTransport> transport) {
+  ShardOutage(ClusterDriver cluster, UnaryOperator<ClientTransport> transport) {
     this.cluster = cluster;
     this.world = cluster.world();
     this.random = world.random().split();

@@ -46,7 +46,7 @@ final class SickReplica {
   private static final Duration HANG = Duration.ofSeconds(12);
   private static final Duration MAX_CALL = Duration.ofSeconds(3);
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final SplittableRandom random;
   private final Fault fault;
   private final String victim;
@@ -55,12 +55,12 @@ final class SickReplica {
   private boolean wasReported;
 
   /** Starts a cluster in which every node holds every shard, and most lead one. */
-  static VirtualCluster start(SimulationOptions options, long seed) {
-    return VirtualCluster.start(options.nodes(3).shards(2), seed);
+  static ClusterDriver start(SimulationOptions options, long seed) {
+    return ClusterDriver.start(options.nodes(3).shards(2), seed);
   }
 
   /** Creates the check with a random fault on a random node. */
-  static SickReplica of(VirtualCluster cluster) {
+  static SickReplica of(ClusterDriver cluster) {
     SplittableRandom random = cluster.world().random();
     return new SickReplica(
         cluster,
@@ -68,7 +68,7 @@ final class SickReplica {
         cluster.nodes().get(random.nextInt(cluster.nodes().size())));
   }
 
-  SickReplica(VirtualCluster cluster, Fault fault, String victim) {
+  SickReplica(ClusterDriver cluster, Fault fault, String victim) {
     this.cluster = cluster;
     this.random = cluster.world().random().split();
     this.fault = fault;
@@ -115,7 +115,7 @@ final class SickReplica {
     cluster.run(Duration.ofSeconds(2));
     cluster.until(
         "all replicas to be equal",
-        () -> health().isEmpty() && Simulation.areReplicasEqual(cluster, Kv.DEFAULT_KEYSPACE));
+        () -> health().isEmpty() && Replicas.areEqual(cluster, Kv.DEFAULT_KEYSPACE));
     return 3 * ROUNDS;
   }
 

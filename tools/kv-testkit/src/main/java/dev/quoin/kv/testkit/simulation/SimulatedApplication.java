@@ -7,15 +7,15 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The process behind {@link VirtualCluster#platform}. Unlike in a node's, the thread that drives
- * the simulation may wait in it too.
+ * The process behind {@link ClusterDriver#platform}. Unlike in a node's, the thread that drives the
+ * simulation may wait in it too.
  */
 final class SimulatedApplication implements Scheduler {
   final Platform platform;
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final SimulatedProcess process;
 
-  SimulatedApplication(VirtualCluster cluster) {
+  SimulatedApplication(ClusterDriver cluster) {
     World world = cluster.world();
     SplittableRandom random = world.random().split();
     this.cluster = cluster;

@@ -46,12 +46,12 @@ final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final KvClient client;
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final Platform platform;
   private final CallDeadlines deadlines;
   private final TransactionRunner transactions;
 
-  SimulatedKv(KvClient client, VirtualCluster cluster) {
+  SimulatedKv(KvClient client, ClusterDriver cluster) {
     this.client = client;
     this.cluster = cluster;
     World world = cluster.world();

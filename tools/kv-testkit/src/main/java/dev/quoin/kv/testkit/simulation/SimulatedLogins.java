@@ -70,7 +70,7 @@ final class SimulatedLogins implements UnaryOperator<RequestHandler> {
   }
 
   /** Creates the user as whom clients access data, if a new cluster has security. */
-  static void setUp(VirtualCluster cluster, SimulationOptions options) {
+  static void setUp(ClusterDriver cluster, SimulationOptions options) {
     if (!(options.door() instanceof SimulatedLogins logins)) {
       return;
     }
@@ -84,14 +84,14 @@ final class SimulatedLogins implements UnaryOperator<RequestHandler> {
   }
 
   /** Waits until a cluster that has started on existing disks accepts its clients. */
-  static void awaitUsers(VirtualCluster cluster, SimulationOptions options) {
+  static void awaitUsers(ClusterDriver cluster, SimulationOptions options) {
     if (isOn(options)) {
       awaitUser(cluster, APPLICATION);
     }
   }
 
   /** Waits until every running node accepts a user. */
-  static void awaitUser(VirtualCluster cluster, String user) {
+  static void awaitUser(ClusterDriver cluster, String user) {
     for (String name : cluster.nodes()) {
       SimulatedNode node = cluster.node(name);
       for (int i = 0; node.isRunning() && cluster.await(refusal(node, user)).isPresent(); i++) {

@@ -1,15 +1,7 @@
 package dev.quoin.kv.testkit.simulation;
 
-import dev.quoin.kv.Consistency;
-import dev.quoin.kv.Scan;
-import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.core.operation.Query;
-import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.routing.ShardMap;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -133,7 +125,7 @@ public final class Simulation {
   }
 
   /** Runs a check and closes its cluster. A failure gets the seed and the timeline. */
-  static <T> T explained(VirtualCluster cluster, long seed, Supplier<T> check) {
+  static <T> T explained(ClusterDriver cluster, long seed, Supplier<T> check) {
     try {
       return check.get();
     } catch (RuntimeException | Error e) {
@@ -142,38 +134,5 @@ public final class Simulation {
     } finally {
       cluster.close();
     }
-  }
-
-  static boolean areReplicasEqual(VirtualCluster cluster, String keyspace) {
-    ShardMap map = cluster.shardMap();
-    ShardMap.KeyspaceRoute route = map.keyspaces().get(keyspace);
-    if (route == null) {
-      return false;
-    }
-    ShardMap.Pool pool = map.pools().get(route.pool());
-    return pool != null
-        && pool.shards().stream().allMatch(shard -> isEqual(cluster, shard, route.number()));
-  }
-
-  private static boolean isEqual(VirtualCluster cluster, ShardMap.Shard shard, int keyspace) {
-    Set<Response> contents = new HashSet<>();
-    for (String name : shard.replicas()) {
-      Cluster node = cluster.node(name).cluster();
-      if (node == null) {
-        return false;
-      }
-      contents.add(read(cluster, node, shard.group(), keyspace));
-    }
-    return contents.size() == 1;
-  }
-
-  /** Reads a keyspace from one node's local replica. */
-  private static Response read(VirtualCluster cluster, Cluster node, long group, int keyspace) {
-    long deadline = cluster.world().time().nanos() + Duration.ofHours(1).toNanos();
-    return cluster
-        .await(
-            node.shard(group)
-                .read(new Query.ReadPage(keyspace, Scan.all()), Consistency.EVENTUAL, 0, deadline))
-        .response();
   }
 }

@@ -32,14 +32,14 @@ final class SnapshotClient extends ClientLoop {
   private int audits;
 
   private SnapshotClient(
-      String name, VirtualCluster cluster, Mix mix, boolean reads, List<Bytes> acknowledged) {
+      String name, ClusterDriver cluster, Mix mix, boolean reads, List<Bytes> acknowledged) {
     super(name, cluster, mix);
     this.reads = reads;
     this.acknowledged = acknowledged;
   }
 
   /** Creates the keyspaces, and returns two writers and a reader. */
-  static List<ClientLoop> team(VirtualCluster cluster, Mix mix) {
+  static List<ClientLoop> team(ClusterDriver cluster, Mix mix) {
     String pool = cluster.shardMap().keyspace(Kv.DEFAULT_KEYSPACE).pool();
     cluster.createKeyspace(ACCOUNTS, pool, RouteRule.whole());
     cluster.createKeyspace(CHAINS, pool, RouteRule.whole());

@@ -31,7 +31,7 @@ final class SoleWriter {
   /** The value that represents a deleted key. */
   private static final String ABSENT = "";
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final AsyncKeyspace keyspace;
   private final SplittableRandom random;
 
@@ -42,7 +42,7 @@ final class SoleWriter {
   private boolean ending;
   private boolean ended;
 
-  SoleWriter(VirtualCluster cluster, String keyspace) {
+  SoleWriter(ClusterDriver cluster, String keyspace) {
     this.cluster = cluster;
     this.keyspace = cluster.asyncKeyspace(keyspace);
     this.random = cluster.world().random().split();

@@ -22,13 +22,13 @@ final class Splitter {
   /** About the duration of a split, including the election of its children. */
   private static final int SPLIT_MILLIS = 1_000;
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final RandomFaults faults;
   private final SplittableRandom random;
   private final int goal;
   private boolean hasEnded;
 
-  Splitter(VirtualCluster cluster, RandomFaults faults) {
+  Splitter(ClusterDriver cluster, RandomFaults faults) {
     this.cluster = cluster;
     this.faults = faults;
     this.random = cluster.world().random().split();

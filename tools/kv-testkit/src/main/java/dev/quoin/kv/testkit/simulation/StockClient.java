@@ -63,13 +63,13 @@ final class StockClient extends ClientLoop implements TransactionalStore {
   /** The steps that the running transaction adds to its commit. */
   private List<Request> appends = List.of();
 
-  private StockClient(String name, Team team, VirtualCluster cluster, Mix mix) {
+  private StockClient(String name, Team team, ClusterDriver cluster, Mix mix) {
     super(name, cluster, mix);
     this.team = team;
     this.transactions = new TransactionRunner(this, kv.platform(), mix.timeout());
   }
 
-  static List<ClientLoop> team(VirtualCluster cluster, Mix mix) {
+  static List<ClientLoop> team(ClusterDriver cluster, Mix mix) {
     String pool = cluster.shardMap().keyspace(Kv.DEFAULT_KEYSPACE).pool();
     boolean spansShards = cluster.world().random().nextBoolean();
     cluster.createKeyspace(KEYSPACE, pool, spansShards ? RouteRule.whole() : RouteRule.single());

@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link VirtualCluster} with application processes and random faults, for the tests of Quoin's
+ * A {@link ClusterDriver} with application processes and random faults, for the tests of Quoin's
  * own libraries in other modules.
  */
 @Internal
@@ -100,20 +100,20 @@ public final class Testbed implements AutoCloseable {
     QUOTA
   }
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private @Nullable RoutineEvents events;
 
-  Testbed(VirtualCluster cluster) {
+  Testbed(ClusterDriver cluster) {
     this.cluster = cluster;
   }
 
   public static Testbed start(SimulationOptions options, long seed) {
-    return new Testbed(VirtualCluster.start(options, seed));
+    return new Testbed(ClusterDriver.start(options, seed));
   }
 
   /** Starts a cluster for {@link #meetRoutineEvent}. It has a spare node that is not running. */
   public static Testbed startForRoutineEvents(long seed) {
-    VirtualCluster cluster = RoutineEvents.startForTenant(seed);
+    ClusterDriver cluster = RoutineEvents.startForTenant(seed);
     Testbed testbed = new Testbed(cluster);
     testbed.events = RoutineEvents.of(cluster, new CallFailures(cluster.world()), null);
     return testbed;
@@ -129,7 +129,7 @@ public final class Testbed implements AutoCloseable {
   }
 
   /** Returns the cluster, whose nodes a test can kill and restart. */
-  public VirtualCluster cluster() {
+  public ClusterDriver cluster() {
     return cluster;
   }
 

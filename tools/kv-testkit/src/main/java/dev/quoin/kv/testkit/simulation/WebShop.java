@@ -48,7 +48,7 @@ final class WebShop implements Workload {
   /** The time in which the other replicas get a fast write, also if they must ask for it. */
   private static final Duration SPREAD = Duration.ofSeconds(3);
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final Mix mix;
   private final SplittableRandom random;
   private final EventualModel model = new EventualModel();
@@ -61,7 +61,7 @@ final class WebShop implements Workload {
   private boolean hasEnded;
 
   /** Creates the pool and the products. */
-  WebShop(VirtualCluster cluster, Mix mix) {
+  WebShop(ClusterDriver cluster, Mix mix) {
     this.cluster = cluster;
     this.mix = mix;
     this.random = cluster.world().random().split();
@@ -183,10 +183,7 @@ final class WebShop implements Workload {
   @Override
   public void check(Map<Bytes, Bytes> contents) {
     for (String name : List.of(PRODUCTS, CARTS)) {
-      EventualDrill.poll(
-          cluster,
-          "replicas of " + name + " to be equal",
-          () -> Simulation.areReplicasEqual(cluster, name));
+      cluster.poll("replicas of " + name + " to be equal", () -> Replicas.areEqual(cluster, name));
     }
     model.check(cluster.contents(CARTS));
     checkProducts("the pool", cluster.contents(PRODUCTS).keySet().stream());

@@ -28,7 +28,7 @@ class AbsentKeyspaceWatchTest {
   private static final String NAME = "alerts";
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  private final VirtualCluster cluster = ClusterOperations.start(3, 2);
+  private final ClusterDriver cluster = ClusterOperations.start(3, 2);
   private final Keyspace alerts = cluster.client().keyspace(NAME);
 
   @AfterEach

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class AccountOutageTest {
   private final SimulationOptions options =
       SimulatedLogins.enable(SimulationOptions.defaults().shards(1));
-  private final VirtualCluster cluster = VirtualCluster.start(options, 1);
+  private final ClusterDriver cluster = ClusterDriver.start(options, 1);
   private final Keyspace accounts = cluster.client().keyspace(Identity.ACCOUNTS);
 
   @BeforeEach

@@ -45,7 +45,7 @@ class BackupDrillTest {
 
   @Test
   void nodesReportThatTheCatalogLeaderTakesNoBackups() {
-    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults().shards(1), 1)) {
+    try (ClusterDriver cluster = ClusterDriver.start(SimulationOptions.defaults().shards(1), 1)) {
       String leader = BackupDrill.leader(cluster);
       SimulatedNode other = cluster.node(leader.equals("n3") ? "n2" : "n3");
       other.kill();
@@ -62,12 +62,12 @@ class BackupDrillTest {
   void failoverLeavesNoGapInTheArchive() {
     SimulatedLocation location = new SimulatedLocation();
     SimulationOptions options = SimulationOptions.defaults();
-    try (VirtualCluster founded = VirtualCluster.start(options, 1);
-        VirtualCluster cluster =
+    try (ClusterDriver founded = ClusterDriver.start(options, 1);
+        ClusterDriver cluster =
             founded.fork(
                 ClusterDisks.of(founded),
                 options,
-                VirtualCluster.QUICK_LAYOUT,
+                ClusterDriver.QUICK_LAYOUT,
                 node -> node.setBackupsAtStart(config(location)));
         Backups backups = location.open(cluster.world())) {
       cluster.run(Duration.ofSeconds(5));

@@ -48,7 +48,7 @@ class BatchedCallsTest {
   private static final int KEYS = 20;
   private static final Response LEFT_OUT = Request.WriteAll.LEFT_OUT;
 
-  private final VirtualCluster cluster = ClusterOperations.start(3, 1);
+  private final ClusterDriver cluster = ClusterOperations.start(3, 1);
 
   @BeforeEach
   void openSession() {

@@ -17,7 +17,7 @@ class BranchFailuresTest {
 
   @Test
   void failingStepMattersOnlyIfTheComparisonsSelectItsBranch() {
-    try (VirtualCluster cluster = ClusterOperations.start(3, 4)) {
+    try (ClusterDriver cluster = ClusterOperations.start(3, 4)) {
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace(NAME);
       // The pairs of keys fall into the shards in every order.
@@ -43,7 +43,7 @@ class BranchFailuresTest {
 
   @Test
   void oversizedKeyIsRejectedInTheBranchThatIsNotExecuted() {
-    try (VirtualCluster cluster = ClusterOperations.start(3, 4)) {
+    try (ClusterDriver cluster = ClusterOperations.start(3, 4)) {
       TransactionRequest.Builder request =
           TransactionRequest.builder().otherwise(Operation.get(NAME, utf8("x".repeat(481))));
       for (int i = 0; i < 16; i++) {

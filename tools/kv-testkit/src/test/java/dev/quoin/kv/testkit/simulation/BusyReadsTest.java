@@ -39,7 +39,7 @@ class BusyReadsTest {
   private static final String NAME = Kv.DEFAULT_KEYSPACE;
   private static final int WRITERS = 32;
 
-  private VirtualCluster cluster;
+  private ClusterDriver cluster;
   private Keyspace keyspace;
   private boolean isOver;
 
@@ -51,7 +51,7 @@ class BusyReadsTest {
   @AfterEach
   void close() {
     isOver = true;
-    try (VirtualCluster ending = cluster) {
+    try (ClusterDriver ending = cluster) {
       ending.join();
     }
   }

@@ -33,14 +33,14 @@ class CapacityTest {
   private static final int SHARDS = 4;
   private static final int KEYS = 16;
 
-  private static long count(VirtualCluster cluster, Keyspace keyspace) {
+  private static long count(ClusterDriver cluster, Keyspace keyspace) {
     cluster.run(Duration.ofSeconds(4));
     return keyspace.count(KeyRange.all());
   }
 
   @Test
   void shardsShareACapacityThroughRestartsAndASplit() {
-    try (VirtualCluster cluster = start(3, 2)) {
+    try (ClusterDriver cluster = start(3, 2)) {
       Kv kv = cluster.client();
       call(cluster, new Request.CreateKeyspace("cache", POOL, RouteRule.whole()));
       Keyspace cache = kv.keyspace("cache");
@@ -72,7 +72,7 @@ class CapacityTest {
 
   @Test
   void keyspaceInOneShardGetsItsWholeCapacityAndKeepsTheEntriesOfLeases() {
-    try (VirtualCluster cluster = start(3, 3)) {
+    try (ClusterDriver cluster = start(3, 3)) {
       Kv kv = cluster.client();
       kv.setCapacity("cache", Capacity.ofBytes(10L * "key-99value-99".length()));
       Keyspace cache = kv.keyspace("cache");
@@ -93,7 +93,7 @@ class CapacityTest {
   /** A node starts from its saved copy of the catalog, which may still have the capacity. */
   @Test
   void removedCapacityEvictsNothingAfterAPowerLoss() throws IOException {
-    try (VirtualCluster cluster = start(3, SHARDS)) {
+    try (ClusterDriver cluster = start(3, SHARDS)) {
       cluster.createKeyspace("cache", POOL, RouteRule.whole());
       Kv kv = cluster.client();
       Keyspace cache = kv.keyspace("cache");
@@ -128,7 +128,7 @@ class CapacityTest {
   /** A shard's leader that cannot reach the catalog's leader learns of a change late. */
   @Test
   void raisedCapacityAppliesAtOnceDespiteACutLink() {
-    try (VirtualCluster cluster = start(3, SHARDS)) {
+    try (ClusterDriver cluster = start(3, SHARDS)) {
       cluster.createKeyspace("cache", POOL, RouteRule.whole());
       cluster.run(Duration.ofSeconds(10));
       String leader = BackupDrill.leader(cluster);
@@ -153,7 +153,7 @@ class CapacityTest {
     return Path.of("/" + node, "catalog").toAbsolutePath();
   }
 
-  private static void putAtOnce(VirtualCluster cluster, Keyspace keyspace) {
+  private static void putAtOnce(ClusterDriver cluster, Keyspace keyspace) {
     IntStream.range(0, KEYS)
         .mapToObj(i -> keyspace.async().put(utf8("key-" + i), utf8("value")))
         .toList()
@@ -162,7 +162,7 @@ class CapacityTest {
 
   @Test
   void eventualPoolAndTheKeyspaceOfLocksRefuseACapacity() {
-    try (VirtualCluster cluster = start(3, 1)) {
+    try (ClusterDriver cluster = start(3, 1)) {
       call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 1, ""));
       call(cluster, new Request.CreateKeyspace("cache", "fast", RouteRule.whole()));
       Kv kv = cluster.client();

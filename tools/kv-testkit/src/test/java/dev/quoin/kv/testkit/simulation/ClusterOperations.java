@@ -30,9 +30,9 @@ final class ClusterOperations {
   private ClusterOperations() {}
 
   /** Starts a cluster whose nodes rebuild the replicas of a node that is down for three seconds. */
-  static VirtualCluster start(int nodes, int shards, UnaryOperator<String> zones) {
-    VirtualCluster cluster =
-        VirtualCluster.start(
+  static ClusterDriver start(int nodes, int shards, UnaryOperator<String> zones) {
+    ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().nodes(nodes).shards(shards),
             NodeLimits.TIGHT,
             node ->
@@ -44,11 +44,11 @@ final class ClusterOperations {
     return cluster;
   }
 
-  static VirtualCluster start(int nodes, int shards) {
+  static ClusterDriver start(int nodes, int shards) {
     return start(nodes, shards, node -> "");
   }
 
-  static EventualPool createEventualPool(VirtualCluster cluster) {
+  static EventualPool createEventualPool(ClusterDriver cluster) {
     World world = cluster.world();
     return new EventualPool(
         cluster,
@@ -56,13 +56,12 @@ final class ClusterOperations {
         () -> false);
   }
 
-  static Response call(VirtualCluster cluster, Request request) {
+  static Response call(ClusterDriver cluster, Request request) {
     return cluster.await(cluster.call(request, UnaryOperator.identity()));
   }
 
   /** Retries as a client does, because the catalog rejects requests while its members change. */
-  static void administer(
-      VirtualCluster cluster, Request.Action action, String target, long number) {
+  static void administer(ClusterDriver cluster, Request.Action action, String target, long number) {
     for (int attempt = 1; ; attempt++) {
       try {
         call(cluster, new Request.Administer(action, target, number));
@@ -78,19 +77,19 @@ final class ClusterOperations {
     }
   }
 
-  static List<Long> groups(VirtualCluster cluster, String pool) {
+  static List<Long> groups(ClusterDriver cluster, String pool) {
     CatalogState.Pool known = cluster.catalog().pools().get(pool);
     return known == null ? List.of() : known.groups();
   }
 
   /** Returns the names of the nodes that hold a group. */
-  static List<String> holders(VirtualCluster cluster, long group) {
+  static List<String> holders(ClusterDriver cluster, long group) {
     return Objects.requireNonNull(cluster.catalog().groups().get(group)).replicas().stream()
         .map(id -> new NodeId(id).name())
         .toList();
   }
 
-  static void split(VirtualCluster cluster) {
+  static void split(ClusterDriver cluster) {
     int before = groups(cluster, POOL).size();
     administer(cluster, Request.Action.SPLIT_POOL, POOL, before);
     cluster.until("the cutover", () -> groups(cluster, POOL).size() == 2 * before);

@@ -33,7 +33,7 @@ public final class ClusterStack implements Stack {
 
   private final SplittableRandom random;
   private final SimulationOptions options;
-  private VirtualCluster cluster;
+  private ClusterDriver cluster;
   private KvClient client;
   private Kv kv;
 
@@ -41,7 +41,7 @@ public final class ClusterStack implements Stack {
     random = new SplittableRandom(seed);
     options = SimulationOptions.defaults().shards(1 + random.nextInt(2));
     cluster =
-        VirtualCluster.start(
+        ClusterDriver.start(
             options, NodeLimits.TIGHT, node -> LAYOUT, options.nodes(), random.nextLong());
     cluster.setUp(new Request.CreateKeyspace(SPREAD, "", RouteRule.tag()));
     connect();

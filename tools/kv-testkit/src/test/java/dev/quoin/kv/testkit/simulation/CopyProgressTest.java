@@ -15,7 +15,7 @@ class CopyProgressTest {
   @ParameterizedTest
   @EnumSource
   void statusGivesTheBytesDoneWhileAReplicaIsCopied(PoolMode mode) {
-    try (VirtualCluster cluster = ClusterOperations.start(3, 1)) {
+    try (ClusterDriver cluster = ClusterOperations.start(3, 1)) {
       cluster.setUp(new Request.CreatePool("photos", mode, 1, ""));
       cluster.setUp(new Request.CreateKeyspace("photos", "photos", RouteRule.single()));
       for (int i = 0; i < 600; i++) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DroppedLeaseTest {
   private static final Duration TIME = Duration.ofSeconds(12);
 
-  private final VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), 1);
+  private final ClusterDriver cluster = ClusterDriver.start(SimulationOptions.defaults(), 1);
   private final Kv kv = cluster.client();
   private final Lease lease = kv.lease(TIME);
   private final Hold hold = lease.lock("import").tryLock().orElseThrow();

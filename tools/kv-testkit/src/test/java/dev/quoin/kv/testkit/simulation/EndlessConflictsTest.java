@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class EndlessConflictsTest {
   private static final Bytes KEY = utf8("balance");
 
-  private final VirtualCluster cluster = ClusterOperations.start(3, 1);
+  private final ClusterDriver cluster = ClusterOperations.start(3, 1);
   private final Kv kv = cluster.client();
   private final Keyspace rival = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
   private int attempts;

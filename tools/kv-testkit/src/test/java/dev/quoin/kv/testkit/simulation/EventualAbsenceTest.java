@@ -4,7 +4,6 @@ import static dev.quoin.kv.Bytes.utf8;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.POOL;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.awaitHealth;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.holders;
-import static dev.quoin.kv.testkit.simulation.EventualDrill.poll;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.through;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,17 +42,17 @@ class EventualAbsenceTest {
   private static final Bytes SOLE = utf8("sole");
   private static final PutOptions STRONG = PutOptions.ALWAYS.acknowledged(Acknowledgement.STRONG);
 
-  private static VirtualCluster start(int nodes) {
+  private static ClusterDriver start(int nodes) {
     return EventualDrill.start(
         SimulationOptions.defaults().nodes(nodes), 1, Seeds.next("a simulated cluster"));
   }
 
-  private static long purged(VirtualCluster cluster) {
-    return EventualDrill.total(cluster, EventualPoolStatus::purgedTombstones);
+  private static long purged(ClusterDriver cluster) {
+    return Replicas.total(cluster, EventualPoolStatus::purgedTombstones);
   }
 
   /** Stops a node after it has accepted a write alone, and deletes the other keys without it. */
-  private static String loseNode(VirtualCluster cluster) {
+  private static String loseNode(ClusterDriver cluster) {
     String lost = holders(cluster).get(0);
     Keyspace keyspace = cluster.client().keyspace(POOL);
     through(cluster, lost).put(OLD, OLD);
@@ -62,12 +61,12 @@ class EventualAbsenceTest {
     cluster.cut(lost);
     through(cluster, lost).put(SOLE, SOLE);
     cluster.losePower(lost);
-    poll(cluster, "a spare node to take over", () -> !holders(cluster).contains(lost));
+    cluster.poll("a spare node to take over", () -> !holders(cluster).contains(lost));
     List.of(OLD, RECENT).forEach(keyspace::delete);
     return lost;
   }
 
-  private static void bringBack(VirtualCluster cluster, String lost) {
+  private static void bringBack(ClusterDriver cluster, String lost) {
     cluster.heal();
     cluster.restart(lost);
     awaitHealth(cluster);
@@ -76,7 +75,7 @@ class EventualAbsenceTest {
 
   @Test
   void tombstonesWaitForAReplacedNodeAndDecideWhichOfItsWritesAreStillWanted() {
-    try (VirtualCluster cluster = start(4)) {
+    try (ClusterDriver cluster = start(4)) {
       String lost = loseNode(cluster);
       cluster.run(LONG);
       assertThat(purged(cluster)).isZero();
@@ -84,17 +83,17 @@ class EventualAbsenceTest {
       bringBack(cluster, lost);
 
       assertThat(cluster.contents(POOL)).containsOnlyKeys(SOLE);
-      poll(cluster, "the tombstones to be purged", () -> purged(cluster) > 0);
+      cluster.poll("the tombstones to be purged", () -> purged(cluster) > 0);
     }
   }
 
   @Test
   void replacedNodeHandsOverOnlyUnsharedWritesAfterFullNodesHavePurgedAndRestarted() {
-    try (VirtualCluster cluster = start(4)) {
+    try (ClusterDriver cluster = start(4)) {
       String lost = loseNode(cluster);
       List<String> others = holders(cluster);
       others.forEach(name -> cluster.node(name).resizeDisk(55L << 20));
-      poll(cluster, "all tombstones to be purged", () -> purged(cluster) == 6);
+      cluster.poll("all tombstones to be purged", () -> purged(cluster) == 6);
       for (String name : others) {
         cluster.node(name).resizeDisk(1L << 30);
         cluster.kill(name);
@@ -109,11 +108,11 @@ class EventualAbsenceTest {
 
   @Test
   void directoriesOfAnEarlierReleaseReviveNoKeyAndHandOverWhatTheirLogsStillHold() {
-    try (VirtualCluster cluster = start(4)) {
+    try (ClusterDriver cluster = start(4)) {
       String lost = loseNode(cluster);
       List<String> others = holders(cluster);
       others.forEach(name -> cluster.node(name).resizeDisk(55L << 20));
-      poll(cluster, "all tombstones to be purged", () -> purged(cluster) == 6);
+      cluster.poll("all tombstones to be purged", () -> purged(cluster) == 6);
       cluster.run(Duration.ofSeconds(5));
       for (String name : others) {
         cluster.node(name).resizeDisk(1L << 30);
@@ -130,7 +129,7 @@ class EventualAbsenceTest {
   }
 
   /** Gives the replica of a stopped node the record that earlier releases wrote. */
-  private static void forgetTimes(VirtualCluster cluster, String node) {
+  private static void forgetTimes(ClusterDriver cluster, String node) {
     CrashableFiles disk = cluster.node(node).copyDisk();
     SimulationOptions options = SimulationOptions.defaults();
     Path directory =
@@ -155,7 +154,7 @@ class EventualAbsenceTest {
 
   @Test
   void rangeDeleteRemovesWritesThatOnlyAnUnreachableNodeHasButNoLaterOnes() {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       Keyspace keyspace = cluster.client().keyspace(POOL);
       keyspace.put(OLD, OLD, STRONG);
       cluster.cut("n1");
@@ -168,14 +167,14 @@ class EventualAbsenceTest {
       cluster.run(LONG);
       bringBack(cluster, "n1");
 
-      assertThat(Simulation.areReplicasEqual(cluster, POOL)).isTrue();
+      assertThat(Replicas.areEqual(cluster, POOL)).isTrue();
       assertThat(cluster.contents(POOL)).containsOnlyKeys(RECENT);
     }
   }
 
   @Test
   void rangeDeleteCountsAndRemovesKeysThatItsCoordinatorHasNotReceivedYet() {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       for (String node : cluster.nodes()) {
         Keyspace keyspace = through(cluster, node);
         for (int i = 0; i < 10; i++) {
@@ -190,21 +189,21 @@ class EventualAbsenceTest {
 
   @Test
   void nodeThatNeverHadAReplicaDelaysNoPurgeByBeingDown() {
-    try (VirtualCluster cluster = start(4)) {
+    try (ClusterDriver cluster = start(4)) {
       cluster.run(Duration.ofSeconds(2));
       cluster.nodes().stream()
           .filter(name -> !holders(cluster).contains(name))
           .forEach(cluster::kill);
       cluster.client().keyspace(POOL).delete(OLD);
 
-      poll(cluster, "the tombstones to be purged", () -> purged(cluster) > 0);
+      cluster.poll("the tombstones to be purged", () -> purged(cluster) > 0);
     }
   }
 
   @Test
   void recoveryFromDisksInAnyOrderAppliesRangeDeletesThatOneOfThemHasMissed(@TempDir Path directory)
       throws IOException {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       cluster.cut("n1");
       through(cluster, "n1").put(SOLE, SOLE);
       cluster.run(Duration.ofSeconds(3));
@@ -224,7 +223,7 @@ class EventualAbsenceTest {
 
   @Test
   void nodeThatRestartsAloneServesItsEventualPoolButStaysUnready() {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       cluster.nodes().forEach(cluster::kill);
 
       cluster.restart("n1");
@@ -237,7 +236,7 @@ class EventualAbsenceTest {
 
   @Test
   void runningNodeIsUnreadyWithoutItsMajorityAlthoughItServesItsEventualPool() {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       cluster.until("n1 to be ready", cluster.node("n1")::isReady);
 
       cluster.cut("n1");

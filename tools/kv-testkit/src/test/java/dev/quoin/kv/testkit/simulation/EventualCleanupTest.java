@@ -3,7 +3,6 @@ package dev.quoin.kv.testkit.simulation;
 import static dev.quoin.kv.Bytes.utf8;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.POOL;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.holders;
-import static dev.quoin.kv.testkit.simulation.EventualDrill.poll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -35,7 +34,7 @@ class EventualCleanupTest {
   private static final Bytes ANY = utf8("any");
 
   /** Starts nodes with 1 MiB for their indexes, of which a fourth can join later. */
-  private static VirtualCluster start(int founders) {
+  private static ClusterDriver start(int founders) {
     SimulationOptions options =
         SimulationOptions.defaults()
             .nodes(4)
@@ -44,8 +43,8 @@ class EventualCleanupTest {
     LayoutOptions layout =
         new LayoutOptions(
             "", founders == 4 ? Duration.ofSeconds(3) : Duration.ofHours(1), Duration.ofSeconds(2));
-    VirtualCluster cluster =
-        VirtualCluster.start(
+    ClusterDriver cluster =
+        ClusterDriver.start(
             options,
             new NodeLimits(64 << 20, 100_000).withShortGrace(),
             node -> layout,
@@ -72,14 +71,14 @@ class EventualCleanupTest {
     keyspace.batch(batch.build());
   }
 
-  private static long purged(VirtualCluster cluster) {
-    return EventualDrill.total(cluster, EventualPoolStatus::purgedTombstones);
+  private static long purged(ClusterDriver cluster) {
+    return Replicas.total(cluster, EventualPoolStatus::purgedTombstones);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void deadNodeIsReplacedAlthoughTheOthersAreFull(boolean ofLiveKeys) {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       Keyspace keyspace = cluster.client().keyspace(POOL);
       cluster.kill("n3");
       assertThatThrownBy(
@@ -99,18 +98,17 @@ class EventualCleanupTest {
       cluster.run(Duration.ofSeconds(3));
       cluster.setUp(new Request.ChangeNode("n4", Request.NodeChange.ADD, false));
       cluster.setUp(new Request.ChangeNode("n3", Request.NodeChange.DRAIN, false));
-      poll(
-          cluster,
+      cluster.poll(
           "n3 to be drained",
           () ->
-              EventualDrill.node(cluster, "n1").catalog().groups().values().stream()
+              cluster.running("n1").catalog().groups().values().stream()
                   .flatMap(group -> group.replicas().stream())
                   .noneMatch(id -> id.startsWith("n3")));
       cluster.setUp(new Request.ChangeNode("n3", Request.NodeChange.REMOVE, false));
 
       assertThat(holders(cluster)).containsExactlyInAnyOrder("n1", "n2", "n4");
       if (!ofLiveKeys) {
-        poll(cluster, "the tombstones to be purged", () -> purged(cluster) > 30_000);
+        cluster.poll("the tombstones to be purged", () -> purged(cluster) > 30_000);
         cluster.run(Duration.ofSeconds(2));
         keyspace.put(ANY, ANY);
       }
@@ -119,10 +117,10 @@ class EventualCleanupTest {
 
   @Test
   void tombstonesStopWaitingForAReplacedNodeBeforeAWriteFails() {
-    try (VirtualCluster cluster = start(4)) {
+    try (ClusterDriver cluster = start(4)) {
       String lost = holders(cluster).get(0);
       cluster.kill(lost);
-      poll(cluster, "a spare node to take over", () -> !holders(cluster).contains(lost));
+      cluster.poll("a spare node to take over", () -> !holders(cluster).contains(lost));
       Keyspace keyspace = cluster.client().keyspace(POOL);
 
       for (int round = 0; round < 240; round++) {
@@ -138,7 +136,7 @@ class EventualCleanupTest {
   @Test
   @Tag("integration")
   void rangeDeletesContinueBeyondTheRememberedOnesAndTheirKeysStayDeleted() {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       Keyspace keyspace = cluster.client().keyspace(POOL);
       keyspace.put(ANY, ANY);
       cluster.run(Duration.ofSeconds(2));
@@ -151,8 +149,7 @@ class EventualCleanupTest {
       assertThat(keyspace.deleteRange(KeyRange.all())).isEqualTo(1);
 
       cluster.restart("n3");
-      poll(
-          cluster,
+      cluster.poll(
           "n3 to delete the key",
           () ->
               cluster.node("n3").isReady()

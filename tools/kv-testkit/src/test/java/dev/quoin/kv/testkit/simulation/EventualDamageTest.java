@@ -21,7 +21,7 @@ class EventualDamageTest {
   private static final Bytes KEY = utf8("cart");
   private static final Bytes VALUE = utf8("precious");
 
-  private final VirtualCluster cluster = ClusterOperations.start(3, 1);
+  private final ClusterDriver cluster = ClusterOperations.start(3, 1);
   private final Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
 
   @BeforeEach

@@ -13,7 +13,7 @@ class EventualDrillTest {
   @EnumSource
   void replicasConvergeOnTheLastWritesAfterAFaultThatOutlastsTheTombstones(Episode episode) {
     long seed = Seeds.next("a drill of an eventual pool");
-    VirtualCluster cluster = EventualDrill.start(SimulationOptions.defaults(), seed);
+    ClusterDriver cluster = EventualDrill.start(SimulationOptions.defaults(), seed);
 
     assertThat(
             Simulation.explained(

@@ -55,12 +55,12 @@ class EventualPoolTest {
   private static final ReadOptions QUORUM = ReadOptions.of(Consistency.QUORUM);
   private static final PutOptions STRONG = PutOptions.ALWAYS.acknowledged(Acknowledgement.STRONG);
 
-  private static VirtualCluster start() {
+  private static ClusterDriver start() {
     return start(SimulationOptions.defaults());
   }
 
-  private static VirtualCluster start(SimulationOptions options) {
-    VirtualCluster cluster = VirtualCluster.start(options, Seeds.next("a simulated cluster"));
+  private static ClusterDriver start(SimulationOptions options) {
+    ClusterDriver cluster = ClusterDriver.start(options, Seeds.next("a simulated cluster"));
     ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
     return cluster;
@@ -72,7 +72,7 @@ class EventualPoolTest {
 
   @Test
   void eventuallyConsistentKeyspaceReadsReflectWritesDeletesAndExpiry() {
-    VirtualCluster cluster = start();
+    ClusterDriver cluster = start();
     Kv kv = cluster.client();
     Keyspace keyspace = kv.keyspace(EventualPool.FAST);
     Version first = keyspace.put(utf8("a"), utf8("1"));
@@ -122,7 +122,7 @@ class EventualPoolTest {
 
   @Test
   void eventuallyConsistentWritesSucceedDuringAPartitionAndReplicasThenConverge() {
-    VirtualCluster cluster = start();
+    ClusterDriver cluster = start();
     Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
     cluster.cut("n1");
     cluster.run(Duration.ofSeconds(3));
@@ -134,11 +134,11 @@ class EventualPoolTest {
     for (int i = 0; i < 100; i++) {
       assertThat(value(keyspace, "k" + i, ReadOptions.of(Consistency.LOCAL))).isEqualTo("v" + i);
     }
-    assertThat(Simulation.areReplicasEqual(cluster, EventualPool.FAST)).isTrue();
+    assertThat(Replicas.areEqual(cluster, EventualPool.FAST)).isTrue();
   }
 
-  private static List<String> values(VirtualCluster cluster, Keyspace keyspace) {
-    assertThat(Simulation.areReplicasEqual(cluster, EventualPool.FAST)).isTrue();
+  private static List<String> values(ClusterDriver cluster, Keyspace keyspace) {
+    assertThat(Replicas.areEqual(cluster, EventualPool.FAST)).isTrue();
     return IntStream.range(0, KEYS)
         .mapToObj(i -> value(keyspace, "k" + i, QUORUM))
         .distinct()
@@ -152,7 +152,7 @@ class EventualPoolTest {
   }
 
   /** Writes to every shard with {@code node} as the coordinator. */
-  private static void writeThrough(VirtualCluster cluster, String node, String value) {
+  private static void writeThrough(ClusterDriver cluster, String node, String value) {
     Cluster at = Objects.requireNonNull(cluster.node(node).cluster());
     ShardMap map = at.shardMap();
     ShardMap.KeyspaceRoute keyspace = map.keyspace(EventualPool.FAST);
@@ -167,7 +167,7 @@ class EventualPoolTest {
 
   @Test
   void resumedNodeDoesNotOverwriteWritesMadeDuringItsPause() {
-    VirtualCluster cluster = start();
+    ClusterDriver cluster = start();
     Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
     writeThrough(cluster, "n1", "before");
     for (String node : List.of("n2", "n3")) {
@@ -188,7 +188,7 @@ class EventualPoolTest {
   /** Each restart shifts a node's clock by up to four seconds. */
   @Test
   void writesAfterAClusterRestartOverrideEarlierWritesDespiteClockSkew() {
-    VirtualCluster cluster = start();
+    ClusterDriver cluster = start();
     Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
     putAll(keyspace, "0");
     for (int round = 1; round < 6; round++) {
@@ -204,7 +204,7 @@ class EventualPoolTest {
 
   @Test
   void movingEventuallyConsistentReplicasFinishesUnderContinuousWrites() {
-    VirtualCluster cluster =
+    ClusterDriver cluster =
         MembershipChange.EXCHANGE.start(
             SimulationOptions.defaults(), NodeLimits.TIGHT, Seeds.next("a simulated cluster"));
     ClusterOperations.createEventualPool(cluster).begin();
@@ -215,7 +215,7 @@ class EventualPoolTest {
   }
 
   /** Returns a node that knows that it no longer holds the eventual shard that it began with. */
-  private static Optional<String> leaving(VirtualCluster cluster) {
+  private static Optional<String> leaving(ClusterDriver cluster) {
     return Stream.of("n1", "n2", "n3")
         .filter(
             name -> {
@@ -233,7 +233,7 @@ class EventualPoolTest {
   @ValueSource(ints = {0, 20, 40, 60})
   @Tag("integration")
   void removingAnEventuallyConsistentReplicaLosesNoAcknowledgedWrite(int millisUntilCut) {
-    VirtualCluster cluster =
+    ClusterDriver cluster =
         MembershipChange.EXCHANGE.start(
             SimulationOptions.defaults(), NodeLimits.TIGHT, Seeds.next("a simulated cluster"));
     ClusterOperations.createEventualPool(cluster);
@@ -276,7 +276,7 @@ class EventualPoolTest {
 
   /** Returns false if the balancer moved a replica of n3 before n1 was drained, so n1 must stay. */
   private static boolean checksDeletesAfterReplacingN1(long seed) {
-    VirtualCluster cluster =
+    ClusterDriver cluster =
         MembershipChange.EXCHANGE.start(SimulationOptions.defaults(), NodeLimits.TIGHT, seed);
     ClusterOperations.createEventualPool(cluster);
     cluster.run(Duration.ofSeconds(1));
@@ -325,7 +325,7 @@ class EventualPoolTest {
 
   @Test
   void restartedNodeRegainsLeadershipOfRaftShards() {
-    try (VirtualCluster cluster = start(SimulationOptions.defaults().shards(6))) {
+    try (ClusterDriver cluster = start(SimulationOptions.defaults().shards(6))) {
       cluster.kill("n1");
       cluster.run(Duration.ofSeconds(5));
       assertThat(raftLeaders(cluster)).doesNotContain("n1");
@@ -334,7 +334,7 @@ class EventualPoolTest {
     }
   }
 
-  private static List<String> raftLeaders(VirtualCluster cluster) {
+  private static List<String> raftLeaders(ClusterDriver cluster) {
     ShardMap map = Objects.requireNonNull(cluster.node("n2").cluster()).shardMap();
     return map.pools().get(map.keyspace(Kv.DEFAULT_KEYSPACE).pool()).shards().stream()
         .map(shard -> String.valueOf(shard.leader()))
@@ -344,7 +344,7 @@ class EventualPoolTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void delayedDuplicateOfAWriteDoesNotUndoALaterDelete(boolean losesRequests) {
-    try (VirtualCluster cluster = start()) {
+    try (ClusterDriver cluster = start()) {
       Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
       putAll(keyspace, "first");
       for (String node : cluster.nodes()) {
@@ -361,7 +361,7 @@ class EventualPoolTest {
 
   @Test
   void latestWriteWinsAmongSuccessiveClientsWithSkewedClocks() {
-    try (VirtualCluster cluster = start()) {
+    try (ClusterDriver cluster = start()) {
       List<Keyspace> clients =
           IntStream.range(0, 6)
               .mapToObj(i -> cluster.client().keyspace(EventualPool.FAST))
@@ -376,7 +376,7 @@ class EventualPoolTest {
 
   @Test
   void isolatedNodeAcceptsEventuallyConsistentWritesPromptlyWhileRaftReadsAreStuck() {
-    try (VirtualCluster cluster = start()) {
+    try (ClusterDriver cluster = start()) {
       cluster.cut("n3");
       cluster.cutClients("n1", true);
       cluster.cutClients("n2", true);
@@ -394,7 +394,7 @@ class EventualPoolTest {
 
   @Test
   void batchWhoseTombstonesExceedAnEngineBatchIsRefusedAndChangesNothing() {
-    VirtualCluster cluster = start();
+    ClusterDriver cluster = start();
     String pool = cluster.catalog().keyspaces().get(EventualPool.FAST).pool();
     ClusterOperations.call(cluster, new Request.CreateKeyspace("tagged", pool, RouteRule.tag()));
     Keyspace keyspace = cluster.client().keyspace("tagged");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class EventualRangeFailureTest {
   private static final int KEYS = 40;
 
-  private final VirtualCluster cluster =
+  private final ClusterDriver cluster =
       EventualDrill.start(
           SimulationOptions.defaults().nodes(4), 2, Seeds.next("a simulated cluster"));
 

@@ -5,8 +5,6 @@ import static dev.quoin.kv.testkit.simulation.ClusterOperations.failure;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.POOL;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.awaitHealth;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.group;
-import static dev.quoin.kv.testkit.simulation.EventualDrill.node;
-import static dev.quoin.kv.testkit.simulation.EventualDrill.poll;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.through;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -73,11 +71,11 @@ class EventualRebuildTest {
     }
   }
 
-  private VirtualCluster start(int nodes) {
+  private ClusterDriver start(int nodes) {
     return start(nodes, Seeds.next("a simulated cluster"));
   }
 
-  private VirtualCluster start(int nodes, long seed) {
+  private ClusterDriver start(int nodes, long seed) {
     SimulationOptions options = SimulationOptions.defaults().nodes(nodes);
     options =
         options.engine(
@@ -88,27 +86,30 @@ class EventualRebuildTest {
                       engines.add(new BadBlock(engine));
                       return engines.get(engines.size() - 1);
                     }));
-    VirtualCluster cluster = EventualDrill.start(options, 1, seed);
+    ClusterDriver cluster = EventualDrill.start(options, 1, seed);
     cluster.client().keyspace(POOL).put(SHARED, utf8(PRECIOUS), STRONG);
     cluster.run(Duration.ofSeconds(2));
     return cluster;
   }
 
-  private static Path directory(VirtualCluster cluster, String node) {
+  private static Path directory(ClusterDriver cluster, String node) {
     return Path.of("/" + node, "groups", Long.toString(group(cluster)));
   }
 
-  private static List<String> files(VirtualCluster cluster, String node) throws IOException {
+  private static List<String> files(ClusterDriver cluster, String node) throws IOException {
     return cluster.node(node).copyDisk().list(directory(cluster, node)).stream()
         .map(path -> String.valueOf(path.getFileName()))
         .toList();
   }
 
-  private static ReplicaHealth health(VirtualCluster cluster, String node) {
-    return node(cluster, node).replicaHealth().getOrDefault(group(cluster), ReplicaHealth.HEALTHY);
+  private static ReplicaHealth health(ClusterDriver cluster, String node) {
+    return cluster
+        .running(node)
+        .replicaHealth()
+        .getOrDefault(group(cluster), ReplicaHealth.HEALTHY);
   }
 
-  private static void writeAloneAndKill(VirtualCluster cluster, String node) {
+  private static void writeAloneAndKill(ClusterDriver cluster, String node) {
     cluster.cut(node);
     cluster.run(Duration.ofSeconds(2));
     through(cluster, node).put(SOLE, SOLE);
@@ -118,7 +119,7 @@ class EventualRebuildTest {
 
   @Test
   void engineThatDoesNotOpenKeepsItsFilesUntilItHasHandedOverItsOwnWrites() throws IOException {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       writeAloneAndKill(cluster, "n1");
       assertThat(cluster.node("n1").changeStored(PRECIOUS)).isPositive();
 
@@ -137,7 +138,7 @@ class EventualRebuildTest {
 
   @Test
   void refilledReplicaCountsInNoQuorumUntilItHasEveryStrongWrite() throws IOException {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       cluster.kill("n3");
       cluster.run(Duration.ofSeconds(2));
       Keyspace keyspace = cluster.client().keyspace(POOL);
@@ -147,12 +148,12 @@ class EventualRebuildTest {
       assertThat(cluster.node("n1").changeStored("only on two")).isPositive();
 
       List.of("n1", "n3").forEach(cluster::restart);
-      poll(cluster, "n3 to be ready", cluster.node("n3")::isReady);
+      cluster.poll("n3 to be ready", cluster.node("n3")::isReady);
       cluster.run(Duration.ofSeconds(5));
       assertThat(files(cluster, "n1")).containsExactlyInAnyOrder("engine-1", "damaged-1");
       cluster.losePower("n1");
       cluster.restart("n1");
-      poll(cluster, "n1 to be ready, because it cannot do more", cluster.node("n1")::isReady);
+      cluster.poll("n1 to be ready, because it cannot do more", cluster.node("n1")::isReady);
       assertThat(failure(() -> keyspace.get(SHARED, QUORUM))).hasMessageContaining("rebuilt");
 
       cluster.restart("n2");
@@ -170,7 +171,7 @@ class EventualRebuildTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void strongWriteThatAFullReplicaHasMissedSurvivesTheRebuildOfBothItsHolders(long seed) {
-    try (VirtualCluster cluster = start(3, seed)) {
+    try (ClusterDriver cluster = start(3, seed)) {
       Keyspace keyspace = cluster.client().keyspace(POOL);
       Bytes deleted = utf8("deleted");
       keyspace.put(deleted, deleted, STRONG);
@@ -180,10 +181,9 @@ class EventualRebuildTest {
       keyspace.put(SOLE, SOLE, STRONG);
       cluster.run(Duration.ofSeconds(1));
       keyspace.delete(deleted);
-      poll(
-          cluster,
+      cluster.poll(
           "a later tombstone to be purged",
-          () -> EventualDrill.total(cluster, EventualPoolStatus::purgedTombstones) == 3);
+          () -> Replicas.total(cluster, EventualPoolStatus::purgedTombstones) == 3);
       for (String name : List.of("n1", "n2")) {
         cluster.kill(name);
         assertThat(cluster.node(name).changeStored(PRECIOUS)).isPositive();
@@ -200,7 +200,7 @@ class EventualRebuildTest {
 
   @Test
   void filesStayIfADamagedEntryMayBeAWriteThatNoPeerHas() throws IOException {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       writeAloneAndKill(cluster, "n1");
       assertThat(cluster.node("n1").changeStored("sole")).isPositive();
 
@@ -214,12 +214,12 @@ class EventualRebuildTest {
 
   @Test
   void soleReplicaThatDoesNotOpenKeepsItsFilesAndItsNode() throws IOException {
-    try (VirtualCluster cluster = start(1)) {
+    try (ClusterDriver cluster = start(1)) {
       cluster.kill("n1");
       assertThat(cluster.node("n1").changeStored(PRECIOUS)).isPositive();
 
       cluster.restart("n1");
-      poll(cluster, "the node to be ready", cluster.node("n1")::isReady);
+      cluster.poll("the node to be ready", cluster.node("n1")::isReady);
       cluster.run(Duration.ofSeconds(10));
 
       cluster.client().keyspace(Kv.DEFAULT_KEYSPACE).put(SOLE, SOLE);
@@ -231,7 +231,7 @@ class EventualRebuildTest {
 
   @Test
   void entriesThatNoKeyspaceClaimsKeepTheirFilesIfNoPeerMayHaveThem() throws IOException {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       writeAloneAndKill(cluster, "n1");
       CrashableFiles disk = cluster.node("n1").copyDisk();
       disk.replace(directory(cluster, "n1").resolve("engine-1/MANIFEST"), new byte[100]);
@@ -248,7 +248,7 @@ class EventualRebuildTest {
 
   @Test
   void unreadableBlockFailsNoCallAndKeepsNoNodeFromBecomingReady() {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       String table = "d" + cluster.shardMap().keyspace(POOL).number();
       cluster.nodes().forEach(cluster::kill);
       engines.clear();
@@ -257,10 +257,10 @@ class EventualRebuildTest {
       engines.forEach(engine -> engine.broken = table);
       Keyspace keyspace = through(cluster, "n3");
       keyspace.put(SOLE, SOLE);
-      poll(cluster, "the damage to be found", () -> health(cluster, "n3") == ReplicaHealth.DAMAGED);
+      cluster.poll("the damage to be found", () -> health(cluster, "n3") == ReplicaHealth.DAMAGED);
 
       cluster.restart("n1");
-      poll(cluster, "n1 to be ready", cluster.node("n1")::isReady);
+      cluster.poll("n1 to be ready", cluster.node("n1")::isReady);
       assertThat(keyspace.count(KeyRange.single(SHARED))).isEqualTo(1);
       assertThat(keyspace.get(SOLE, QUORUM)).as("n3 is still needed for a majority").isPresent();
 
@@ -277,7 +277,7 @@ class EventualRebuildTest {
   @Test
   void recoveryReadsThePredecessorOfAReplicaThatWasNeverRefilled(@TempDir Path copies)
       throws IOException {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       for (int i = 0; i < 300; i++) {
         cluster.client().keyspace(POOL).put(SOLE, Bytes.copyOf(new byte[1000]));
       }
@@ -293,17 +293,16 @@ class EventualRebuildTest {
 
   @Test
   void recoveryRevivesNoDeletedKeyFromKeptFiles(@TempDir Path copies) throws IOException {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       writeAloneAndKill(cluster, "n1");
       assertThat(cluster.node("n1").changeStored("sole")).isPositive();
       cluster.restart("n1");
       cluster.heal();
       awaitHealth(cluster);
       cluster.client().keyspace(POOL).delete(SHARED);
-      poll(
-          cluster,
+      cluster.poll(
           "the tombstone to be purged",
-          () -> EventualDrill.total(cluster, EventualPoolStatus::purgedTombstones) == 3);
+          () -> Replicas.total(cluster, EventualPoolStatus::purgedTombstones) == 3);
       cluster.client().keyspace(POOL).put(SOLE, SOLE);
       cluster.run(Duration.ofSeconds(3));
       cluster.kill("n1");
@@ -323,7 +322,7 @@ class EventualRebuildTest {
 
   @Test
   void recoveryFallsBackOnTheKeptEngineOfARaftShard(@TempDir Path copies) throws IOException {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       cluster.client().keyspace(Kv.DEFAULT_KEYSPACE).put(SOLE, SOLE);
       cluster.run(Duration.ofSeconds(5));
       ShardMap map = cluster.shardMap();

@@ -4,8 +4,6 @@ import static dev.quoin.kv.Bytes.utf8;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.POOL;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.awaitHealth;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.group;
-import static dev.quoin.kv.testkit.simulation.EventualDrill.node;
-import static dev.quoin.kv.testkit.simulation.EventualDrill.poll;
 import static dev.quoin.kv.testkit.simulation.EventualDrill.through;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,13 +34,13 @@ import org.junit.jupiter.api.Test;
 class EventualRepairCostTest {
   private static final Bytes LARGE = Bytes.copyOf(new byte[10_000]);
 
-  private static long repairBytes(VirtualCluster cluster) {
-    return EventualDrill.total(cluster, EventualPoolStatus::repairBytes);
+  private static long repairBytes(ClusterDriver cluster) {
+    return Replicas.total(cluster, EventualPoolStatus::repairBytes);
   }
 
   @Test
   void fullReplicaIsReadyFetchesOnlyDeletesAndCatchesUpOnceItHasRoom() {
-    try (VirtualCluster cluster =
+    try (ClusterDriver cluster =
         EventualDrill.start(SimulationOptions.defaults(), 1, Seeds.next("a simulated cluster"))) {
       Keyspace keyspace = through(cluster, "n1");
       keyspace.batch(
@@ -59,21 +57,20 @@ class EventualRepairCostTest {
       }
 
       cluster.restart("n3");
-      poll(cluster, "the full node to be ready", cluster.node("n3")::isReady);
+      cluster.poll("the full node to be ready", cluster.node("n3")::isReady);
       cluster.run(Duration.ofSeconds(5));
       assertThat(repairBytes(cluster))
           .as("less than the missed writes")
           .isLessThan(100L * LARGE.length() / 2);
       // A purge changes a replica, so its peers compare it once more.
-      poll(
-          cluster,
+      cluster.poll(
           "each replica to purge the tombstone",
-          () -> EventualDrill.total(cluster, EventualPoolStatus::purgedTombstones) == 3);
+          () -> Replicas.total(cluster, EventualPoolStatus::purgedTombstones) == 3);
       cluster.run(Duration.ofSeconds(5));
       long settled = repairBytes(cluster);
       cluster.run(Duration.ofSeconds(10));
 
-      assertThat(node(cluster, "n3").replicaHealth())
+      assertThat(cluster.running("n3").replicaHealth())
           .containsEntry(group(cluster), ReplicaHealth.FULL);
       assertThat(repairBytes(cluster)).as("nothing while nothing changes").isEqualTo(settled);
       assertThat(countAlone(cluster)).isEqualTo(1);
@@ -86,7 +83,7 @@ class EventualRepairCostTest {
 
   @Test
   void writeThatTheFirstFullReplicaHasMissedStaysReadableAndIsBackedUpOnceAllAreFull() {
-    try (VirtualCluster cluster =
+    try (ClusterDriver cluster =
         EventualDrill.start(SimulationOptions.defaults(), 1, Seeds.next("a simulated cluster"))) {
       Bytes key = utf8("key");
       cluster.node("n3").resizeDisk(55L << 20);
@@ -102,7 +99,8 @@ class EventualRepairCostTest {
           "backup",
           () ->
               exported.addAll(
-                  node(cluster, "n3")
+                  cluster
+                      .running("n3")
                       .export()
                       .scan(group(cluster), keyspace, null, 0, 0)
                       .entries()));
@@ -116,12 +114,12 @@ class EventualRepairCostTest {
 
   @Test
   void fullReplicasServeTheReadsWhileAnEmptiedOneCopiesFromThem() {
-    try (VirtualCluster cluster =
+    try (ClusterDriver cluster =
         EventualDrill.start(SimulationOptions.defaults(), 1, Seeds.next("a simulated cluster"))) {
       Keyspace keyspace = cluster.client().keyspace(POOL);
       IntStream.range(0, 200).forEach(i -> keyspace.put(utf8("key-" + i), LARGE));
       cluster.run(Duration.ofSeconds(3));
-      String emptied = Objects.requireNonNull(node(cluster, "n1").shard(group(cluster)).leader());
+      String emptied = Objects.requireNonNull(cluster.running("n1").shard(group(cluster)).leader());
       cluster.nodes().stream()
           .filter(name -> !name.equals(emptied))
           .forEach(name -> cluster.node(name).resizeDisk(55L << 20));
@@ -145,8 +143,8 @@ class EventualRepairCostTest {
   void bothSidesOfAPartitionWriteAndRepairingAHundredOfManyKeysTransfersLittle() {
     SimulationOptions options =
         SimulationOptions.defaults().settings(Map.of("segment-bytes", "4194304"));
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             options, new NodeLimits(64 << 20, 100_000), 3, Seeds.next("a simulated cluster"))) {
       cluster.setUp(new Request.CreatePool(POOL, PoolMode.EVENTUAL, 1, ""));
       cluster.setUp(new Request.CreateKeyspace(POOL, POOL, RouteRule.single()));
@@ -184,7 +182,7 @@ class EventualRepairCostTest {
     }
   }
 
-  private static void partitioned(VirtualCluster cluster, Runnable writes) {
+  private static void partitioned(ClusterDriver cluster, Runnable writes) {
     cluster.cut("n3");
     cluster.run(Duration.ofSeconds(3));
     writes.run();
@@ -193,7 +191,7 @@ class EventualRepairCostTest {
     cluster.run(Duration.ofSeconds(25));
   }
 
-  private static long countAlone(VirtualCluster cluster) {
+  private static long countAlone(ClusterDriver cluster) {
     cluster.cut("n3");
     cluster.run(Duration.ofSeconds(2));
     long count = through(cluster, "n3").count(KeyRange.all());

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Another program fills the disk of one node, and the other two carry on. */
 class FilledDiskTest {
-  private final VirtualCluster cluster =
-      VirtualCluster.start(
+  private final ClusterDriver cluster =
+      ClusterDriver.start(
           SimulationOptions.defaults().shards(1), Seeds.next("a simulated cluster"));
 
   @AfterEach
@@ -33,7 +33,7 @@ class FilledDiskTest {
     Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
     keyspace.put(utf8("first"), utf8("v"));
     cluster.run(Duration.ofSeconds(5));
-    String leader = Objects.requireNonNull(EventualDrill.node(cluster, "n1").shard(1).leader());
+    String leader = Objects.requireNonNull(cluster.running("n1").shard(1).leader());
 
     cluster.node(leader).fillDisk(0);
 

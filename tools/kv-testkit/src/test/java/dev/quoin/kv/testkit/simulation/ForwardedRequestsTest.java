@@ -44,7 +44,7 @@ class ForwardedRequestsTest {
   private int done;
 
   /** Alternates writes and reads, sending each when the previous one completes. */
-  private void callRepeatedly(VirtualCluster cluster, Connection node, int caller, int call) {
+  private void callRepeatedly(ClusterDriver cluster, Connection node, int caller, int call) {
     if (stopping) {
       activeCallers--;
       return;
@@ -62,7 +62,7 @@ class ForwardedRequestsTest {
   }
 
   private static CompletableFuture<Response> send(
-      VirtualCluster cluster, Connection node, boolean write, String key) {
+      ClusterDriver cluster, Connection node, boolean write, String key) {
     Request request =
         write
             ? new Request.Put(Kv.DEFAULT_KEYSPACE, utf8(key), utf8("v"), PutOptions.ALWAYS)
@@ -87,7 +87,7 @@ class ForwardedRequestsTest {
     return answer;
   }
 
-  private static Connection connect(VirtualCluster cluster, String node) {
+  private static Connection connect(ClusterDriver cluster, String node) {
     return cluster.await(
         cluster.world().network().client().connect(cluster.node(node).endpoint, TIMEOUT));
   }
@@ -100,8 +100,7 @@ class ForwardedRequestsTest {
       stopping = false;
       activeCallers = CALLERS;
       done = 0;
-      try (VirtualCluster cluster =
-          VirtualCluster.start(SimulationOptions.defaults(), seed + run)) {
+      try (ClusterDriver cluster = ClusterDriver.start(SimulationOptions.defaults(), seed + run)) {
         // The first elections may overlap, and a deposed leader's own writes are rightly in doubt.
         cluster.run(Duration.ofSeconds(1));
         Connection n1 = connect(cluster, "n1");
@@ -122,14 +121,14 @@ class ForwardedRequestsTest {
 
   @Test
   void firstWritesThatANodeForwardsSucceedEvenIfTheShardLeaderIsPaused() {
-    try (VirtualCluster cluster = ClusterOperations.start(3, 3)) {
+    try (ClusterDriver cluster = ClusterOperations.start(3, 3)) {
       writeWhileALeaderIsPaused(cluster);
     }
   }
 
   @Test
   void nodeStillForwardsWritesToShardLeadersAfterItsSessionExpires() {
-    try (VirtualCluster cluster = ClusterOperations.start(3, 3)) {
+    try (ClusterDriver cluster = ClusterOperations.start(3, 3)) {
       writeWhileALeaderIsPaused(cluster);
       for (long group : ClusterOperations.groups(cluster, ClusterOperations.POOL)) {
         Submission expireAll = Submission.of(new Command.ExpireSessions(Long.MAX_VALUE));
@@ -144,7 +143,7 @@ class ForwardedRequestsTest {
 
   @Test
   void writeForwardedToTheLeaderSucceedsEvenIfSlowDisksDelayItsCommit() {
-    try (VirtualCluster cluster = ClusterOperations.start(3, 3)) {
+    try (ClusterDriver cluster = ClusterOperations.start(3, 3)) {
       Connection n1 = connect(cluster, "n1");
       awaitLeader(cluster, "n2");
       cluster
@@ -157,7 +156,7 @@ class ForwardedRequestsTest {
     }
   }
 
-  private static void writeWhileALeaderIsPaused(VirtualCluster cluster) {
+  private static void writeWhileALeaderIsPaused(ClusterDriver cluster) {
     Connection n1 = connect(cluster, "n1");
     Supplier<Optional<String>> remoteLeader =
         () ->
@@ -175,7 +174,7 @@ class ForwardedRequestsTest {
     cluster.run(Duration.ofSeconds(2));
   }
 
-  private static void awaitLeader(VirtualCluster cluster, String node) {
+  private static void awaitLeader(ClusterDriver cluster, String node) {
     cluster.until(
         node + " to lead a shard",
         () ->
@@ -186,14 +185,14 @@ class ForwardedRequestsTest {
                             && node.equals(replica.leader())));
   }
 
-  private static List<CompletableFuture<Response>> write(VirtualCluster cluster, Connection node) {
+  private static List<CompletableFuture<Response>> write(ClusterDriver cluster, Connection node) {
     return IntStream.range(0, 32).mapToObj(i -> send(cluster, node, true, "k" + i)).toList();
   }
 
   @Test
   void requestsFailFastWithAnUnavailableErrorWithoutAMajority() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("no majority"))) {
+    try (ClusterDriver cluster =
+        ClusterDriver.start(SimulationOptions.defaults(), Seeds.next("no majority"))) {
       Connection n1 = connect(cluster, "n1");
       cluster.kill("n2");
       cluster.kill("n3");
@@ -217,8 +216,8 @@ class ForwardedRequestsTest {
 
   @Test
   void simulationTimeoutErrorListsTheStatusOfEveryReplica() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("a wait that times out"))) {
+    try (ClusterDriver cluster =
+        ClusterDriver.start(SimulationOptions.defaults(), Seeds.next("a wait that times out"))) {
       cluster.kill("n2");
       assertThatThrownBy(() -> cluster.until("the impossible", () -> false))
           .isInstanceOf(AssertionError.class)
@@ -231,8 +230,8 @@ class ForwardedRequestsTest {
 
   @Test
   void readsAndWritesSucceedWhileTheDiskOfOneNodeIsNearlyFull() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("one full disk"))) {
+    try (ClusterDriver cluster =
+        ClusterDriver.start(SimulationOptions.defaults(), Seeds.next("one full disk"))) {
       awaitReplicas(cluster);
       cluster.node("n2").fillDisk(32 << 20);
       cluster.run(Duration.ofSeconds(8));
@@ -256,8 +255,8 @@ class ForwardedRequestsTest {
 
   @Test
   void fullDisksRejectWritesButServeReadsUntilSpaceIsFreed() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("full disks"))) {
+    try (ClusterDriver cluster =
+        ClusterDriver.start(SimulationOptions.defaults(), Seeds.next("full disks"))) {
       Connection n1 = connect(cluster, "n1");
       assertThat(cluster.await(send(cluster, n1, true, "k"))).isInstanceOf(Response.Written.class);
       awaitReplicas(cluster);
@@ -277,7 +276,7 @@ class ForwardedRequestsTest {
   }
 
   /** A majority serves before the last node has created its replicas, which needs disk space. */
-  private static void awaitReplicas(VirtualCluster cluster) {
+  private static void awaitReplicas(ClusterDriver cluster) {
     int groups = 1 + SimulationOptions.defaults().shards();
     for (String name : cluster.nodes()) {
       cluster.until(

@@ -49,21 +49,21 @@ class FullClusterTest {
   /** Free disk space at which clients can write, but background work gives way. */
   private static final long CLIENTS_ONLY_BYTES = 70L << 20;
 
-  private static Cluster node(VirtualCluster cluster, String name) {
+  private static Cluster node(ClusterDriver cluster, String name) {
     return Objects.requireNonNull(cluster.node(name).cluster());
   }
 
-  private static Fullness fullness(VirtualCluster cluster, String name) {
+  private static Fullness fullness(ClusterDriver cluster, String name) {
     return Objects.requireNonNull(node(cluster, name).fullness().get(name));
   }
 
-  private static void resizeDisk(VirtualCluster cluster, String name, long freeBytes) {
+  private static void resizeDisk(ClusterDriver cluster, String name, long freeBytes) {
     cluster.node(name).resizeDisk(freeBytes);
     cluster.run(Duration.ofSeconds(3));
   }
 
   /** Restarts a node with a budget of which its indexes fill this percentage. */
-  private static void fillMemory(VirtualCluster cluster, String name, int percent) {
+  private static void fillMemory(ClusterDriver cluster, String name, int percent) {
     // The first restart may still apply missed entries, which take more memory than a loaded index.
     restart(cluster, name);
     restart(cluster, name);
@@ -73,7 +73,7 @@ class FullClusterTest {
     restart(cluster, name);
   }
 
-  private static void restart(VirtualCluster cluster, String name) {
+  private static void restart(ClusterDriver cluster, String name) {
     cluster.kill(name);
     cluster.restart(name);
     cluster.run(Duration.ofSeconds(3));
@@ -91,7 +91,7 @@ class FullClusterTest {
   @EnumSource
   @Tag("integration")
   void loadStopsAtTheSmallestNodeAndResumesAfterDeletes(Overfill.Resource resource) {
-    try (VirtualCluster cluster =
+    try (ClusterDriver cluster =
         Overfill.start(SimulationOptions.defaults(), Seeds.next("a simulated cluster"))) {
       assertThat(new Overfill(cluster, resource).run()).as("batches").isGreaterThan(100);
     }
@@ -99,7 +99,7 @@ class FullClusterTest {
 
   @Test
   void fullMemoryOnOneNodeRejectsOnlyNewKeys() {
-    try (VirtualCluster cluster = start(3, 2)) {
+    try (ClusterDriver cluster = start(3, 2)) {
       Keyspace keyspace = cluster.client().keyspace("events");
       load(keyspace, 0, 3_000);
       fillMemory(cluster, "n2", 103);
@@ -130,8 +130,7 @@ class FullClusterTest {
     SimulationOptions options =
         SimulationOptions.defaults()
             .settings(Map.of("segment-bytes", "65536", "index-memory-bytes", "200000"));
-    try (VirtualCluster cluster =
-        VirtualCluster.start(options, Seeds.next("a simulated cluster"))) {
+    try (ClusterDriver cluster = ClusterDriver.start(options, Seeds.next("a simulated cluster"))) {
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace("events");
       load(keyspace, 0, 9_000);
@@ -159,7 +158,7 @@ class FullClusterTest {
 
   @Test
   void fullDiskOnOneNodeRejectsPutsButNotExpiryOrTransactionsThatOnlyDelete() {
-    try (VirtualCluster cluster = start(3, 2)) {
+    try (ClusterDriver cluster = start(3, 2)) {
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
       fill(keyspace, 20);
@@ -197,7 +196,7 @@ class FullClusterTest {
   @ParameterizedTest
   @EnumSource
   void fullNodeAdmitsExchangesAcrossShardsButNoneForAnAbsentKey(Overfill.Resource resource) {
-    try (VirtualCluster cluster = start(3, 2)) {
+    try (ClusterDriver cluster = start(3, 2)) {
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
       fill(keyspace, 20);
@@ -223,7 +222,7 @@ class FullClusterTest {
     }
   }
 
-  private static void exceedQuota(VirtualCluster cluster, Keyspace keyspace) {
+  private static void exceedQuota(ClusterDriver cluster, Keyspace keyspace) {
     ClusterOperations.administer(cluster, Request.Action.SET_QUOTA, keyspace.name(), 1);
     cluster.until(
         "the quota to be exceeded",
@@ -237,7 +236,7 @@ class FullClusterTest {
 
   @Test
   void quotaAdmitsOnlyExchangesThatAddNoBytesAndSpendAnEntryOnce() {
-    try (VirtualCluster cluster = start(3, 2)) {
+    try (ClusterDriver cluster = start(3, 2)) {
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
       keyspace.put(utf8("k0"), Bytes.copyOf(new byte[100]));
@@ -262,7 +261,7 @@ class FullClusterTest {
 
   @Test
   void quotaAdmitsADecrementBesideTheDeleteOfASmallEntry() {
-    try (VirtualCluster cluster = start(3, 2)) {
+    try (ClusterDriver cluster = start(3, 2)) {
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
       keyspace.put(utf8("k"), utf8("held"));
@@ -284,7 +283,7 @@ class FullClusterTest {
 
   @Test
   void eventualReplicaWithFullMemoryRejectsNewKeysButNoDeleteUntilItsTombstonesArePurged() {
-    try (VirtualCluster cluster = start(1, 1)) {
+    try (ClusterDriver cluster = start(1, 1)) {
       call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 1, ""));
       call(cluster, new Request.CreateKeyspace("carts", "fast", RouteRule.single()));
       cluster.run(Duration.ofSeconds(2));
@@ -311,7 +310,7 @@ class FullClusterTest {
 
   @Test
   void splitIsRefusedIfASecondCopyOfTheIndexDoesNotFit() {
-    try (VirtualCluster cluster = start(3, 2)) {
+    try (ClusterDriver cluster = start(3, 2)) {
       load(cluster.client().keyspace("events"), 0, 3_000);
       fillMemory(cluster, "n2", 60);
 
@@ -323,7 +322,7 @@ class FullClusterTest {
 
   @Test
   void splitIsCancelledWhileClientsStillHaveRoomWhenADiskRunsShort() {
-    try (VirtualCluster cluster = start(3, 2)) {
+    try (ClusterDriver cluster = start(3, 2)) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       fill(keyspace, 20);
       cluster.nodes().forEach(name -> cluster.node(name).slowSyncs(200_000_000));
@@ -341,7 +340,7 @@ class FullClusterTest {
 
   @Test
   void parentsOfASplitAreRemovedEarlyWhenADiskRunsShort() {
-    try (VirtualCluster cluster = start(3, 2)) {
+    try (ClusterDriver cluster = start(3, 2)) {
       split(cluster);
       cluster.run(Duration.ofSeconds(3));
       assertThat(cluster.catalog().lineage().isChanging()).isTrue();
@@ -352,8 +351,8 @@ class FullClusterTest {
 
   @Test
   void moveWaitsWithAWarningUntilItsTargetHasRoomForTheReplica() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().nodes(4).shards(1),
             NodeLimits.TIGHT,
             3,

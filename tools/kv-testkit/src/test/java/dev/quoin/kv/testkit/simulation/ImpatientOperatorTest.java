@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ImpatientOperatorTest {
-  private static int run(long seed, Function<VirtualCluster, ImpatientOperator> operator) {
-    VirtualCluster cluster = ImpatientOperator.start(SimulationOptions.defaults(), seed);
+  private static int run(long seed, Function<ClusterDriver, ImpatientOperator> operator) {
+    ClusterDriver cluster = ImpatientOperator.start(SimulationOptions.defaults(), seed);
     return Simulation.explained(cluster, seed, () -> operator.apply(cluster).run());
   }
 

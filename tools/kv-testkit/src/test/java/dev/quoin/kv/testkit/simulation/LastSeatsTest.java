@@ -19,7 +19,7 @@ class LastSeatsTest {
   private static final int THREADS = 20;
   private static final int BUYERS = 1_000;
 
-  private final VirtualCluster cluster = ClusterOperations.start(3, 3);
+  private final ClusterDriver cluster = ClusterOperations.start(3, 3);
   private int attempts;
   private int sold;
 

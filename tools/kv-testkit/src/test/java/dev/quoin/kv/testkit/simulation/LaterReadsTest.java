@@ -35,7 +35,7 @@ class LaterReadsTest {
   private final List<Boolean> flags = new ArrayList<>();
 
   private final List<Request> reads = new ArrayList<>();
-  private VirtualCluster cluster;
+  private ClusterDriver cluster;
   private Kv kv;
   private Kv rival;
   private int attempts;
@@ -61,7 +61,7 @@ class LaterReadsTest {
                           isUnaware && context.isValidated() ? sequential(request) : request,
                           responder);
                     });
-    cluster = VirtualCluster.start(options, Seeds.next("a simulated cluster"));
+    cluster = ClusterDriver.start(options, Seeds.next("a simulated cluster"));
     // The controller spreads the leaders within this time.
     cluster.run(Duration.ofSeconds(20));
     kv = cluster.client();

@@ -39,8 +39,8 @@ class LeaseClocksTest {
   })
   void lockAndEntryLastAsLongAsTheirLeaseIsValid(Move move, long skewMillis, long leaseMillis) {
     NodeLimits limits = NodeLimits.TIGHT.withClockSkew(Duration.ofMillis(skewMillis));
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().shards(1), limits, 3, Seeds.next("lease clocks"))) {
       SimulatedKv kv = new SimulatedKv(cluster.connect(), cluster);
       cluster.setUp(new Request.CreateKeyspace(Leases.KEYSPACE, "", RouteRule.tag()));
@@ -98,8 +98,8 @@ class LeaseClocksTest {
   @CsvSource({"400, false", "800, false", "800, true"})
   void leaseEndsOnTimeWhileOtherCallsBringInAFasterClock(int aheadMillis, boolean takesSnapshots) {
     NodeLimits limits = NodeLimits.TIGHT.withClockSkew(Duration.ofSeconds(1));
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().shards(3), limits, 3, Seeds.next("lease clocks"))) {
       SimulatedKv kv = new SimulatedKv(cluster.connect(), cluster);
       Lease rival = kv.lease(Duration.ofHours(1));
@@ -132,8 +132,8 @@ class LeaseClocksTest {
   @Test
   void restartedNodeThatHearsOnlyAWrongClockUsesTheAgreedTime() {
     NodeLimits limits = NodeLimits.TIGHT.withClockSkew(Duration.ofSeconds(1));
-    try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults(), limits, 3, Seeds.next("lease clocks"))) {
+    try (ClusterDriver cluster =
+        ClusterDriver.start(SimulationOptions.defaults(), limits, 3, Seeds.next("lease clocks"))) {
       cluster.run(Duration.ofSeconds(1));
       cluster.node("n1").setClock(Duration.ofHours(-1));
       List.of("n2", "n3").forEach(cluster::kill);
@@ -144,17 +144,17 @@ class LeaseClocksTest {
     }
   }
 
-  private static String leaderOfLocks(VirtualCluster cluster) {
+  private static String leaderOfLocks(ClusterDriver cluster) {
     cluster.until("the locks to have a leader", () -> shardOfLocks(cluster).leader() != null);
     return Objects.requireNonNull(shardOfLocks(cluster).leader());
   }
 
-  private static ShardMap.Shard shardOfLocks(VirtualCluster cluster) {
+  private static ShardMap.Shard shardOfLocks(ClusterDriver cluster) {
     ShardMap shards = cluster.shardMap();
     return shards.shard(shards.keyspace(Leases.KEYSPACE), utf8(""));
   }
 
-  private static Lease unrenewedLease(VirtualCluster cluster, SimulatedKv kv, long millis) {
+  private static Lease unrenewedLease(ClusterDriver cluster, SimulatedKv kv, long millis) {
     Renewals renewals = new Renewals(cluster);
     renewals.stop();
     return kv.lease(Duration.ofMillis(millis), renewals);

@@ -35,7 +35,7 @@ class LockQueueTest {
   private static final Duration WAIT = Duration.ofMinutes(1);
   private static final int TURNS = 4;
 
-  private final VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), 1);
+  private final ClusterDriver cluster = ClusterDriver.start(SimulationOptions.defaults(), 1);
   private int requests;
   private final ClientListener counter =
       new ClientListener() {

@@ -23,8 +23,8 @@ class LockTimeoutsTest {
   private static final Duration LEASE = Duration.ofDays(1);
   private static final Duration WAIT = Duration.ofSeconds(2);
 
-  private final VirtualCluster cluster =
-      VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("lock timeouts"));
+  private final ClusterDriver cluster =
+      ClusterDriver.start(SimulationOptions.defaults(), Seeds.next("lock timeouts"));
   private final Kv kv = cluster.client();
   private final Duration callTimeout = kv.keyspace(Leases.KEYSPACE).timeout();
 

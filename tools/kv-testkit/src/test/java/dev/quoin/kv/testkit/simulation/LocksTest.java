@@ -22,7 +22,7 @@ class LocksTest {
   private static final Duration LEASE = Duration.ofSeconds(12);
 
   private static void lockRepeatedly(
-      VirtualCluster cluster, Holders holders, SplittableRandom random) {
+      ClusterDriver cluster, Holders holders, SplittableRandom random) {
     Kv kv = cluster.client();
     for (int i = 0; i < TIMES; i++) {
       try (Lease lease = kv.lease(LEASE);
@@ -37,7 +37,7 @@ class LocksTest {
 
   private static void check(long seed) {
     Random random = new Random(seed);
-    VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), seed);
+    ClusterDriver cluster = ClusterDriver.start(SimulationOptions.defaults(), seed);
     Holders holders = new Holders(cluster.world(), "the lock", 1);
     for (int client = 0; client < CLIENTS; client++) {
       SplittableRandom holderRandom = new SplittableRandom(random.nextLong());

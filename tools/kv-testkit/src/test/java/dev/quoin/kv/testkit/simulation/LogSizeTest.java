@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LogSizeTest {
   @Test
   void raftLogIsTruncatedAfterAFewLargeWrites() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("a simulated cluster"))) {
+    try (ClusterDriver cluster =
+        ClusterDriver.start(SimulationOptions.defaults(), Seeds.next("a simulated cluster"))) {
       Keyspace keyspace = write(cluster, 60);
       assertThat(cluster.nodes()).allMatch(node -> logBytes(cluster, node) < 100_000);
       cluster.nodes().forEach(cluster::losePower);
@@ -33,8 +33,8 @@ class LogSizeTest {
 
   @Test
   void raftLogRetainsEntriesForAStoppedNodeUpToASizeLimit() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("a simulated cluster"))) {
+    try (ClusterDriver cluster =
+        ClusterDriver.start(SimulationOptions.defaults(), Seeds.next("a simulated cluster"))) {
       cluster.kill("n3");
       cluster.run(Duration.ofSeconds(2));
       write(cluster, 18);
@@ -60,7 +60,7 @@ class LogSizeTest {
   @ParameterizedTest
   @EnumSource
   void logStaysWithinItsLimitWhateverKeepsAReplicaBehind(Trouble trouble) {
-    try (VirtualCluster cluster =
+    try (ClusterDriver cluster =
         startWithoutPeriodicSnapshots(NodeLimits.TIGHT.bytes(), 256 << 10)) {
       SimulatedNode troubled = cluster.node("n3");
       if (trouble == Trouble.FULL_AFTER_AN_ABSENCE || trouble == Trouble.SLOW_COPY) {
@@ -88,7 +88,7 @@ class LogSizeTest {
   @Test
   @Tag("integration")
   void logDoesNotGrowIntoTheSpaceThatWritesNeed() {
-    try (VirtualCluster cluster = startWithoutPeriodicSnapshots(64 << 20, 9 << 20)) {
+    try (ClusterDriver cluster = startWithoutPeriodicSnapshots(64 << 20, 9 << 20)) {
       // The reserve takes 64 MiB of this.
       List.of("n1", "n2").forEach(node -> cluster.node(node).resizeDisk(130 << 20));
       cluster.node("n3").fillDisk(0);
@@ -98,9 +98,9 @@ class LogSizeTest {
     }
   }
 
-  private static VirtualCluster startWithoutPeriodicSnapshots(long logBytes, int fileBytes) {
-    VirtualCluster cluster =
-        VirtualCluster.start(
+  private static ClusterDriver startWithoutPeriodicSnapshots(long logBytes, int fileBytes) {
+    ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults()
                 .shards(1)
                 .log(
@@ -118,7 +118,7 @@ class LogSizeTest {
   }
 
   /** Overwrites one key ten times a second for 20 seconds. */
-  private static long peakOfTheHealthyLogs(VirtualCluster cluster, int valueBytes) {
+  private static long peakOfTheHealthyLogs(ClusterDriver cluster, int valueBytes) {
     Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
     long peak = 0;
     for (int i = 0; i < 200; i++) {
@@ -129,7 +129,7 @@ class LogSizeTest {
     return peak;
   }
 
-  private static Keyspace write(VirtualCluster cluster, int count) {
+  private static Keyspace write(ClusterDriver cluster, int count) {
     Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
     for (int i = 0; i < count; i++) {
       keyspace.put(utf8("k" + i), Bytes.copyOf(new byte[10_000]));
@@ -138,7 +138,7 @@ class LogSizeTest {
     return keyspace;
   }
 
-  private static long logBytes(VirtualCluster cluster, String node) {
+  private static long logBytes(ClusterDriver cluster, String node) {
     return Objects.requireNonNull(cluster.node(node).cluster()).logBytes();
   }
 }

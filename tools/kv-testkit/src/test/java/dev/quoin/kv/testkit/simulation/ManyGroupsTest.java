@@ -24,7 +24,7 @@ class ManyGroupsTest {
   /** The files of each log that a node has opened. */
   private final List<FaultyFiles> logFiles = new ArrayList<>();
 
-  private VirtualCluster start(int shards) {
+  private ClusterDriver start(int shards) {
     SimulationOptions defaults = SimulationOptions.defaults();
     PhysicalLogFactory counted =
         (directory, platform) -> {
@@ -32,14 +32,14 @@ class ManyGroupsTest {
           logFiles.add(files);
           return defaults.log().open(directory, platform.withFiles(files));
         };
-    VirtualCluster cluster =
-        VirtualCluster.start(defaults.shards(shards).log(counted), LIMITS, defaults.nodes(), SEED);
+    ClusterDriver cluster =
+        ClusterDriver.start(defaults.shards(shards).log(counted), LIMITS, defaults.nodes(), SEED);
     // Until then, the controller transfers leadership, which takes elections.
     cluster.until("the leaders to be balanced", () -> areLeadersBalanced(cluster, shards + 1));
     return cluster;
   }
 
-  private static boolean areLeadersBalanced(VirtualCluster cluster, int groups) {
+  private static boolean areLeadersBalanced(ClusterDriver cluster, int groups) {
     List<ReplicaStatus> replicas = requireNonNull(cluster.node("n1").cluster()).replicas();
     LongSummaryStatistics led =
         cluster.nodes().stream()
@@ -50,7 +50,7 @@ class ManyGroupsTest {
 
   @Test
   void committedEntriesAreAppliedInTheSameOrderOnAllNodes() {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       WordLists lists = new WordLists(cluster);
       for (long group : lists.groups()) {
         wordsOf(group).forEach(word -> lists.commit(group, word));
@@ -70,7 +70,7 @@ class ManyGroupsTest {
 
   @Test
   void idleClusterHoldsNoElectionsAndDoesNotSync() {
-    try (VirtualCluster cluster = start(20)) {
+    try (ClusterDriver cluster = start(20)) {
       WordLists lists = new WordLists(cluster);
       lists.groups().forEach(group -> lists.commit(group, "word"));
       cluster.run(Duration.ofSeconds(2));
@@ -86,7 +86,7 @@ class ManyGroupsTest {
     }
   }
 
-  private static List<Integer> terms(VirtualCluster cluster) {
+  private static List<Integer> terms(ClusterDriver cluster) {
     return cluster.nodes().stream()
         .flatMap(node -> requireNonNull(cluster.node(node).cluster()).replicas().stream())
         .map(ReplicaStatus::term)
@@ -99,7 +99,7 @@ class ManyGroupsTest {
 
   @Test
   void crashedLeaderIsReplacedWithinASecond() {
-    try (VirtualCluster cluster = start(12)) {
+    try (ClusterDriver cluster = start(12)) {
       WordLists lists = new WordLists(cluster);
       lists.groups().forEach(group -> lists.commit(group, "before"));
       cluster.run(Duration.ofSeconds(1));

@@ -37,7 +37,7 @@ class MovedLeaderSearchTest {
   private static final long SUPPLY = 1_000_000;
   private static final int EVENTS = 4;
 
-  private VirtualCluster cluster;
+  private ClusterDriver cluster;
   private SplittableRandom random;
   private int orders;
   private boolean isRushOver;
@@ -74,8 +74,8 @@ class MovedLeaderSearchTest {
   private void run(long seed, UnaryOperator<RequestHandler> door) {
     random = new SplittableRandom(seed);
     orders = 0;
-    try (VirtualCluster started =
-        VirtualCluster.start(SimulationOptions.defaults().shards(3).door(door), seed)) {
+    try (ClusterDriver started =
+        ClusterDriver.start(SimulationOptions.defaults().shards(3).door(door), seed)) {
       cluster = started;
       // The controller spreads the leaders within this time.
       cluster.run(Duration.ofSeconds(20));

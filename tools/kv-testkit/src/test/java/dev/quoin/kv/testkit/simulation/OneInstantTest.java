@@ -31,7 +31,7 @@ class OneInstantTest {
   private static final String NAME = Kv.DEFAULT_KEYSPACE;
   private static final Bytes KEY = utf8("key");
 
-  private final VirtualCluster cluster = ClusterOperations.start(3, 6);
+  private final ClusterDriver cluster = ClusterOperations.start(3, 6);
   private final Kv kv = cluster.client();
   private final Keyspace keyspace = kv.keyspace(NAME);
 
@@ -63,7 +63,7 @@ class OneInstantTest {
     return ((Response.Found) cluster.await(read).response()).entry() != null;
   }
 
-  private void check(BiFunction<VirtualCluster, Mix, List<ClientLoop>> workload) {
+  private void check(BiFunction<ClusterDriver, Mix, List<ClientLoop>> workload) {
     List<ClientLoop> team = workload.apply(cluster, Mix.of(Seeds.next("clients"), 6, 6));
     team.forEach(ClientLoop::begin);
     cluster.run(Duration.ofSeconds(5));

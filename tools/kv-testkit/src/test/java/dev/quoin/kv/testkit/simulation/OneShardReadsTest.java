@@ -46,7 +46,7 @@ class OneShardReadsTest {
     SNAPSHOT
   }
 
-  private final VirtualCluster cluster = ClusterOperations.start(3, 2);
+  private final ClusterDriver cluster = ClusterOperations.start(3, 2);
   private final Kv kv = cluster.client();
   private final Keyspace orders = kv.keyspace(NAME);
 
@@ -77,7 +77,7 @@ class OneShardReadsTest {
 
   private long logIndex() {
     return cluster.nodes().stream()
-        .flatMap(node -> EventualDrill.node(cluster, node).replicas().stream())
+        .flatMap(node -> cluster.running(node).replicas().stream())
         .filter(replica -> replica.group() == group())
         .mapToLong(ReplicaStatus::lastIndex)
         .max()
@@ -133,7 +133,7 @@ class OneShardReadsTest {
   void readLeavesALeaderThatIsCutOff(Way way) {
     orders.put(KEY, KEY);
 
-    cluster.cut(EventualDrill.node(cluster, "n1").shard(group()).leader());
+    cluster.cut(cluster.running("n1").shard(group()).leader());
 
     assertThat(exists(way)).isTrue();
   }
@@ -142,8 +142,7 @@ class OneShardReadsTest {
   void snapshotsGoToTheLeaderAndBeyondItsLimitToTheOtherReplicas() {
     KvClient client = cluster.connect();
     cluster.await(client.keyspace(NAME).async().put(KEY, KEY));
-    Cluster leader =
-        EventualDrill.node(cluster, EventualDrill.node(cluster, "n1").shard(group()).leader());
+    Cluster leader = cluster.running(cluster.running("n1").shard(group()).leader());
     Request open =
         new Request.OpenSnapshot(
             List.of(new Request.OpenSnapshot.Part(NAME, KeyRange.all())), 60_000);
@@ -162,7 +161,7 @@ class OneShardReadsTest {
     cluster.await(
         client.keyspace(NAME).async().put(KEY, KEY, Expiry.after(Duration.ofSeconds(70))));
     cluster.run(Duration.ofMillis(70_010));
-    SimulatedNode leader = cluster.node(EventualDrill.node(cluster, "n1").shard(group()).leader());
+    SimulatedNode leader = cluster.node(cluster.running("n1").shard(group()).leader());
     long index = logIndex();
     Request open =
         new Request.OpenSnapshot(

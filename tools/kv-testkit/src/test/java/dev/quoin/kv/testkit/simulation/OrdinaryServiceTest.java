@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class OrdinaryServiceTest {
   private static int run(SimulationOptions options, long seed, Event... events) {
-    VirtualCluster cluster = RoutineEvents.start(options, seed);
+    ClusterDriver cluster = RoutineEvents.start(options, seed);
     return Simulation.explained(
         cluster, seed, () -> new OrdinaryService(cluster).run(List.of(events)));
   }

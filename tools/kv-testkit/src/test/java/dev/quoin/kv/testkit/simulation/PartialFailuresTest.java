@@ -38,7 +38,7 @@ class PartialFailuresTest {
         });
   }
 
-  private static void assertNoStall(VirtualCluster cluster, Kv kv) {
+  private static void assertNoStall(ClusterDriver cluster, Kv kv) {
     for (int i = 0; i < 20; i++) {
       long began = cluster.world().time().nanos();
       transfer(kv);
@@ -47,15 +47,14 @@ class PartialFailuresTest {
     }
   }
 
-  private static Map<String, String> warnings(VirtualCluster cluster, String node) {
+  private static Map<String, String> warnings(ClusterDriver cluster, String node) {
     return Objects.requireNonNull(cluster.node(node).cluster()).warnings();
   }
 
   @ParameterizedTest
   @CsvSource({"n1, n2", "n2, n3", "n3, n1"})
   void transactionsDoNotStallWhenALinkBetweenTwoNodesFails(String one, String other) {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(OPTIONS, Seeds.next("a simulated cluster"))) {
+    try (ClusterDriver cluster = ClusterDriver.start(OPTIONS, Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(8));
       Kv kv = new SimulatedKv(cluster.connect(Set.of(one)), cluster);
       transfer(kv);
@@ -68,8 +67,7 @@ class PartialFailuresTest {
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2", "n3"})
   void existingAndNewClientsAvoidAnUnreachableNode(String node) {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(OPTIONS, Seeds.next("a simulated cluster"))) {
+    try (ClusterDriver cluster = ClusterDriver.start(OPTIONS, Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(8));
       Kv kv = cluster.client();
       transfer(kv);
@@ -82,8 +80,7 @@ class PartialFailuresTest {
   @ParameterizedTest
   @CsvSource({"n1, 1", "n2, 1", "n3, 1", "n1, -1"})
   void wrongClockOnOneNodeIsIgnoredAndReported(String node, int days) {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(OPTIONS, Seeds.next("a simulated cluster"))) {
+    try (ClusterDriver cluster = ClusterDriver.start(OPTIONS, Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(8));
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
@@ -103,8 +100,7 @@ class PartialFailuresTest {
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n3"})
   void nodeStartedWithItsClockADayAheadWarnsAndDoesNotAdvanceClusterTime(String node) {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(OPTIONS, Seeds.next("a simulated cluster"))) {
+    try (ClusterDriver cluster = ClusterDriver.start(OPTIONS, Seeds.next("a simulated cluster"))) {
       Kv kv = cluster.client();
       transfer(kv);
       cluster.kill(node);
@@ -118,8 +114,7 @@ class PartialFailuresTest {
 
   @Test
   void clusterServesRequestsAndExpiresEntriesAfterItsClocksAreSetBackADay() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(OPTIONS, Seeds.next("a simulated cluster"))) {
+    try (ClusterDriver cluster = ClusterDriver.start(OPTIONS, Seeds.next("a simulated cluster"))) {
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
       cluster.nodes().forEach(node -> cluster.node(node).setClock(DAY));
@@ -143,8 +138,7 @@ class PartialFailuresTest {
 
   @Test
   void lockStaysHeldWhenAllClocksJumpForward() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(OPTIONS, Seeds.next("a simulated cluster"))) {
+    try (ClusterDriver cluster = ClusterDriver.start(OPTIONS, Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(8));
       Kv kv = cluster.client();
       Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);

@@ -26,8 +26,8 @@ class PartialSessionsTest {
 
   @Test
   void rangeDeletionCountsEveryEntryAfterAnEarlierOneFailedDuringAShardOutage() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().nodes(5).shards(6), Seeds.next("a simulated cluster"))) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       for (int i = 0; i < KEYS; i++) {
@@ -50,8 +50,8 @@ class PartialSessionsTest {
 
   @Test
   void rangeDeletionSucceedsAfterItsKeyspaceHasMovedToOneShardOfANewPool() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().shards(2), Seeds.next("a simulated cluster"))) {
       cluster.createKeyspace("pages", "default", RouteRule.whole());
       Kv longLived = cluster.client();
@@ -67,8 +67,8 @@ class PartialSessionsTest {
 
   @Test
   void writeIsRejectedAfterItsSessionIsIdleForOverAnHour() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().nodes(1).shards(1), Seeds.next("a simulated cluster"))) {
       cluster.await(cluster.call(new Request.OpenSession(7), UnaryOperator.identity()));
 
@@ -85,8 +85,8 @@ class PartialSessionsTest {
   /** The first copy may still arrive, and must not revive a session that a second copy opened. */
   @Test
   void openSessionRequestToAPausedLeaderFailsInsteadOfBeingResentToTheNextLeader() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().shards(1), Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(3));
       String leader = cluster.shardMap().pools().get("default").shards().get(0).leader();

@@ -23,7 +23,7 @@ class PartitionTest {
 
   /** Issues random puts and gets, one at a time. */
   private static final class Caller {
-    private final VirtualCluster cluster;
+    private final ClusterDriver cluster;
     private final AsyncKeyspace keyspace;
     private final SplittableRandom random;
     private int calls;
@@ -31,7 +31,7 @@ class PartitionTest {
     private long slowestNanos;
     private boolean ending;
 
-    Caller(VirtualCluster cluster, Set<String> side) {
+    Caller(ClusterDriver cluster, Set<String> side) {
       this.cluster = cluster;
       this.keyspace = cluster.connect(side).keyspace(EventualPool.FAST).async();
       this.random = cluster.world().random().split();
@@ -58,8 +58,8 @@ class PartitionTest {
 
   @Test
   void eventuallyConsistentPoolServesBothSidesOfAPartitionAndThenConverges() {
-    VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("a partition"));
+    ClusterDriver cluster =
+        ClusterDriver.start(SimulationOptions.defaults(), Seeds.next("a partition"));
     ClusterOperations.createEventualPool(cluster);
     List<Caller> callers = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
@@ -72,8 +72,7 @@ class PartitionTest {
     callers.forEach(caller -> caller.ending = true);
     cluster.heal();
     long healedAt = cluster.world().time().nanos();
-    cluster.until(
-        "the replicas to converge", () -> Simulation.areReplicasEqual(cluster, EventualPool.FAST));
+    cluster.until("the replicas to converge", () -> Replicas.areEqual(cluster, EventualPool.FAST));
     long healing = cluster.world().time().nanos() - healedAt;
     int calls = callers.stream().mapToInt(caller -> caller.calls).sum();
     int failures = callers.stream().mapToInt(caller -> caller.failures).sum();

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 class QuietWatchTest {
   @Test
   void idleWatchPromptlyReceivesChangesFromRemoteShards() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().nodes(5).shards(5), Seeds.next("a simulated cluster"))) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       keyspace.put(utf8("first"), utf8("v"));
@@ -48,8 +48,8 @@ class QuietWatchTest {
   @Tag("integration")
   @Test
   void tokenOutlastsABusyKeyspaceAndTheRestartOfEveryNode() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().shards(1), Seeds.next("a simulated cluster"))) {
       Keyspace quiet = cluster.client().keyspace("quiet");
       Keyspace busy = cluster.client().keyspace("busy");

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Repairs that meet a second fault. Damage must stop no node, and a repair must destroy no write.
  */
 class RebuildTest {
-  private VirtualCluster cluster;
+  private ClusterDriver cluster;
   private Operator operator;
   private Keyspace keyspace;
   private List<Entry> written;
@@ -43,7 +43,7 @@ class RebuildTest {
   private void start(int nodes, NodeLimits limits, Map<String, String> settings) {
     SimulationOptions options = SimulationOptions.defaults().nodes(nodes).shards(1);
     cluster =
-        VirtualCluster.start(
+        ClusterDriver.start(
             settings.isEmpty() ? options : options.settings(settings),
             limits,
             nodes,

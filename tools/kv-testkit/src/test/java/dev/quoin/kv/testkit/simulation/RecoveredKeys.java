@@ -17,8 +17,7 @@ final class RecoveredKeys {
   private RecoveredKeys() {}
 
   /** Returns the live keys of all keyspaces. {@code copies} is a directory for the disks. */
-  static List<Bytes> of(VirtualCluster cluster, List<String> nodes, Path copies)
-      throws IOException {
+  static List<Bytes> of(ClusterDriver cluster, List<String> nodes, Path copies) throws IOException {
     for (String node : nodes) {
       copy(cluster.node(node).copyDisk(), Path.of("/" + node), copies.resolve(node));
     }

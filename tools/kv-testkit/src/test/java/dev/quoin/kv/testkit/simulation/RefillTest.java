@@ -36,7 +36,7 @@ class RefillTest {
   private static final Bytes KEY = utf8("offer");
   private static final ReadOptions SEQUENTIAL = ReadOptions.of(Consistency.SEQUENTIAL);
 
-  private final VirtualCluster cluster = ClusterOperations.start(3, 6);
+  private final ClusterDriver cluster = ClusterOperations.start(3, 6);
 
   /** The requests that the clients of {@link #recordedClient} have sent. */
   private final List<Request> sent = new ArrayList<>();

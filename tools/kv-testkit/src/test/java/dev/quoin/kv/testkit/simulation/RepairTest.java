@@ -41,11 +41,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class RepairTest {
-  private static Keyspace keyspace(VirtualCluster cluster) {
+  private static Keyspace keyspace(ClusterDriver cluster) {
     return cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
   }
 
-  private static boolean allGroupsSatisfy(VirtualCluster cluster, Predicate<List<String>> holds) {
+  private static boolean allGroupsSatisfy(ClusterDriver cluster, Predicate<List<String>> holds) {
     return cluster.catalog().moves().isEmpty()
         && cluster.catalog().groups().keySet().stream()
             .allMatch(group -> holds.test(holders(cluster, group)));
@@ -57,7 +57,7 @@ class RepairTest {
 
   @Test
   void replicasOfALostNodeAreRebuiltAndMoveBackWhenItReturns() {
-    try (VirtualCluster cluster = start(5, 6)) {
+    try (ClusterDriver cluster = start(5, 6)) {
       call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 2, ""));
       List<Entry> before = fill(keyspace(cluster), 50);
       cluster.kill("n1");
@@ -75,7 +75,7 @@ class RepairTest {
     }
   }
 
-  private static String spare(VirtualCluster cluster) {
+  private static String spare(ClusterDriver cluster) {
     return cluster.nodes().stream()
         .filter(node -> !holders(cluster, 1).contains(node))
         .findFirst()
@@ -84,7 +84,7 @@ class RepairTest {
 
   @Test
   void shardServesAndItsRepairCanBeCancelledWhileTheNewReplicaHasNoRoom() {
-    try (VirtualCluster cluster = start(4, 1)) {
+    try (ClusterDriver cluster = start(4, 1)) {
       Keyspace keyspace = keyspace(cluster);
       fill(keyspace, 300);
       String spare = spare(cluster);
@@ -106,7 +106,7 @@ class RepairTest {
 
   @Test
   void shardServesIfTheSuccessorOfADeadReplicaFailsRightAfterItsPromotion() {
-    try (VirtualCluster cluster = start(6, 1)) {
+    try (ClusterDriver cluster = start(6, 1)) {
       Keyspace keyspace = keyspace(cluster);
       fill(keyspace, 10);
       cluster.kill(
@@ -121,8 +121,8 @@ class RepairTest {
 
   @Test
   void liveReplicaIsNotMovedForBalanceWhileAnotherOfItsGroupIsDown() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().nodes(4).shards(6),
             NodeLimits.TIGHT,
             3,
@@ -143,7 +143,7 @@ class RepairTest {
 
   @Test
   void eventualShardsOfALostNodeAreRebuiltWithoutWaitingForIt() {
-    try (VirtualCluster cluster = start(4, 1)) {
+    try (ClusterDriver cluster = start(4, 1)) {
       call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 8, ""));
       cluster.until("placement to settle", cluster::isSettled);
       long began = cluster.world().time().nanos();
@@ -156,7 +156,7 @@ class RepairTest {
 
   @Test
   void deadNodeStaysInItsReplicaGroupsIfNoSpareNodeCanReplaceIt() {
-    try (VirtualCluster cluster = start(5, 2)) {
+    try (ClusterDriver cluster = start(5, 2)) {
       call(cluster, new Request.CreatePool("five", PoolMode.RAFT, 2, "", 5));
       call(cluster, new Request.CreateKeyspace("safe", "five", RouteRule.whole()));
       cluster.until(
@@ -174,7 +174,7 @@ class RepairTest {
 
   @Test
   void creatingAPoolWithFiveReplicasFailsWithTooFewNodesOrWithoutRaft() {
-    try (VirtualCluster cluster = start(3, 1)) {
+    try (ClusterDriver cluster = start(3, 1)) {
       assertThat(failure(() -> call(cluster, new Request.CreatePool("p", PoolMode.RAFT, 1, "", 5))))
           .hasMessageContaining("add nodes");
       assertThat(
@@ -190,7 +190,7 @@ class RepairTest {
 
   @Test
   void writesSucceedWithinThreeSecondsAfterAnAvailabilityZoneIsLost() {
-    try (VirtualCluster cluster = start(6, 6, RepairTest::zone)) {
+    try (ClusterDriver cluster = start(6, 6, RepairTest::zone)) {
       split(cluster);
       cluster.until("the cluster to settle", cluster::isSettled);
       assertThat(
@@ -215,7 +215,7 @@ class RepairTest {
 
   @Test
   void shardWithoutAMajorityIsRecoveredFromItsSurvivingReplica() {
-    try (VirtualCluster cluster = start(6, 6)) {
+    try (ClusterDriver cluster = start(6, 6)) {
       List<String> catalog = holders(cluster, 0);
       long group =
           groups(cluster, POOL).stream()
@@ -264,7 +264,7 @@ class RepairTest {
   @ParameterizedTest
   @EnumSource(PoolMode.class)
   void shardWithoutASurvivorIsRecreatedEmptyWithGreaterVersions(PoolMode mode) {
-    try (VirtualCluster cluster = start(6, 1)) {
+    try (ClusterDriver cluster = start(6, 1)) {
       call(cluster, new Request.CreatePool("p", mode, 4, ""));
       call(cluster, new Request.CreateKeyspace("k", "p", RouteRule.whole()));
       cluster.until("placement to settle", cluster::isSettled);
@@ -304,7 +304,7 @@ class RepairTest {
 
   @Test
   void cancelledReplicaMoveIsNotRetriedUntilAnAdministratorResumesMoves() {
-    try (VirtualCluster cluster = start(4, 1)) {
+    try (ClusterDriver cluster = start(4, 1)) {
       String target = spare(cluster);
       String source = holders(cluster, 1).get(0);
       assertThat(failure(() -> administer(cluster, Action.CANCEL_MOVE, "", 1)))
@@ -330,7 +330,7 @@ class RepairTest {
 
   @Test
   void nodeInMaintenanceLeadsNoShard() {
-    try (VirtualCluster cluster = start(3, 6)) {
+    try (ClusterDriver cluster = start(3, 6)) {
       Supplier<Long> led =
           () ->
               cluster.shardMap().pools().values().stream()
@@ -348,7 +348,7 @@ class RepairTest {
 
   @Test
   void keyspaceOverItsQuotaRejectsOnlyItsOwnWrites() {
-    try (VirtualCluster cluster = start(3, 2)) {
+    try (ClusterDriver cluster = start(3, 2)) {
       call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 2, ""));
       for (String pool : List.of(POOL, "fast")) {
         call(cluster, new Request.CreateKeyspace("in-" + pool, pool, RouteRule.whole()));

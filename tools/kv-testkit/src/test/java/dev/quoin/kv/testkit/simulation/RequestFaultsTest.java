@@ -20,7 +20,7 @@ class RequestFaultsTest {
   @ParameterizedTest
   @EnumSource(names = {"LOST_REPLY", "LATE", "TWICE"})
   void incrementThatAClientResendsIsAppliedOnce(RequestFaults.Fault fault) {
-    try (VirtualCluster cluster = ClusterOperations.start(3, 1)) {
+    try (ClusterDriver cluster = ClusterOperations.start(3, 1)) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
 
       check(cluster, cluster.world().clientFaults(), fault, () -> keyspace.increment(KEY, 1));
@@ -30,7 +30,7 @@ class RequestFaultsTest {
   @ParameterizedTest
   @EnumSource(names = {"LOST_REPLY", "LATE", "TWICE"})
   void incrementThatANodeForwardsAgainIsAppliedOnce(RequestFaults.Fault fault) {
-    try (VirtualCluster cluster = ClusterOperations.start(3, 1)) {
+    try (ClusterDriver cluster = ClusterOperations.start(3, 1)) {
       Request increment = new Request.Update(Kv.DEFAULT_KEYSPACE, KEY, new Edit.Increment(1));
 
       check(
@@ -42,7 +42,7 @@ class RequestFaultsTest {
   }
 
   private static void check(
-      VirtualCluster cluster, RequestFaults hop, RequestFaults.Fault fault, Runnable increment) {
+      ClusterDriver cluster, RequestFaults hop, RequestFaults.Fault fault, Runnable increment) {
     Reach reach = new Reach();
     cluster.world().measure(reach);
     increment.run();

@@ -28,7 +28,7 @@ class ResentCommitTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void resentCommitReturnsAReadTokenThatCoversEveryShardItWrote(boolean hasOtherwise) {
-    try (VirtualCluster cluster = ClusterOperations.start(3, 3)) {
+    try (ClusterDriver cluster = ClusterOperations.start(3, 3)) {
       ClusterOperations.call(cluster, new Request.OpenSession(SESSION));
       List<Bytes> keys = oneKeyPerShard(cluster.shardMap());
       Request commit =
@@ -64,7 +64,7 @@ class ResentCommitTest {
     return List.copyOf(keys.values());
   }
 
-  private static Response.Seen send(VirtualCluster cluster, Request commit) {
+  private static Response.Seen send(ClusterDriver cluster, Request commit) {
     return (Response.Seen)
         cluster.await(
             cluster
@@ -82,7 +82,7 @@ class ResentCommitTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void resentCommitWhoseStepNowFailsGetsItsFirstResult(boolean hasCheck) {
-    try (VirtualCluster cluster = ClusterOperations.start(3, 3)) {
+    try (ClusterDriver cluster = ClusterOperations.start(3, 3)) {
       ClusterOperations.call(cluster, new Request.OpenSession(SESSION));
       List<Bytes> keys = oneKeyPerShard(cluster.shardMap());
       Request commit =

@@ -17,8 +17,8 @@ class RestartedLearnerTest {
   @Test
   void joiningNodeBecomesAReplicaDespiteRestartingWhileItIsARaftLearner() {
     long seed = Seeds.next("a learner that is restarted");
-    VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults().nodes(4), NodeLimits.TIGHT, 3, seed);
+    ClusterDriver cluster =
+        ClusterDriver.start(SimulationOptions.defaults().nodes(4), NodeLimits.TIGHT, 3, seed);
     cluster.restart(JOINING);
     cluster.until("the node to be known", () -> catalog(cluster).nodes().containsKey(JOINING));
     cluster.await(cluster.node("n1").change(new AdmitNode(JOINING), Duration.ofSeconds(10)));
@@ -37,11 +37,11 @@ class RestartedLearnerTest {
         .anyMatch(group -> group.replicas().contains(JOINING + "#1"));
   }
 
-  private static CatalogState catalog(VirtualCluster cluster) {
+  private static CatalogState catalog(ClusterDriver cluster) {
     return Objects.requireNonNull(cluster.node("n1").cluster()).catalog();
   }
 
-  private static boolean hasLearner(VirtualCluster cluster) {
+  private static boolean hasLearner(ClusterDriver cluster) {
     Cluster joining = cluster.node(JOINING).cluster();
     return joining != null
         && joining.replicas().stream().anyMatch(replica -> replica.role() == Role.LEARNER);

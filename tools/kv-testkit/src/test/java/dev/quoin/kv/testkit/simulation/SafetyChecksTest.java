@@ -21,20 +21,20 @@ import org.junit.jupiter.api.Test;
 
 /** Readiness, the upgrade check, maintenance and drains, which ask the same question. */
 class SafetyChecksTest {
-  private static VirtualCluster start(int nodes) {
-    VirtualCluster cluster =
-        VirtualCluster.start(
+  private static ClusterDriver start(int nodes) {
+    ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().nodes(nodes), Seeds.next("a simulated cluster"));
     cluster.nodes().forEach(name -> awaitReady(cluster, name));
     cluster.run(Duration.ofSeconds(1));
     return cluster;
   }
 
-  private static void awaitReady(VirtualCluster cluster, String name) {
+  private static void awaitReady(ClusterDriver cluster, String name) {
     cluster.until(name + " to be ready", cluster.node(name)::isReady);
   }
 
-  private static List<String> obstacles(VirtualCluster cluster, String name) {
+  private static List<String> obstacles(ClusterDriver cluster, String name) {
     return Objects.requireNonNull(cluster.node(name).facts().stopObstacles());
   }
 
@@ -46,7 +46,7 @@ class SafetyChecksTest {
 
   @Test
   void nodeWithAnEmptyDiskIsReadyOnlyWhenNoGroupCountsItsOldDisk() {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       fill(cluster.client().keyspace(Kv.DEFAULT_KEYSPACE), 50);
       cluster.kill("n3");
       cluster.node("n3").replaceDisk();
@@ -63,7 +63,7 @@ class SafetyChecksTest {
 
   @Test
   void founderWithAnEmptyDiskIsNotReadyWhileItsClusterHasNoMajority() {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       List.of("n2", "n3").forEach(cluster::kill);
       cluster.node("n3").replaceDisk();
       cluster.restart("n3");
@@ -76,7 +76,7 @@ class SafetyChecksTest {
 
   @Test
   void nodeThatIsDownMakesNoOtherNodeUnreadyButForbidsAStop() {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       assertThat(obstacles(cluster, "n1")).isEmpty();
       List.of("n2", "n3").forEach(cluster::kill);
       cluster.restart("n2");
@@ -95,7 +95,7 @@ class SafetyChecksTest {
 
   @Test
   void restartedNodeWhoseShardsServeIsReadyAlthoughTheCatalogHasNoMajority() {
-    try (VirtualCluster cluster = ClusterOperations.start(6, 1)) {
+    try (ClusterDriver cluster = ClusterOperations.start(6, 1)) {
       long shard = ClusterOperations.groups(cluster, ClusterOperations.POOL).get(0);
       List<String> serving = ClusterOperations.holders(cluster, shard);
       List<String> catalog = ClusterOperations.holders(cluster, CatalogState.CATALOG_GROUP);
@@ -112,8 +112,8 @@ class SafetyChecksTest {
 
   @Test
   void onlyNodeCannotEnterMaintenanceButOneOfTwoCan() {
-    try (VirtualCluster one = start(1);
-        VirtualCluster two = start(2)) {
+    try (ClusterDriver one = start(1);
+        ClusterDriver two = start(2)) {
       assertRefused(
           () -> administer(one, Action.BEGIN_MAINTENANCE, "n1", 0), "fewer than 3 copies");
       assertThat(one.catalog().isInMaintenance("n1")).isFalse();
@@ -125,7 +125,7 @@ class SafetyChecksTest {
 
   @Test
   void drainOfANodeThatAGroupDependsOnNeedsForce() {
-    try (VirtualCluster cluster = start(4)) {
+    try (ClusterDriver cluster = start(4)) {
       List<String> holders = ClusterOperations.holders(cluster, CatalogState.CATALOG_GROUP);
       cluster.kill(holders.get(0));
       cluster.run(Duration.ofSeconds(3));

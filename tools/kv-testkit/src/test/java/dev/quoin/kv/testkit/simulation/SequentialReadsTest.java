@@ -43,7 +43,7 @@ class SequentialReadsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int ROUNDS = 12;
 
-  private final VirtualCluster cluster = ClusterOperations.start(3, 2);
+  private final ClusterDriver cluster = ClusterOperations.start(3, 2);
   private final Kv service = cluster.client();
   private final Keyspace settings = service.keyspace(NAME);
   private final Keyspace operator = cluster.client().keyspace(NAME);

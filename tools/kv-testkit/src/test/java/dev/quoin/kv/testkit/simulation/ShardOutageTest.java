@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class ShardOutageTest {
   private static int run(long seed, UnaryOperator<ClientTransport> transport) {
-    try (VirtualCluster cluster = ShardOutage.start(SimulationOptions.defaults(), seed)) {
+    try (ClusterDriver cluster = ShardOutage.start(SimulationOptions.defaults(), seed)) {
       return new ShardOutage(cluster, transport).run();
     }
   }

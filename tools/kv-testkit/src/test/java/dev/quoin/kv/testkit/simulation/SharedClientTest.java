@@ -30,7 +30,7 @@ class SharedClientTest {
   /** What reaches the nodes during a run. */
   private static final class Load {
     final Duration roundTrip;
-    VirtualCluster cluster;
+    ClusterDriver cluster;
     boolean isRunning;
     int calls;
     int requests;
@@ -61,8 +61,8 @@ class SharedClientTest {
     }
 
     Load run(UnaryOperator<KvClientBuilder> options, int threads, boolean writes) {
-      try (VirtualCluster started =
-          VirtualCluster.start(SimulationOptions.defaults().shards(1).door(this::distant), 1)) {
+      try (ClusterDriver started =
+          ClusterDriver.start(SimulationOptions.defaults().shards(1).door(this::distant), 1)) {
         cluster = started;
         KvClientBuilder builder =
             options.apply(cluster.builder(cluster.world().network().client()));
@@ -136,7 +136,7 @@ class SharedClientTest {
                       }
                       node.handle(context, request, responder);
                     });
-    try (VirtualCluster cluster = VirtualCluster.start(recording, 1)) {
+    try (ClusterDriver cluster = ClusterDriver.start(recording, 1)) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       keyspace.put(utf8("key"), utf8("before"));
       cluster.nodes().forEach(cluster::kill);

@@ -26,15 +26,15 @@ import org.junit.jupiter.params.provider.EnumSource;
  * rebuilt.
  */
 class SickReplicaTest {
-  private static Cluster node(VirtualCluster cluster, String name) {
+  private static Cluster node(ClusterDriver cluster, String name) {
     return Objects.requireNonNull(cluster.node(name).cluster());
   }
 
-  private static String leader(VirtualCluster cluster) {
+  private static String leader(ClusterDriver cluster) {
     return Objects.requireNonNull(node(cluster, "n1").shard(groups(cluster, POOL).get(0)).leader());
   }
 
-  private static List<String> followers(VirtualCluster cluster) {
+  private static List<String> followers(ClusterDriver cluster) {
     String leader = leader(cluster);
     return holders(cluster, groups(cluster, POOL).get(0)).stream()
         .filter(name -> !name.equals(leader))
@@ -44,7 +44,7 @@ class SickReplicaTest {
   @ParameterizedTest
   @EnumSource
   void faultOnTheLeaderFailsNoCallAndHeals(SickReplica.Fault fault) {
-    try (VirtualCluster cluster = start(3, 1)) {
+    try (ClusterDriver cluster = start(3, 1)) {
       cluster.run(Duration.ofSeconds(4));
       assertThat(new SickReplica(cluster, fault, leader(cluster)).run()).isPositive();
     }
@@ -53,7 +53,7 @@ class SickReplicaTest {
   @ParameterizedTest
   @EnumSource
   void faultOnAFollowerFailsNoCallAndHeals(SickReplica.Fault fault) {
-    try (VirtualCluster cluster = start(3, 1)) {
+    try (ClusterDriver cluster = start(3, 1)) {
       cluster.run(Duration.ofSeconds(4));
       assertThat(new SickReplica(cluster, fault, followers(cluster).get(0)).run()).isPositive();
     }
@@ -61,14 +61,14 @@ class SickReplicaTest {
 
   @Test
   void followerThatLosesItsLeaderWhileItsSyncsHangForwardsReads() {
-    try (VirtualCluster cluster = SickReplica.start(SimulationOptions.defaults(), 8959)) {
+    try (ClusterDriver cluster = SickReplica.start(SimulationOptions.defaults(), 8959)) {
       assertThat(SickReplica.of(cluster).run()).isPositive();
     }
   }
 
   @Test
   void twoDamagedReplicasAreRebuiltFromTheThird() {
-    try (VirtualCluster cluster = start(3, 1)) {
+    try (ClusterDriver cluster = start(3, 1)) {
       fill(cluster.client().keyspace(Kv.DEFAULT_KEYSPACE), 20);
       cluster.run(Duration.ofSeconds(2));
       assertThat(cluster.node(leader(cluster)).changeStored("value-7")).isPositive();
@@ -76,13 +76,13 @@ class SickReplicaTest {
 
       cluster.run(Duration.ofSeconds(100));
       assertThat(cluster.nodes()).allMatch(name -> node(cluster, name).replicaHealth().isEmpty());
-      assertThat(Simulation.areReplicasEqual(cluster, Kv.DEFAULT_KEYSPACE)).isTrue();
+      assertThat(Replicas.areEqual(cluster, Kv.DEFAULT_KEYSPACE)).isTrue();
     }
   }
 
   @Test
   void shardWithDifferentDamageOnEachReplicaServesAllEntriesAndHeals() {
-    try (VirtualCluster cluster = start(3, 1)) {
+    try (ClusterDriver cluster = start(3, 1)) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       fill(keyspace, 5);
       cluster.run(Duration.ofSeconds(2));
@@ -104,14 +104,14 @@ class SickReplicaTest {
           () ->
               cluster.nodes().stream()
                   .allMatch(name -> node(cluster, name).replicaHealth().isEmpty()));
-      assertThat(Simulation.areReplicasEqual(cluster, Kv.DEFAULT_KEYSPACE)).isTrue();
+      assertThat(Replicas.areEqual(cluster, Kv.DEFAULT_KEYSPACE)).isTrue();
       assertThat(ClusterOperations.entries(keyspace)).hasSize(5);
     }
   }
 
   @Test
   void soleReplicaReportsDamageAndKeepsServingItsOtherEntries() {
-    try (VirtualCluster cluster = start(1, 1)) {
+    try (ClusterDriver cluster = start(1, 1)) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       fill(keyspace, 20);
       assertThat(cluster.node("n1").changeStored("value-7")).isPositive();
@@ -126,7 +126,7 @@ class SickReplicaTest {
 
   @Test
   void replicaThatStaysStalledIsRebuiltOnASpareNode() {
-    try (VirtualCluster cluster = start(4, 1)) {
+    try (ClusterDriver cluster = start(4, 1)) {
       long group = groups(cluster, POOL).get(0);
       String hung = followers(cluster).get(0);
       cluster.node(hung).slowSyncs(Duration.ofHours(1).toNanos());
@@ -141,7 +141,7 @@ class SickReplicaTest {
 
   @Test
   void leaderWhoseSyncFailsStopsAndTheOtherNodesKeepServing() {
-    try (VirtualCluster cluster = start(3, 1)) {
+    try (ClusterDriver cluster = start(3, 1)) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       fill(keyspace, 5);
       String failing = leader(cluster);

@@ -30,13 +30,13 @@ class SimCrashTest {
     long first = Seeds.next("crashing cluster");
     for (int i = 0; i < Seeds.rounds(8); i++) {
       long seed = first + i;
-      try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, LIMITS, OPTIONS.nodes(), seed)) {
+      try (ClusterDriver cluster = ClusterDriver.start(OPTIONS, LIMITS, OPTIONS.nodes(), seed)) {
         run(cluster, seed);
       }
     }
   }
 
-  private static void run(VirtualCluster cluster, long seed) {
+  private static void run(ClusterDriver cluster, long seed) {
     SplittableRandom random = cluster.world().random().split();
     WordLists lists = new WordLists(cluster);
     List<Proposed> proposed = new ArrayList<>();
@@ -81,7 +81,7 @@ class SimCrashTest {
     }
   }
 
-  private static void injectFault(VirtualCluster cluster, SplittableRandom random) {
+  private static void injectFault(ClusterDriver cluster, SplittableRandom random) {
     String name = cluster.nodes().get(random.nextInt(3));
     SimulatedNode node = cluster.node(name);
     switch (random.nextInt(12)) {
@@ -105,7 +105,7 @@ class SimCrashTest {
     }
   }
 
-  private static void healAll(VirtualCluster cluster) {
+  private static void healAll(ClusterDriver cluster) {
     for (String name : cluster.nodes()) {
       if (!cluster.node(name).isRunning()) {
         cluster.restart(name);

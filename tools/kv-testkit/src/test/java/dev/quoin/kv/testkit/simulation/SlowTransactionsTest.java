@@ -34,8 +34,8 @@ class SlowTransactionsTest {
 
   @Test
   void largeTransactionCommitsEvenWhenDiskSyncsAreSlow() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().shards(16), Seeds.next("a simulated cluster"))) {
       cluster.nodes().forEach(node -> cluster.node(node).slowSyncs(90_000_000));
       TransactionRequest.Builder wide = TransactionRequest.builder();
@@ -50,8 +50,8 @@ class SlowTransactionsTest {
   @CsvSource({"false, 150, 500", "true, 2900, 3300"})
   void abandonedTransactionIsUnlockedSoonerThanOneWithALiveCoordinator(
       boolean isCoordinated, long minMillis, long maxMillis) {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(SimulationOptions.defaults(), Seeds.next("a simulated cluster"))) {
+    try (ClusterDriver cluster =
+        ClusterDriver.start(SimulationOptions.defaults(), Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(5));
       String follower = "n1".equals(node(cluster, "n1").shard(1).leader()) ? "n2" : "n1";
       if (isCoordinated) {
@@ -67,8 +67,8 @@ class SlowTransactionsTest {
 
   @Test
   void lockOfAnAbandonedTransactionIsReleasedOnANodeThatRecoveredFromAFullDisk() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().nodes(1), Seeds.next("a simulated cluster"))) {
       cluster.node("n1").fillDisk(0);
       Command large =
@@ -85,11 +85,11 @@ class SlowTransactionsTest {
     }
   }
 
-  private static Cluster node(VirtualCluster cluster, String name) {
+  private static Cluster node(ClusterDriver cluster, String name) {
     return Objects.requireNonNull(cluster.node(name).cluster());
   }
 
-  private static void submit(VirtualCluster cluster, Command command) {
+  private static void submit(ClusterDriver cluster, Command command) {
     cluster.await(
         node(cluster, "n1")
             .shard(1)
@@ -98,8 +98,8 @@ class SlowTransactionsTest {
 
   @Test
   void backToBackTransactionsDoNotStarveReads() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().shards(3), Seeds.next("a simulated cluster"))) {
       cluster.run(Duration.ofSeconds(5));
       List<Bytes> keys = IntStream.range(0, 8).mapToObj(i -> utf8("k" + i)).toList();

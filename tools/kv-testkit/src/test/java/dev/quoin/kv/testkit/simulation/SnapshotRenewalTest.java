@@ -25,8 +25,8 @@ class SnapshotRenewalTest {
   private static final int SHARDS = 3;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final VirtualCluster cluster =
-      VirtualCluster.start(SimulationOptions.defaults().shards(SHARDS), 1);
+  private final ClusterDriver cluster =
+      ClusterDriver.start(SimulationOptions.defaults().shards(SHARDS), 1);
   private final KvClient client = cluster.connect();
 
   @AfterEach

@@ -69,13 +69,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A split loses nothing, and clients do not notice it. */
 class SplitTest {
-  private static Keyspace keyspace(VirtualCluster cluster) {
+  private static Keyspace keyspace(ClusterDriver cluster) {
     return cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
   }
 
   @Test
   void splitPreservesEntryVersionsAndExpiry() {
-    try (VirtualCluster cluster = start(3, 3)) {
+    try (ClusterDriver cluster = start(3, 3)) {
       Keyspace keyspace = keyspace(cluster);
       Keyspace single = cluster.client().keyspace("single");
       List<Entry> confined = fill(single, 10);
@@ -115,7 +115,7 @@ class SplitTest {
   @Tag("integration")
   void splitResumesAfterACrashInAnyPhase(int entries) {
     for (boolean crashesAll : List.of(false, true)) {
-      try (VirtualCluster cluster = start(3, 1)) {
+      try (ClusterDriver cluster = start(3, 1)) {
         Keyspace keyspace = keyspace(cluster);
         List<Entry> before = fill(keyspace, 20);
         String leader =
@@ -149,7 +149,7 @@ class SplitTest {
 
   @Test
   void watchDeliversEveryChangeOnceAcrossSplits() {
-    try (VirtualCluster cluster = start(3, 2)) {
+    try (ClusterDriver cluster = start(3, 2)) {
       Keyspace keyspace = keyspace(cluster);
       String token;
       try (Watch first = keyspace.watch(KeyRange.all(), WatchOptions.DEFAULT.withPrevious())) {
@@ -194,7 +194,7 @@ class SplitTest {
 
   @Test
   void leaseKeepsItsEntriesAndLockAcrossShardSplits() {
-    try (VirtualCluster cluster = start(3, 1)) {
+    try (ClusterDriver cluster = start(3, 1)) {
       Kv kv = cluster.client();
       Keyspace keyspace = keyspace(cluster);
       try (Lease other = cluster.client().lease(Duration.ofSeconds(3))) {
@@ -219,7 +219,7 @@ class SplitTest {
 
   @Test
   void transactionRetriedAfterAShardSplitReturnsItsOriginalResult() {
-    try (VirtualCluster cluster = start(3, 1)) {
+    try (ClusterDriver cluster = start(3, 1)) {
       call(cluster, new Request.CreatePool("later", PoolMode.RAFT, 1, ""));
       call(cluster, new Request.CreateKeyspace("other", "later", RouteRule.whole()));
       cluster.until("the new pool", cluster::isServing);
@@ -252,7 +252,7 @@ class SplitTest {
     return new Request.Update(keyspace, utf8(key), new Edit.Increment(1));
   }
 
-  private static List<Response> send(VirtualCluster cluster, List<Request> writes) {
+  private static List<Response> send(ClusterDriver cluster, List<Request> writes) {
     return IntStream.range(0, writes.size())
         .mapToObj(
             i ->
@@ -263,7 +263,7 @@ class SplitTest {
 
   @Test
   void cancelledSplitLeavesNoReplicasBehind() {
-    try (VirtualCluster cluster = start(3, 2)) {
+    try (ClusterDriver cluster = start(3, 2)) {
       Keyspace keyspace = keyspace(cluster);
       List<Entry> before = fill(keyspace, 20);
       administer(cluster, Action.SPLIT_POOL, POOL, 2);
@@ -282,7 +282,7 @@ class SplitTest {
 
   @Test
   void oldShardsAreRemovedAfterASplitEvenIfOneHasLostItsQuorum() {
-    try (VirtualCluster cluster = start(7, 2)) {
+    try (ClusterDriver cluster = start(7, 2)) {
       List<String> catalog = ClusterOperations.holders(cluster, 0);
       List<String> victims =
           Stream.of(1, 2)
@@ -308,7 +308,7 @@ class SplitTest {
 
   @Test
   void shardSplitIsRejectedForAnInvalidPoolOrInsufficientDiskSpace() {
-    try (VirtualCluster cluster = start(3, 2)) {
+    try (ClusterDriver cluster = start(3, 2)) {
       fill(keyspace(cluster), 20);
       call(cluster, new Request.CreatePool("fast", PoolMode.EVENTUAL, 1, ""));
       assertThat(failure(() -> administer(cluster, Action.SPLIT_POOL, "fast", 1)))
@@ -353,8 +353,8 @@ class SplitTest {
                         disks
                             .getOrDefault(directory.getName(0).toString(), none -> {})
                             .accept(bytes)));
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             options, new NodeLimits(256 << 20, ClusterOptions.DEFAULT_SNAPSHOT_EVERY), 3, seed)) {
       cluster.nodes().forEach(node -> disks.put(node, slowDisk(cluster, cluster.node(node))));
       long before = writesPerSecond(cluster, seed);
@@ -378,8 +378,8 @@ class SplitTest {
   @CsvSource({"1, 300000, false", "200, 4096, false", "300, 4096, true"})
   @Tag("integration")
   void splitFinishesUnderSteadyWrites(int writers, int valueBytes, boolean appends) {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().shards(1),
             new NodeLimits(16 << 20, ClusterOptions.DEFAULT_SNAPSHOT_EVERY),
             3,
@@ -446,7 +446,7 @@ class SplitTest {
   }
 
   /** Delays the syncs of a node's log as a disk would that writes 1 MB per second. */
-  private static Consumer<Integer> slowDisk(VirtualCluster cluster, SimulatedNode node) {
+  private static Consumer<Integer> slowDisk(ClusterDriver cluster, SimulatedNode node) {
     long[] busyUntil = new long[1];
     return bytes -> {
       long now = cluster.world().time().nanos();
@@ -455,7 +455,7 @@ class SplitTest {
     };
   }
 
-  private static long writesPerSecond(VirtualCluster cluster, long seed) {
+  private static long writesPerSecond(ClusterDriver cluster, long seed) {
     AsyncKeyspace keyspace = cluster.connect().keyspace(Kv.DEFAULT_KEYSPACE).async();
     AtomicLong done = new AtomicLong();
     AtomicBoolean ending = new AtomicBoolean();
@@ -479,8 +479,8 @@ class SplitTest {
   @Test
   @Tag("integration")
   void splitThatIsSlowerThanTheWritesSaysSoAndEndsAfterThem() {
-    try (VirtualCluster cluster =
-        VirtualCluster.start(
+    try (ClusterDriver cluster =
+        ClusterDriver.start(
             SimulationOptions.defaults().shards(1),
             new NodeLimits(64 << 20, ClusterOptions.DEFAULT_SNAPSHOT_EVERY),
             3,

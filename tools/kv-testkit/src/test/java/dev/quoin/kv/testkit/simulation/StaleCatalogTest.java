@@ -25,7 +25,7 @@ class StaleCatalogTest {
   @CsvSource({"ONE_SHARD, CUT", "ALL_SHARDS, PAUSE", "ALL_SHARDS, KILL", "EVENTUAL, CUT"})
   void callsThroughANodeThatMissedADropReachTheNewKeyspace(
       DropDrill.Place place, DropDrill.Fault fault) {
-    try (VirtualCluster cluster = DropDrill.start(SimulationOptions.defaults(), 1)) {
+    try (ClusterDriver cluster = DropDrill.start(SimulationOptions.defaults(), 1)) {
       DropDrill drill = new DropDrill(cluster);
       for (String node : cluster.nodes()) {
         drill.run(place, fault, node, DropDrill.Round.UNTIL_REFILLED);
@@ -35,7 +35,7 @@ class StaleCatalogTest {
 
   @Test
   void leaderThatIsBrieflyCutOffLearnsOfADropFromItsLog() {
-    try (VirtualCluster cluster = DropDrill.start(SimulationOptions.defaults(), 1)) {
+    try (ClusterDriver cluster = DropDrill.start(SimulationOptions.defaults(), 1)) {
       DropDrill drill = new DropDrill(cluster);
       for (String node : cluster.nodes()) {
         drill.run(DropDrill.Place.ALL_SHARDS, DropDrill.Fault.CUT, node, 400);
@@ -46,7 +46,7 @@ class StaleCatalogTest {
 
   @Test
   void dropSucceedsWhileAShardOfItsKeyspaceHasNoMajority() {
-    try (VirtualCluster cluster = ShardOutage.start(SimulationOptions.defaults(), 1)) {
+    try (ClusterDriver cluster = ShardOutage.start(SimulationOptions.defaults(), 1)) {
       cluster.until("placement to settle", cluster::isSettled);
       cluster.createKeyspace("prices", "", RouteRule.whole());
       ShardMap map = cluster.shardMap();
@@ -81,7 +81,7 @@ class StaleCatalogTest {
 
   @Test
   void readOfAnUnknownKeyspaceDoesNotInheritTheTimeoutOfAnotherCaller() {
-    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.defaults(), 1)) {
+    try (ClusterDriver cluster = ClusterDriver.start(SimulationOptions.defaults(), 1)) {
       cluster.run(Duration.ofSeconds(2));
       String leader = cluster.node("n1").cluster().replicas().get(0).leader();
       SimulatedNode follower = cluster.node(leader.equals("n1") ? "n2" : "n1");

@@ -27,12 +27,12 @@ public final class SteadyCluster implements AutoCloseable {
 
   private final Path root;
   private final Closers closers = new Closers();
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
 
   public SteadyCluster(StorageEngineFactory engines, PhysicalLogFactory logs, Path root) {
     this.root = root;
     SimulationOptions options = SimulationOptions.of(onDisk(engines), onDisk(logs)).shards(SHARDS);
-    cluster = VirtualCluster.start(options, LOG_LIMITS, options.nodes(), SEED);
+    cluster = ClusterDriver.start(options, LOG_LIMITS, options.nodes(), SEED);
     cluster.run(TIME_TO_SETTLE);
   }
 

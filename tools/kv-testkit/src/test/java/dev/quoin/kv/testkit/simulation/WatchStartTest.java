@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class WatchStartTest {
   @Test
   void newWatchOmitsATransactionAcrossShardsThatHasReturned() {
-    try (VirtualCluster cluster = ClusterOperations.start(3, 4)) {
+    try (ClusterDriver cluster = ClusterOperations.start(3, 4)) {
       Kv kv = cluster.client();
       for (int round = 0; round < 10; round++) {
         kv.transact(
@@ -40,7 +40,7 @@ class WatchStartTest {
 
   @Test
   void watchResumesOnANodeThatDoesNotKnowItsKeyspaceYet() {
-    try (VirtualCluster cluster = ClusterOperations.start(3, 1)) {
+    try (ClusterDriver cluster = ClusterOperations.start(3, 1)) {
       cluster.cut("n3");
       Keyspace keyspace =
           new SimulatedKv(cluster.connect(Set.of("n1", "n2")), cluster).keyspace("new");

@@ -38,7 +38,7 @@ class WatchStreamTest {
     final List<Bytes> keys = new ArrayList<>();
     String token = "";
 
-    Stream(VirtualCluster cluster, String node, Bytes from) {
+    Stream(ClusterDriver cluster, String node, Bytes from) {
       var time = cluster.world().time();
       RequestHandler handler =
           (context, request, responder) -> {
@@ -70,8 +70,8 @@ class WatchStreamTest {
     }
   }
 
-  private static VirtualCluster start(int nodes) {
-    return VirtualCluster.start(
+  private static ClusterDriver start(int nodes) {
+    return ClusterDriver.start(
         SimulationOptions.defaults().nodes(nodes).shards(4), Seeds.next("a simulated cluster"));
   }
 
@@ -79,7 +79,7 @@ class WatchStreamTest {
   @ParameterizedTest
   @CsvSource({"3, 1", "5, 2"})
   void streamOfANodeInAMinorityEndsAndResumesOnAnotherNode(int nodes, int minority) {
-    try (VirtualCluster cluster = start(nodes)) {
+    try (ClusterDriver cluster = start(nodes)) {
       List<String> names = cluster.nodes();
       Stream stream = new Stream(cluster, names.get(0), Bytes.EMPTY);
 
@@ -98,7 +98,7 @@ class WatchStreamTest {
 
   @Test
   void streamOutlastsShortOutages() {
-    try (VirtualCluster cluster = start(3)) {
+    try (ClusterDriver cluster = start(3)) {
       Keyspace keyspace = cluster.client().keyspace(KEYSPACE);
       Stream stream = new Stream(cluster, cluster.nodes().get(0), Bytes.EMPTY);
       List<Bytes> written = new ArrayList<>();
@@ -120,7 +120,7 @@ class WatchStreamTest {
   @ParameterizedTest
   @CsvSource({"3, 1", "5, 2"})
   void watchOfAClientLeavesANodeInAMinority(int nodes, int minority) {
-    try (VirtualCluster cluster = start(nodes)) {
+    try (ClusterDriver cluster = start(nodes)) {
       Keyspace keyspace = cluster.client().keyspace(KEYSPACE);
       try (Watch watch = keyspace.watch(KeyRange.all())) {
         cluster.split(Set.copyOf(cluster.nodes().subList(nodes - minority, nodes)));

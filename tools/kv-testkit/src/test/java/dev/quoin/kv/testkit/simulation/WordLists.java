@@ -36,12 +36,12 @@ final class WordLists {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-  private final VirtualCluster cluster;
+  private final ClusterDriver cluster;
   private final int keyspace;
   private final Map<Long, Bytes> keys = new TreeMap<>();
 
   /** Waits until every node has a replica of every shard, and chooses a key in each shard. */
-  WordLists(VirtualCluster cluster) {
+  WordLists(ClusterDriver cluster) {
     this.cluster = cluster;
     ShardMap map = cluster.shardMap();
     ShardMap.KeyspaceRoute route = map.keyspace(Kv.DEFAULT_KEYSPACE);
