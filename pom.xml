@@ -75,6 +75,7 @@
     <module>tools/kv-bom</module>
     <module>tools/kv-tck</module>
     <module>tools/kv-testkit</module>
+    <module>tools/kv-simulation</module>
     <module>tools/kv-cli</module>
     <module>tools/kv-bench</module>
     <module>tools/kv-dist</module>
@@ -376,6 +377,11 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>kv-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-simulation</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

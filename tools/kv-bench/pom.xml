@@ -50,7 +50,7 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>kv-testkit</artifactId>
+      <artifactId>kv-simulation</artifactId>
       <!-- Only the conformance kits need these. The archive would bundle them without listing them. -->
       <exclusions>
         <exclusion>

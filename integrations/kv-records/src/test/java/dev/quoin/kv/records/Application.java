@@ -1,12 +1,12 @@
 package dev.quoin.kv.records;
 
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.simulation.scenario.Testbed;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
-import dev.quoin.kv.testkit.simulation.Testbed;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;

@@ -6,8 +6,8 @@ import static dev.quoin.kv.records.Order.REFERENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.simulation.scenario.Testbed;
 import dev.quoin.kv.spi.routing.RouteRule;
-import dev.quoin.kv.testkit.simulation.Testbed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

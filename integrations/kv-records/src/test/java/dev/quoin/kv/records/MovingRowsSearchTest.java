@@ -3,9 +3,9 @@ package dev.quoin.kv.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.ResultPage;
+import dev.quoin.kv.simulation.scenario.Testbed;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.internal.search.SeedSearch;
-import dev.quoin.kv.testkit.simulation.Testbed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -3,8 +3,8 @@ package dev.quoin.kv.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Codec;
+import dev.quoin.kv.simulation.scenario.Testbed;
 import dev.quoin.kv.spi.routing.RouteRule;
-import dev.quoin.kv.testkit.simulation.Testbed;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;

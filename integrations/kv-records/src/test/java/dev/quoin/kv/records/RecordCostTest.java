@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
+import dev.quoin.kv.simulation.scenario.Testbed;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.routing.RouteRule;
-import dev.quoin.kv.testkit.simulation.Testbed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.simulation.scenario.Testbed;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.testkit.TestClock;
 import dev.quoin.kv.testkit.TestKv;
-import dev.quoin.kv.testkit.simulation.Testbed;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

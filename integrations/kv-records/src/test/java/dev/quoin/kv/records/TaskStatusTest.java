@@ -2,8 +2,8 @@ package dev.quoin.kv.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.simulation.scenario.Testbed;
 import dev.quoin.kv.spi.routing.RouteRule;
-import dev.quoin.kv.testkit.simulation.Testbed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -118,7 +118,8 @@ final class Modules {
         "kv-http",
         "kv-backup-s3",
         "kv-opentelemetry");
-    module("kv-bench", "dev.quoin.kv.bench..", "kv-cli", "kv-records", "kv-testkit");
+    module("kv-simulation", "dev.quoin.kv.simulation..", "kv-testkit");
+    module("kv-bench", "dev.quoin.kv.bench..", "kv-cli", "kv-records", "kv-simulation");
     module("kv-dist", "dev.quoin.kv.dist..", "kv-cli");
     module(
         "kv-examples",

@@ -19,6 +19,7 @@ import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.testkit.simulation.VirtualCluster;
 import dev.quoin.kv.transport.grpc.GrpcPeerTransportFactory;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import java.nio.channels.FileChannel;
@@ -153,7 +154,8 @@ final class Rules {
         .that()
         .resideInAPackage("dev.quoin.kv..")
         .and()
-        .resideOutsideOfPackages(adapter, "dev.quoin.kv.testkit.simulation", "dev.quoin.kv.bench..")
+        .resideOutsideOfPackages(
+            adapter, "dev.quoin.kv.testkit.simulation.internal", "dev.quoin.kv.bench..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(adapter, "io.microraft..")
@@ -209,9 +211,9 @@ final class Rules {
 
   /**
    * Forbids package cycles, with two exceptions that keep public types in their packages. Routing
-   * may use {@link Endpoint}, a plain value. And the entry points of the client and the gRPC
-   * transport may assemble their subpackages, which use the public options next to those entry
-   * points.
+   * may use {@link Endpoint}, a plain value. And the entry points of the client, the gRPC transport
+   * and the simulation may assemble their subpackages, which use the public options next to those
+   * entry points.
    */
   static ArchRule packagesHaveNoDependencyCycles() {
     return SlicesRuleDefinition.slices()
@@ -221,11 +223,17 @@ final class Rules {
         .ignoreDependency(
             resideInAPackage("dev.quoin.kv.spi.routing"), equivalentTo(Endpoint.class))
         .ignoreDependency(
-            belongToAnyOf(KvClient.class, KvClientBuilder.class, ClusterAdmin.class),
-            resideInAPackage("dev.quoin.kv.client.*"))
-        .ignoreDependency(
-            belongToAnyOf(GrpcTransport.class, GrpcPeerTransportFactory.class),
-            resideInAPackage("dev.quoin.kv.transport.grpc.*"))
+            belongToAnyOf(
+                KvClient.class,
+                KvClientBuilder.class,
+                ClusterAdmin.class,
+                GrpcTransport.class,
+                GrpcPeerTransportFactory.class,
+                VirtualCluster.class),
+            resideInAnyPackage(
+                "dev.quoin.kv.client.*",
+                "dev.quoin.kv.transport.grpc.*",
+                "dev.quoin.kv.testkit.simulation.*"))
         .allowEmptyShould(true);
   }
 

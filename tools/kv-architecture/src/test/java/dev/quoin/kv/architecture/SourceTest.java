@@ -45,6 +45,13 @@ final class SourceTest {
               "kv-records", Set.of("kv-storage-lmdb", "kv-storage-rocks", "kv-transport-netty")),
           Map.entry("kv-spring-boot-starter", Set.of("kv-jcache")),
           Map.entry(
+              "kv-simulation",
+              Set.of(
+                  "kv-storage-lmdb",
+                  "kv-storage-rocks",
+                  "kv-transport-grpc",
+                  "kv-transport-netty")),
+          Map.entry(
               "kv-testkit",
               Set.of(
                   "kv-storage-lmdb",
@@ -83,14 +90,14 @@ final class SourceTest {
   @MethodSource("modules")
   void pomDeclaresExactlyTheAllowedTestDependencies(Module module) throws Exception {
     Set<String> tests = ourDependencies(SourceTree.pom(module.name()), "dependencies", true);
-    tests.removeAll(Set.of("kv-tck", "kv-testkit"));
+    tests.removeAll(Set.of("kv-tck", "kv-testkit", "kv-simulation"));
     assertThat(TEST_DEPENDENCIES.getOrDefault(module.name(), Set.of())).isEqualTo(tests);
   }
 
   @Test
   void bomListsEveryPublishedModule() throws Exception {
     Set<String> published = Modules.all().stream().map(Module::name).collect(Collectors.toSet());
-    published.removeAll(Set.of("kv-bench", "kv-dist", "kv-examples"));
+    published.removeAll(Set.of("kv-bench", "kv-dist", "kv-examples", "kv-simulation"));
     assertThat(ourDependencies(SourceTree.pom("kv-bom"), "dependencyManagement", false))
         .isEqualTo(published);
   }

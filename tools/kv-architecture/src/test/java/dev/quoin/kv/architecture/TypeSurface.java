@@ -71,6 +71,7 @@ final class TypeSurface {
   private static final List<String> INTERNAL_PACKAGES =
       List.of(
           "dev.quoin.kv.spi.internal",
+          "dev.quoin.kv.testkit.simulation.internal",
           "dev.quoin.kv.tck.aging",
           "dev.quoin.kv.tck.internal..",
           "dev.quoin.kv.tck.search");

@@ -1,14 +1,14 @@
 package dev.quoin.kv.pairs;
 
-import static dev.quoin.kv.testkit.simulation.OrdinaryTenant.KEYSPACE;
+import static dev.quoin.kv.simulation.scenario.OrdinaryTenant.KEYSPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
 import dev.quoin.kv.jcache.QuoinCachingProvider;
 import dev.quoin.kv.nearcache.NearCache;
-import dev.quoin.kv.testkit.simulation.Caller;
-import dev.quoin.kv.testkit.simulation.OrdinaryTenant;
+import dev.quoin.kv.simulation.scenario.Caller;
+import dev.quoin.kv.simulation.scenario.OrdinaryTenant;
 import java.time.Duration;
 import java.util.Properties;
 import javax.cache.Cache;

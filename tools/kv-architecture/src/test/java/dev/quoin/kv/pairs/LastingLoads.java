@@ -1,7 +1,7 @@
 package dev.quoin.kv.pairs;
 
 import static dev.quoin.kv.Bytes.utf8;
-import static dev.quoin.kv.testkit.simulation.OrdinaryTenant.KEYSPACE;
+import static dev.quoin.kv.simulation.scenario.OrdinaryTenant.KEYSPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.AsyncKeyspace;
@@ -15,8 +15,8 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Watch;
-import dev.quoin.kv.testkit.simulation.Caller;
-import dev.quoin.kv.testkit.simulation.OrdinaryTenant;
+import dev.quoin.kv.simulation.scenario.Caller;
+import dev.quoin.kv.simulation.scenario.OrdinaryTenant;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package dev.quoin.kv.pairs;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.simulation.scenario.Caller;
+import dev.quoin.kv.simulation.scenario.OrdinaryTenant;
+import dev.quoin.kv.simulation.scenario.OrdinaryTenant.Pair;
 import dev.quoin.kv.tck.internal.search.SeedSearch;
-import dev.quoin.kv.testkit.simulation.Caller;
-import dev.quoin.kv.testkit.simulation.OrdinaryTenant;
-import dev.quoin.kv.testkit.simulation.OrdinaryTenant.Pair;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.pairs;
 
 import static dev.quoin.kv.Bytes.utf8;
-import static dev.quoin.kv.testkit.simulation.OrdinaryTenant.KEYSPACE;
+import static dev.quoin.kv.simulation.scenario.OrdinaryTenant.KEYSPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
@@ -19,8 +19,8 @@ import dev.quoin.kv.records.Table;
 import dev.quoin.kv.records.WorkQueue;
 import dev.quoin.kv.records.WorkerOptions;
 import dev.quoin.kv.records.Workers;
-import dev.quoin.kv.testkit.simulation.Caller;
-import dev.quoin.kv.testkit.simulation.OrdinaryTenant;
+import dev.quoin.kv.simulation.scenario.Caller;
+import dev.quoin.kv.simulation.scenario.OrdinaryTenant;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.quoin.kv.bench.torture;
 
-import dev.quoin.kv.testkit.simulation.Simulation;
+import dev.quoin.kv.simulation.scenario.Simulation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

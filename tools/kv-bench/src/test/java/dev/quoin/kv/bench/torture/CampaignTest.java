@@ -2,7 +2,7 @@ package dev.quoin.kv.bench.torture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.testkit.simulation.Simulation;
+import dev.quoin.kv.simulation.scenario.Simulation;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

@@ -2,10 +2,9 @@
  * Deterministic cluster simulation. It runs the production node and client code on one thread, with
  * simulated time, network and disks, so that a seed reproduces a run exactly.
  *
- * <p>Start at {@link dev.quoin.kv.testkit.simulation.VirtualCluster}, or at {@link
- * dev.quoin.kv.testkit.simulation.Simulation} for complete randomized runs that search for
- * violations. May depend on {@code kv-server}, {@code kv-client}, {@code kv-tck} and their
- * dependencies. Only tests and tools may depend on it.
+ * <p>Start at {@link dev.quoin.kv.testkit.simulation.VirtualCluster}. May depend on {@code
+ * kv-server}, {@code kv-client}, {@code kv-tck} and their dependencies. Only tests and tools may
+ * depend on it.
  */
 @NullMarked
 package dev.quoin.kv.testkit.simulation;

@@ -30,7 +30,6 @@ import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.storage.mmap.log.MmapLogFactory;
 import dev.quoin.kv.tck.Awaits;
-import dev.quoin.kv.testkit.simulation.SteadyCluster;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Path;
