@@ -157,7 +157,10 @@ record LocalRead(
   private ReadResult unlessLocked(@Nullable LockWait wait, KeyspaceStateMachine machine, long now) {
     long checked = machine.appliedIndex();
     Locks locks = machine.locks();
-    if (wait == null ? locks.firstIndex(query) == Locks.NONE : wait.beginAttempt(locks, checked)) {
+    if (wait != null) {
+      wait.beginAttempt(locks);
+    }
+    if (wait == null ? locks.firstIndex(query) == Locks.NONE : wait.passes(checked)) {
       Reading reading = execute(machine, now);
       ReadResult result = result(reading, machine);
       long stateIndex = Math.min(result.index(), reading.stateIndex());
@@ -166,10 +169,11 @@ record LocalRead(
           query instanceof CompoundQuery
               && machine.lastLockIndex() > checked
               && stateIndex > checked + 1;
+      if (wait != null) {
+        wait.cover(locks, reading.response());
+      }
       boolean isUnlocked =
-          (wait == null || wait.accepts(locks, reading.response(), stateIndex))
-              && !mayMissLocks
-              && !reading.isLocked();
+          (wait == null || wait.passes(stateIndex)) && !mayMissLocks && !reading.isLocked();
       if (isUnlocked && (reading.unloggedMillis() == 0 || now == LOG_TIME)) {
         return result;
       }

@@ -37,8 +37,25 @@ final class LockWait {
   /** The whole wait of a {@link CompoundQuery}, whose caller can queue for the locks instead. */
   private static final long COMPOUND_TIMEOUT_NANOS = Duration.ofMillis(5).toNanos();
 
+  /** What a read may do when it meets a lock that was taken after it began. */
+  private enum Kind {
+    /** A linearizable read of one key, or a count. It passes the lock, on any replica. */
+    NARROW,
+    /** A sequential read. It passes the lock, but only a leader waits for earlier ones. */
+    SEQUENTIAL,
+    /** Any other read. It passes only a lock of the newest entry, and only a leader waits. */
+    WIDE;
+
+    static Kind of(Query query, boolean isLinearizable) {
+      if (!isLinearizable) {
+        return SEQUENTIAL;
+      }
+      return query.extent() == Query.Extent.KEY || query instanceof Query.Count ? NARROW : WIDE;
+    }
+  }
+
   private final LocalRead read;
-  private final boolean isLinearizable;
+  private final Kind kind;
   private final long beganNanos;
   private final long endNanos;
 
@@ -48,7 +65,8 @@ final class LockWait {
   /** The keys that matter. For a page, those that it last covered, or null until it was read. */
   private @Nullable Query keys;
 
-  private boolean isOvertaken;
+  /** The entry that took the earliest lock on the {@link #keys}, as last seen. */
+  private long lockedAt = Locks.NONE;
 
   /** Ends the holding back of transactions, or null. */
   private @Nullable Runnable release;
@@ -56,7 +74,7 @@ final class LockWait {
   LockWait(LocalRead read, long beganIndex, boolean isLinearizable) {
     this.read = read;
     this.beganIndex = beganIndex;
-    this.isLinearizable = isLinearizable;
+    this.kind = Kind.of(read.query(), isLinearizable);
     this.keys = read.query() instanceof Query.ReadPage ? null : read.query();
     this.beganNanos = read.clock().nanos();
     long half = (read.deadlineNanos() - beganNanos) / 2;
@@ -67,13 +85,16 @@ final class LockWait {
     return read.query() instanceof CompoundQuery;
   }
 
-  /** Returns whether the query is worth executing, on the state at {@code index} or a later one. */
-  boolean beginAttempt(Locks locks, long index) {
-    return keys == null || passes(locks.firstIndex(keys), index);
+  /** Takes note of the locks before the query is executed. */
+  void beginAttempt(Locks locks) {
+    lockedAt = keys == null ? Locks.NONE : locks.firstIndex(keys);
   }
 
-  /** Returns whether a response may be used, given the locks from before it was read. */
-  boolean accepts(Locks locks, Response response, long stateIndex) {
+  /**
+   * Narrows the wait to the keys that a response covers, given the locks from before it was read.
+   * Transactions that were held back for other keys proceed.
+   */
+  void cover(Locks locks, Response response) {
     Query covered =
         read.query() instanceof Query.ReadPage query && response instanceof Response.Page page
             ? new Query.Count(query.keyspace(), rangeOf(page, query.scan()))
@@ -82,19 +103,16 @@ final class LockWait {
       admitTransactions();
       keys = covered;
     }
-    return passes(locks.firstIndex(covered), stateIndex);
+    lockedAt = locks.firstIndex(covered);
   }
 
-  private boolean passes(long lockedAt, long stateIndex) {
-    isOvertaken = lockedAt > beganIndex;
-    return isOvertaken && (lockedAt >= stateIndex || ignoresLaterLocks());
+  /** Returns whether the last seen locks allow a read of the state at {@code index}. */
+  boolean passes(long index) {
+    return isOvertaken() && (lockedAt >= index || kind != Kind.WIDE);
   }
 
-  /** A count and a sequential read do not promise to show one instant of the serial order. */
-  private boolean ignoresLaterLocks() {
-    return !isLinearizable
-        || read.query().extent() == Query.Extent.KEY
-        || read.query() instanceof Query.Count;
+  private boolean isOvertaken() {
+    return lockedAt > beganIndex;
   }
 
   /** Returns the part of a scan's range whose keys can change a page. */
@@ -116,12 +134,12 @@ final class LockWait {
   @Nullable CompletableFuture<Long> after(long index) {
     long now = read.clock().nanos();
     boolean leads = read.member().leads();
-    boolean needsLeader = !isCompound() && !(isLinearizable && ignoresLaterLocks());
+    boolean needsLeader = !isCompound() && kind != Kind.NARROW;
     if (now - endNanos >= 0 || (needsLeader && !leads)) {
       return null;
     }
     boolean isDue = now - beganNanos >= Math.min(PATIENCE_NANOS, (endNanos - beganNanos) / 2);
-    if (isOvertaken && isDue && !isCompound() && release == null && keys != null) {
+    if (isOvertaken() && isDue && !isCompound() && release == null && keys != null) {
       release = read.replica().holdBackTransactions(keys);
     }
     return read.replica().sequential(index + 1, now + Math.min(PATIENCE_NANOS, endNanos - now));
