@@ -2,7 +2,7 @@ package dev.quoin.kv.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.internal.status.StatusFacts;
+import dev.quoin.kv.internal.status.Facts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,13 +46,7 @@ class UpgradeStatusTest {
     for (String registered : List.of("a=2,b=2,c=1", ALL_NEW)) {
       UpgradeStatus status =
           status(
-              Map.of(
-                  "version",
-                  "1.0",
-                  "feature_level",
-                  "1",
-                  StatusFacts.STOP_OBSTACLES,
-                  StatusFacts.SAFE),
+              Map.of("version", "1.0", "feature_level", "1", Facts.STOP_OBSTACLES, Facts.SAFE),
               registered);
       assertThat(status.canStop()).isTrue();
       assertThat(status.finishObstacles()).containsExactly("node c runs an older release");
@@ -75,8 +69,8 @@ class UpgradeStatusTest {
     return Map.of(
         "version",
         "2.0",
-        StatusFacts.STOP_OBSTACLES,
-        StatusFacts.SAFE,
+        Facts.STOP_OBSTACLES,
+        Facts.SAFE,
         "feature_level",
         "2",
         "cluster_feature_level",

@@ -3,9 +3,9 @@ package dev.quoin.kv.server;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.server.access.ForwardingResponder;
 import dev.quoin.kv.server.config.NodeConfig;
-import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -113,9 +113,7 @@ final class AnonymousAccess implements RequestHandler, AutoCloseable {
   }
 
   Map<String, String> facts() {
-    return warnIfUsersExist()
-        ? Map.of(ClusterStatus.WARNING_FACT + "security", problem())
-        : Map.of();
+    return warnIfUsersExist() ? Map.of(Facts.WARNING + "security", problem()) : Map.of();
   }
 
   @Override

@@ -13,12 +13,11 @@ import dev.quoin.kv.consensus.cluster.requests.ClusterRequests;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.EvictionLog;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.internal.HeapShare;
-import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.Feature;
-import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Closers;
@@ -173,17 +172,15 @@ final class ClusterBackend implements NodeBackend {
     facts.put("feature_level", Integer.toString(Feature.LATEST_LEVEL));
     facts.put("cluster_feature_level", Integer.toString(catalog.featureLevel()));
     facts.put("node_feature_levels", featureLevels(catalog));
-    cluster.eventualPools().forEach((pool, status) -> facts.put(PoolMode.FACT + pool, status));
+    cluster.eventualPools().forEach((pool, status) -> facts.put(Facts.EVENTUAL + pool, status));
     facts.putAll(LayoutFacts.of(cluster));
     List<String> awaited = readiness.isReady() ? List.of() : readiness.startObstacles();
     if (!awaited.isEmpty()) {
       facts.put(
-          ClusterStatus.NOTE_FACT + "starting_" + cluster.node(),
+          Facts.NOTE + "starting_" + cluster.node(),
           "node %s is not ready yet: %s".formatted(cluster.node(), String.join("; ", awaited)));
     }
-    cluster
-        .warnings()
-        .forEach((topic, warning) -> facts.put(ClusterStatus.WARNING_FACT + topic, warning));
+    cluster.warnings().forEach((topic, warning) -> facts.put(Facts.WARNING + topic, warning));
     facts.putAll(NodeFacts.of(evictions()));
     return facts;
   }

@@ -1,6 +1,6 @@
 package dev.quoin.kv.server;
 
-import dev.quoin.kv.spi.message.ClusterStatus;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.util.Map;
@@ -23,7 +23,7 @@ final class Compactions {
 
   Map<String, String> facts() {
     String now = String.valueOf(state.get());
-    return now.isEmpty() ? Map.of() : Map.of(ClusterStatus.COMPACTION_FACT, now);
+    return now.isEmpty() ? Map.of() : Map.of(Facts.COMPACTION, now);
   }
 
   /** Starts a compaction unless one is running. */

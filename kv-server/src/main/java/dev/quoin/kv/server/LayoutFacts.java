@@ -7,9 +7,8 @@ import dev.quoin.kv.consensus.cluster.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.placement.Move;
 import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
 import dev.quoin.kv.internal.status.ComparisonFacts;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.internal.status.ReplicaHealth;
-import dev.quoin.kv.internal.status.StatusFacts;
-import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -55,7 +54,7 @@ final class LayoutFacts {
 
   private void addNodes() {
     list(
-        ClusterStatus.NODE_STATES_FACT,
+        Facts.NODE_STATES,
         catalog.nodes().values().stream()
             .filter(
                 node ->
@@ -63,14 +62,13 @@ final class LayoutFacts {
                         || node.state() == CatalogState.NodeState.DRAINING)
             .map(node -> node.name() + "=" + node.state().name().toLowerCase(Locale.ROOT)));
     list(
-        ClusterStatus.ZONES_FACT,
+        Facts.ZONES,
         catalog.nodes().values().stream()
             .filter(node -> !node.traits().zone().isEmpty())
             .map(node -> node.name() + "=" + node.traits().zone()));
     for (CatalogState.Node node : catalog.nodes().values()) {
       if (node.state() == CatalogState.NodeState.DRAINING) {
-        facts.put(
-            StatusFacts.UNDRAINED + node.name(), Integer.toString(catalog.involving(node).size()));
+        facts.put(Facts.UNDRAINED + node.name(), Integer.toString(catalog.involving(node).size()));
       }
       if (node.traits().isLost()) {
         warn(
@@ -147,12 +145,11 @@ final class LayoutFacts {
   private void addRedundancy() {
     List<String> obstacles = cluster.redundancy().stopObstacles();
     facts.put(
-        StatusFacts.STOP_OBSTACLES,
-        obstacles.isEmpty() ? StatusFacts.SAFE : String.join("; ", obstacles));
-    list(StatusFacts.STOPPED_NODES, cluster.stoppedNodes().stream());
+        Facts.STOP_OBSTACLES, obstacles.isEmpty() ? Facts.SAFE : String.join("; ", obstacles));
+    list(Facts.STOPPED_NODES, cluster.stoppedNodes().stream());
     Set<String> running = cluster.runningLevels().keySet();
     list(
-        StatusFacts.UNREACHABLE_NODES,
+        Facts.UNREACHABLE_NODES,
         catalog.nodes().values().stream()
             .filter(node -> node.state() != CatalogState.NodeState.REMOVED)
             .map(CatalogState.Node::name)
@@ -179,7 +176,7 @@ final class LayoutFacts {
                       ? "copying to " + move.add()
                       : "removing from " + move.remove();
               facts.put(
-                  ClusterStatus.MOVE_FACT + group,
+                  Facts.MOVE + group,
                   stuck.contains(group) ? step + ", stuck without a majority" : step);
             });
     if (!stuck.isEmpty()) {
@@ -192,7 +189,7 @@ final class LayoutFacts {
       if (stuck.contains(replica.group())
           && catalog.lineage().isUnfilled(replica.group(), replica.lastIndex())) {
         facts.put(
-            ClusterStatus.UNFILLED_FACT + replica.group(),
+            Facts.UNFILLED + replica.group(),
             "the replica of group %s on node %s missed the split that created the group, so it also lacks entries from before the split"
                 .formatted(replica.group(), cluster.node()));
       }
@@ -209,13 +206,11 @@ final class LayoutFacts {
     List<CatalogState.Pool> pools =
         catalog.dataPools().stream().filter(pool -> pool.mode() == PoolMode.RAFT).toList();
     list(
-        ClusterStatus.SPLITTING_FACT,
+        Facts.SPLITTING,
         pools.stream()
             .map(CatalogState.Pool::name)
             .filter(pool -> catalog.lineage().pending(pool) != null));
-    cluster
-        .splits()
-        .forEach((pool, progress) -> facts.put(ClusterStatus.SPLIT_FACT + pool, progress));
+    cluster.splits().forEach((pool, progress) -> facts.put(Facts.SPLIT + pool, progress));
     List<ReplicaStatus> replicas = cluster.replicas();
     int nodes = catalog.usable().size();
     String confined = RouteChanges.advice(catalog.keyspaces().values());
@@ -260,10 +255,10 @@ final class LayoutFacts {
               if (quota == null) {
                 return;
               }
-              facts.put(ClusterStatus.QUOTA_FACT + name, Long.toString(quota.bytes()));
+              facts.put(Facts.QUOTA + name, Long.toString(quota.bytes()));
               Long size = sizes.get(keyspace.number());
               if (size != null) {
-                facts.put(ClusterStatus.SIZE_FACT + name, size.toString());
+                facts.put(Facts.SIZE + name, size.toString());
               }
               if (quota.isExceeded()) {
                 warn(
@@ -282,10 +277,10 @@ final class LayoutFacts {
   }
 
   private void warn(String topic, String sentence) {
-    facts.put(ClusterStatus.WARNING_FACT + topic, sentence);
+    facts.put(Facts.WARNING + topic, sentence);
   }
 
   private void note(String topic, String sentence) {
-    facts.put(ClusterStatus.NOTE_FACT + topic, sentence);
+    facts.put(Facts.NOTE + topic, sentence);
   }
 }

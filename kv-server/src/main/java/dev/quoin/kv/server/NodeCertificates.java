@@ -1,7 +1,7 @@
 package dev.quoin.kv.server;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.message.ClusterStatus;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.tls.LoadedCertificate;
 import dev.quoin.kv.spi.tls.Tls;
@@ -69,7 +69,7 @@ final class NodeCertificates {
     all.stream()
         .map(used -> used.loaded().validUntil())
         .min(Comparator.naturalOrder())
-        .ifPresent(end -> facts.put(ClusterStatus.CERTIFICATES_VALID_UNTIL_FACT, end.toString()));
+        .ifPresent(end -> facts.put(Facts.CERTIFICATES_VALID_UNTIL, end.toString()));
     Instant now = Instant.ofEpochMilli(clock.wallMillis());
     for (Used used : all) {
       LoadedCertificate loaded = used.loaded();
@@ -89,8 +89,7 @@ final class NodeCertificates {
     }
     PeerCheck peer = peerCheck;
     boolean isExplained =
-        facts.keySet().stream()
-            .anyMatch(name -> name.startsWith(ClusterStatus.UNUSABLE_CERTIFICATE_FACT));
+        facts.keySet().stream().anyMatch(name -> name.startsWith(Facts.UNUSABLE_CERTIFICATE));
     if (peer != null && !isExplained && peer.fails()) {
       warn(
           facts,
@@ -102,8 +101,7 @@ final class NodeCertificates {
   }
 
   private static void warn(Map<String, String> facts, boolean preventsRestart, String warning) {
-    String prefix =
-        preventsRestart ? ClusterStatus.UNUSABLE_CERTIFICATE_FACT : ClusterStatus.CERTIFICATE_FACT;
+    String prefix = preventsRestart ? Facts.UNUSABLE_CERTIFICATE : Facts.CERTIFICATE;
     facts.put(prefix + facts.size(), warning);
   }
 

@@ -1,7 +1,7 @@
 package dev.quoin.kv.server;
 
 import dev.quoin.kv.core.operation.EvictionLog;
-import dev.quoin.kv.internal.status.StatusFacts;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.Dispatcher;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -73,8 +73,8 @@ final class NodeFacts {
   static Map<String, String> of(List<EvictionLog.Summary> keyspaces) {
     Map<String, String> facts = new LinkedHashMap<>();
     for (EvictionLog.Summary each : keyspaces) {
-      facts.put(StatusFacts.CAPACITY + each.keyspace(), EvictionLog.describe(each.capacity()));
-      facts.put(StatusFacts.EVICTIONS + each.keyspace(), Long.toString(each.evicted()));
+      facts.put(Facts.CAPACITY + each.keyspace(), EvictionLog.describe(each.capacity()));
+      facts.put(Facts.EVICTIONS + each.keyspace(), Long.toString(each.evicted()));
     }
     return facts;
   }

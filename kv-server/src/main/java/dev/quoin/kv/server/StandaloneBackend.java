@@ -14,7 +14,7 @@ import dev.quoin.kv.core.StoreService;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.EvictionLog;
 import dev.quoin.kv.core.session.SessionListener;
-import dev.quoin.kv.internal.call.StoreMember;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.StoreConfig;
 import dev.quoin.kv.spi.event.StorageListener;
@@ -96,7 +96,7 @@ final class StandaloneBackend implements NodeBackend {
   @Override
   public Map<String, String> facts() {
     Map<String, String> facts = new LinkedHashMap<>(service.facts());
-    facts.put(StoreMember.INSTANCE_FACT, instance);
+    facts.put(Facts.INSTANCE, instance);
     facts.putAll(NodeFacts.of(evictions()));
     return facts;
   }

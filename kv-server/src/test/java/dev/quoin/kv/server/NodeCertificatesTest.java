@@ -5,7 +5,7 @@ import static java.time.temporal.ChronoUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.kv.spi.message.ClusterStatus;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.tls.TlsFiles;
@@ -84,11 +84,11 @@ class NodeCertificatesTest {
   }
 
   private List<String> warningsAt(Instant time) {
-    return factsAt(time, ClusterStatus.WARNING_FACT);
+    return factsAt(time, Facts.WARNING);
   }
 
   private List<String> obstaclesAt(Instant time) {
-    return factsAt(time, ClusterStatus.UNUSABLE_CERTIFICATE_FACT);
+    return factsAt(time, Facts.UNUSABLE_CERTIFICATE);
   }
 
   @ParameterizedTest
@@ -104,7 +104,7 @@ class NodeCertificatesTest {
     Instant end = start.plus(20, DAYS);
     String warning = "certificate \"CN=%s\" of node n1 %s at %s; replace it in the file of %s";
     assertThat(certificates.facts())
-        .isEqualTo(Map.of(ClusterStatus.CERTIFICATES_VALID_UNTIL_FACT, end.toString()));
+        .isEqualTo(Map.of(Facts.CERTIFICATES_VALID_UNTIL, end.toString()));
     assertThat(warningsAt(end.minus(15, DAYS))).isEmpty();
     assertThat(warningsAt(end.minus(13, DAYS)))
         .containsExactly(warning.formatted(subject, "expires", end, setting));

@@ -16,8 +16,8 @@ import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.client.call.Calls;
 import dev.quoin.kv.internal.call.AcceptedCalls;
 import dev.quoin.kv.internal.call.Edits;
-import dev.quoin.kv.internal.call.StoreMember;
 import dev.quoin.kv.internal.concurrent.Futures;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.internal.transaction.EscapedWrites;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
@@ -88,8 +88,7 @@ public final class ClientAsyncKeyspace implements Edits.Async {
         new Request.Describe(),
         Response.Described.class,
         node ->
-            node.facts()
-                .getOrDefault(StoreMember.INSTANCE_FACT, node.facts().getOrDefault("cluster", "")));
+            node.facts().getOrDefault(Facts.INSTANCE, node.facts().getOrDefault("cluster", "")));
   }
 
   /** Returns the store that this keyspace's watches poll. */

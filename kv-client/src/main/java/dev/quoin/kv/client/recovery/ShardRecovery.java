@@ -2,6 +2,7 @@ package dev.quoin.kv.client.recovery;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.internal.status.StatusFacts;
 import dev.quoin.kv.spi.message.ClusterStatus;
@@ -116,7 +117,7 @@ public record ShardRecovery(ClusterStatus status, ClusterStatus.Group group, Sta
           "the replica of group %s on %s is damaged, and cannot be copied until its damaged entries are written again; start another of the group's nodes, or continue with --force"
               .formatted(group.number(), survivor()));
     }
-    String unfilled = facts.all().get(ClusterStatus.UNFILLED_FACT + group.number());
+    String unfilled = facts.all().get(Facts.UNFILLED + group.number());
     if (unfilled != null) {
       throw refusal(unfilled + "; restore a backup, or accept that loss with --force");
     }

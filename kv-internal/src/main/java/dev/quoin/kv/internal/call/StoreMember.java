@@ -6,8 +6,6 @@ import dev.quoin.kv.KvException;
 
 /** A keyspace that can tell whether another belongs to the same store. */
 public interface StoreMember {
-  /** The fact by which a standalone node identifies its store until it restarts. */
-  String INSTANCE_FACT = "instance";
 
   /** Returns an object that the keyspaces of one client or embedded store share. */
   Object owner();

@@ -23,7 +23,7 @@ public enum ReplicaHealth {
   /** Its disk has no space for committed entries. */
   FULL;
 
-  private static final String FACT = "replica_health_";
+  private static final String PREFIX = "replica_health_";
 
   /** Returns whether the other replicas should serve in its place, and operators should know. */
   public boolean isSick() {
@@ -43,13 +43,13 @@ public enum ReplicaHealth {
   /** Adds the state of a group's replica to the facts of its node, unless it is healthy. */
   public void write(long group, Map<String, String> facts) {
     if (this != HEALTHY) {
-      facts.put(FACT + group, text());
+      facts.put(PREFIX + group, text());
     }
   }
 
   /** Reverses {@link #write}. A replica without such a fact is healthy. */
   public static ReplicaHealth read(long group, Map<String, String> facts) {
-    String text = facts.getOrDefault(FACT + group, HEALTHY.text());
+    String text = facts.getOrDefault(PREFIX + group, HEALTHY.text());
     for (ReplicaHealth health : values()) {
       if (health.text().equals(text)) {
         return health;

@@ -1,7 +1,5 @@
 package dev.quoin.kv.internal.status;
 
-import dev.quoin.kv.spi.message.ClusterStatus;
-import dev.quoin.kv.spi.routing.PoolMode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,27 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param all the facts by name, in display order; empty if the node did not respond
  */
 public record StatusFacts(Map<String, String> all) {
-  /** Followed by a keyspace's name, the fact with its capacity in words. */
-  public static final String CAPACITY = "capacity_";
-
-  /** Followed by a keyspace's name, the fact with the number of entries that the node evicted. */
-  public static final String EVICTIONS = "evictions_";
-
-  /** Followed by the name of a draining node, the number of groups that prevent its removal. */
-  public static final String UNDRAINED = "undrained_";
-
-  /** The fact that says why no node may stop now, in phrases that "; " joins, or {@link #SAFE}. */
-  public static final String STOP_OBSTACLES = "stop_obstacles";
-
-  /** The value of {@link #STOP_OBSTACLES} if any one node may stop. */
-  public static final String SAFE = "none";
-
-  /** The fact that lists the nodes whose peer ports refuse connections. */
-  public static final String STOPPED_NODES = "stopped_nodes";
-
-  /** The fact that lists the nodes that do not answer this node's heartbeats. */
-  public static final String UNREACHABLE_NODES = "unreachable_nodes";
-
   /** The facts of a node that did not respond. */
   public static final StatusFacts NONE = new StatusFacts(Map.of());
 
@@ -81,38 +58,40 @@ public record StatusFacts(Map<String, String> all) {
 
   /** Returns why no node may stop now, or null if the node has not reported that. */
   public @Nullable List<String> stopObstacles() {
-    String text = all.get(STOP_OBSTACLES);
-    return text == null ? null : text.equals(SAFE) ? List.of() : List.of(text.split("; ", -1));
+    String text = all.get(Facts.STOP_OBSTACLES);
+    return text == null
+        ? null
+        : text.equals(Facts.SAFE) ? List.of() : List.of(text.split("; ", -1));
   }
 
   /** Returns whether a node is known to be stopped, as opposed to just not responding. */
   public boolean isStopped(String node) {
-    return list(STOPPED_NODES).contains(node);
+    return list(Facts.STOPPED_NODES).contains(node);
   }
 
   /** Returns whether a node does not respond, whether or not it is known to be stopped. */
   public boolean isUnreachable(String node) {
-    return list(UNREACHABLE_NODES).contains(node);
+    return list(Facts.UNREACHABLE_NODES).contains(node);
   }
 
   public Compaction compaction() {
-    String state = all.get(ClusterStatus.COMPACTION_FACT);
+    String state = all.get(Facts.COMPACTION);
     boolean isRunning = "running".equals(state);
     return new Compaction(isRunning, isRunning ? null : state);
   }
 
   public boolean isEventual(String pool) {
-    return all.containsKey(PoolMode.FACT + pool);
+    return all.containsKey(Facts.EVENTUAL + pool);
   }
 
   /** Returns whether a pool has a split that has not reached its cutover. */
   public boolean isSplitting(String pool) {
-    return list(ClusterStatus.SPLITTING_FACT).contains(pool);
+    return list(Facts.SPLITTING).contains(pool);
   }
 
   /** Returns the number of entries that the node has evicted from its bounded keyspaces. */
   public long evictions() {
-    return withPrefix(EVICTIONS).values().stream().mapToLong(Long::parseLong).sum();
+    return withPrefix(Facts.EVICTIONS).values().stream().mapToLong(Long::parseLong).sum();
   }
 
   /** Returns the number in the fact of that name, or null. */

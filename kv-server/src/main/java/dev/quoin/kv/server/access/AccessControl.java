@@ -5,10 +5,10 @@ import static dev.quoin.kv.server.access.Logins.unauthenticated;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.RequestService;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.server.config.SecurityConfig;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.dispatch.RequestKind;
-import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
@@ -350,8 +350,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
   public Map<String, String> facts(String name) {
     Map<String, String> facts = new LinkedHashMap<>();
     BiConsumer<String, String> warn =
-        (topic, problem) ->
-            facts.put(ClusterStatus.WARNING_FACT + topic, "node " + name + " " + problem);
+        (topic, problem) -> facts.put(Facts.WARNING + topic, "node " + name + " " + problem);
     facts.put("accounts_age_seconds", Long.toString(accounts.age().toSeconds()));
     if (accounts.isStale()) {
       warn.accept(

@@ -22,54 +22,6 @@ public record ClusterStatus(ShardMap map, List<String> silent, Map<Long, Group> 
   /** The intended number of replicas of each group. */
   public static final int COPIES = 3;
 
-  /** The prefix of the facts in which a node describes a problem, one sentence each. */
-  public static final String WARNING_FACT = "warning_";
-
-  /**
-   * The fact that lists the nodes that are joining or draining, as {@code n4=joining,n2=draining}.
-   */
-  public static final String NODE_STATES_FACT = "node_states";
-
-  /** The prefix of the facts that describe the move of a replica; the group's number follows. */
-  public static final String MOVE_FACT = "move_";
-
-  /** The prefix of the facts that describe the progress of a split; the pool's name follows. */
-  public static final String SPLIT_FACT = "split_";
-
-  /** The fact that lists the pools whose split has not reached its cutover. */
-  public static final String SPLITTING_FACT = "splitting";
-
-  /** The prefix of the facts with a keyspace's quota in bytes; the keyspace's name follows. */
-  public static final String QUOTA_FACT = "quota_";
-
-  /** The prefix of the facts with the size in bytes of a keyspace that has a quota. */
-  public static final String SIZE_FACT = "size_";
-
-  /** The prefix of the facts that inform or advise the operator, one sentence each. */
-  public static final String NOTE_FACT = "note_";
-
-  /**
-   * The prefix of the warnings about a replica that missed its split; the group's number follows.
-   */
-  public static final String UNFILLED_FACT = WARNING_FACT + "unfilled_";
-
-  /** The prefix of the warnings about a node's certificates, such as one that expires soon. */
-  public static final String CERTIFICATE_FACT = WARNING_FACT + "certificate_";
-
-  /** The prefix of those certificate warnings that make it unsafe to restart a node. */
-  public static final String UNUSABLE_CERTIFICATE_FACT = CERTIFICATE_FACT + "unusable_";
-
-  /** The fact with the earliest expiry among a node's certificates, in ISO 8601. */
-  public static final String CERTIFICATES_VALID_UNTIL_FACT = "certificates_valid_until";
-
-  /** The fact that lists the zones of the nodes, as {@code n1=a,n2=b}. */
-  public static final String ZONES_FACT = "zones";
-
-  /**
-   * The fact that is {@code running} during a compaction on request, and then its error, if any.
-   */
-  public static final String COMPACTION_FACT = "compaction";
-
   /**
    * The status of one replication group.
    *

@@ -11,9 +11,6 @@ public enum PoolMode {
   /** Any replica accepts writes, and conflicts are resolved by last write wins. */
   EVENTUAL;
 
-  /** The prefix of the key under which a node's description reports an eventual pool's status. */
-  public static final String FACT = "eventual_";
-
   /**
    * Returns the mode with the given lower-case name.
    *

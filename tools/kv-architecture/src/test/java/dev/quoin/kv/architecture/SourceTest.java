@@ -47,6 +47,7 @@ final class SourceTest {
           Map.entry(
               "kv-simulation",
               Set.of(
+                  "kv-opener",
                   "kv-storage-lmdb",
                   "kv-storage-rocks",
                   "kv-transport-grpc",

@@ -12,10 +12,10 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.event.StorageListener;
-import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.storage.mmap.MmapEngine;
@@ -177,7 +177,7 @@ final class ReleasedStoresTest {
   /** The shard map has a node's old port until the node has announced its new one. */
   private static boolean reportsQuota(KvClient kv, String node) {
     try {
-      return kv.admin().describe(node).containsKey(ClusterStatus.QUOTA_FACT + "orders");
+      return kv.admin().describe(node).containsKey(Facts.QUOTA + "orders");
     } catch (KvException e) {
       if (e.code() != ErrorCode.UNAVAILABLE) {
         throw e;

@@ -2,6 +2,7 @@ package dev.quoin.kv.resp.command;
 
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.internal.call.PagedCount;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.internal.status.StatusFacts;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
@@ -219,7 +220,7 @@ final class InfoCommand {
   }
 
   private List<String> memory() {
-    boolean evicts = facts.containsKey(StatusFacts.CAPACITY + session.keyspace());
+    boolean evicts = facts.containsKey(Facts.CAPACITY + session.keyspace());
     Runtime runtime = Runtime.getRuntime();
     long used = runtime.totalMemory() - runtime.freeMemory();
     return List.of(

@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.internal.status.StatusFacts;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.resp.testing.EmbeddedClient;
 import dev.quoin.kv.resp.testing.StoreHandler;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.RequestHandler;
@@ -159,7 +158,7 @@ final class ClusterCommandsTest {
 
   @Test
   void unreachableNodeIsReportedAsFailedWhileTheClusterIsOk() {
-    facts.put(StatusFacts.UNREACHABLE_NODES, "n3");
+    facts.put(Facts.UNREACHABLE_NODES, "n3");
     ShardMap map = map("n1", "n2");
 
     assertThat(ask(map, "CLUSTER NODES"))
@@ -172,7 +171,7 @@ final class ClusterCommandsTest {
 
   @Test
   void nodeWithoutAMajorityReportsFailureAndDoesNotClaimAllSlots() {
-    facts.put(StatusFacts.UNREACHABLE_NODES, "n1,n3");
+    facts.put(Facts.UNREACHABLE_NODES, "n1,n3");
 
     assertThat(ask(map("n2"), "CLUSTER INFO"))
         .contains("state:fail|", "slots_ok:0|", "slots_fail:16384|");
@@ -187,15 +186,15 @@ final class ClusterCommandsTest {
 
   @Test
   void eventualPoolNeedsNoMajority() {
-    facts.put(StatusFacts.UNREACHABLE_NODES, "n1,n3");
-    facts.put(PoolMode.FACT + "default", "");
+    facts.put(Facts.UNREACHABLE_NODES, "n1,n3");
+    facts.put(Facts.EVENTUAL + "default", "");
 
     assertThat(ask(map("n2"), "CLUSTER INFO")).contains("state:ok|");
   }
 
   @Test
   void evictionPolicyFollowsTheCapacityOfTheSelectedDatabase() {
-    facts.put(StatusFacts.CAPACITY + "db1", "100 entries");
+    facts.put(Facts.CAPACITY + "db1", "100 entries");
 
     assertThat(ask(null, "INFO memory")).contains("maxmemory_policy:noeviction|");
     assertThat(ask(null, "SELECT 1", "INFO memory")).contains("maxmemory_policy:allkeys-lru|");

@@ -10,8 +10,8 @@ import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.internal.lease.RunningLease;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.internal.status.StatusFacts;
-import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.io.IOException;
@@ -199,8 +199,8 @@ public final class KeyspaceCommand {
       RowPrinter rows = new RowPrinter(format, terminal(), "keyspace", "quota", "size");
       rows.add(
           name,
-          Objects.requireNonNullElse(facts.number(ClusterStatus.QUOTA_FACT + name), "none"),
-          Objects.requireNonNullElse(facts.number(ClusterStatus.SIZE_FACT + name), "unknown"));
+          Objects.requireNonNullElse(facts.number(Facts.QUOTA + name), "none"),
+          Objects.requireNonNullElse(facts.number(Facts.SIZE + name), "unknown"));
       rows.end();
     }
   }

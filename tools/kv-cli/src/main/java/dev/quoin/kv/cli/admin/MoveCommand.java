@@ -4,7 +4,7 @@ import dev.quoin.kv.cli.command.NodeAdminCommand;
 import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.spi.message.ClusterStatus;
+import dev.quoin.kv.internal.status.Facts;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -30,7 +30,7 @@ public final class MoveCommand {
     protected void run(KvClient client) throws IOException {
       RowPrinter rows = new RowPrinter(format, terminal(), "group", "step");
       for (Map.Entry<String, String> move :
-          CatalogFacts.of(client).withPrefix(ClusterStatus.MOVE_FACT).entrySet()) {
+          CatalogFacts.of(client).withPrefix(Facts.MOVE).entrySet()) {
         rows.add(Long.parseLong(move.getKey()), move.getValue());
       }
       rows.end();

@@ -2,12 +2,11 @@ package dev.quoin.kv.cli.admin;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.ClusterAdmin;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.internal.status.ResourceUse;
 import dev.quoin.kv.internal.status.StatusFacts;
-import dev.quoin.kv.server.backup.NodeBackups;
 import dev.quoin.kv.spi.message.ClusterStatus;
-import dev.quoin.kv.spi.routing.PoolMode;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -66,26 +65,26 @@ record NodeReports(
   /** Adds the facts that a node has reported. */
   void add(String node, Map<String, String> facts) {
     StatusFacts parsed = new StatusFacts(facts);
-    states.putAll(parsed.pairs(ClusterStatus.NODE_STATES_FACT));
-    zones.putAll(parsed.pairs(ClusterStatus.ZONES_FACT));
-    moves.putAll(parsed.withPrefix(ClusterStatus.MOVE_FACT));
-    warnings.addAll(parsed.withPrefix(ClusterStatus.WARNING_FACT).values());
-    advice.addAll(parsed.withPrefix(ClusterStatus.NOTE_FACT).values());
+    states.putAll(parsed.pairs(Facts.NODE_STATES));
+    zones.putAll(parsed.pairs(Facts.ZONES));
+    moves.putAll(parsed.withPrefix(Facts.MOVE));
+    warnings.addAll(parsed.withPrefix(Facts.WARNING).values());
+    advice.addAll(parsed.withPrefix(Facts.NOTE).values());
     facts.forEach((name, value) -> add(node, name, value));
     factsByNode.put(node, facts);
   }
 
   private void add(String node, String name, String value) {
-    if (name.equals(ClusterStatus.CERTIFICATES_VALID_UNTIL_FACT)) {
+    if (name.equals(Facts.CERTIFICATES_VALID_UNTIL)) {
       certificatesValidUntil.put(node, value);
-    } else if (name.startsWith(ClusterStatus.SPLIT_FACT)) {
-      notes.put("pool " + name.substring(ClusterStatus.SPLIT_FACT.length()), value);
-    } else if (name.equals(ClusterStatus.COMPACTION_FACT)) {
+    } else if (name.startsWith(Facts.SPLIT)) {
+      notes.put("pool " + name.substring(Facts.SPLIT.length()), value);
+    } else if (name.equals(Facts.COMPACTION)) {
       notes.put("compaction of " + node, value);
-    } else if (name.startsWith(PoolMode.FACT)) {
+    } else if (name.startsWith(Facts.EVENTUAL)) {
       notes.put(
-          "pool %s, as seen by %s".formatted(name.substring(PoolMode.FACT.length()), node), value);
-    } else if (name.startsWith(NodeBackups.FACT)) {
+          "pool %s, as seen by %s".formatted(name.substring(Facts.EVENTUAL.length()), node), value);
+    } else if (name.startsWith(Facts.BACKUP)) {
       notes.put("%s (%s)".formatted(name.replace('_', ' '), node), value);
     }
   }

@@ -9,6 +9,7 @@ import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.cluster.placement.Placement;
 import dev.quoin.kv.consensus.cluster.recovery.RouteChanges;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.internal.status.StatusFacts;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -206,7 +207,7 @@ public final class PoolCommand {
             "the split of pool %s was cancelled, by an operator or because a node ran short of memory or disk space; see kv status"
                 .formatted(name));
       }
-      return catalog.withPrefix(ClusterStatus.SPLIT_FACT).getOrDefault(name, "splitting");
+      return catalog.withPrefix(Facts.SPLIT).getOrDefault(name, "splitting");
     }
   }
 }

@@ -13,8 +13,8 @@ import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.UpgradeStatus;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.internal.status.StatusFacts;
-import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.io.IOException;
@@ -91,7 +91,7 @@ final class UpgradeCheckCommand extends NodeAdminCommand {
       }
       try {
         new StatusFacts(admin.describe(node.name()))
-            .withPrefix(ClusterStatus.CERTIFICATE_FACT).values().stream()
+            .withPrefix(Facts.CERTIFICATE).values().stream()
                 .filter(warning -> !status.stopObstacles().contains(warning))
                 .forEach(warnings::add);
       } catch (KvException e) {

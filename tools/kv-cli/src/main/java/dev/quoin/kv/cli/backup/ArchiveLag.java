@@ -6,7 +6,7 @@ import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.backup.Restore;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.server.backup.NodeBackups;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.io.PrintStream;
@@ -79,6 +79,6 @@ final class ArchiveLag {
   }
 
   private static boolean isBackupStatus(String name) {
-    return name.startsWith(NodeBackups.FACT);
+    return name.startsWith(Facts.BACKUP);
   }
 }

@@ -7,8 +7,8 @@ import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.StoreKeyspaces;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
+import dev.quoin.kv.internal.status.Facts;
 import dev.quoin.kv.internal.status.StatusFacts;
-import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -71,7 +71,7 @@ public final class Definitions {
         route == null || !isCluster ? null : route.pool(),
         route == null ? null : route.rule(),
         Objects.requireNonNullElse(
-            facts.number(ClusterStatus.QUOTA_FACT + keyspace), KeyspaceDefinition.NO_QUOTA),
+            facts.number(Facts.QUOTA + keyspace), KeyspaceDefinition.NO_QUOTA),
         kv.capacity(keyspace));
   }
 }
