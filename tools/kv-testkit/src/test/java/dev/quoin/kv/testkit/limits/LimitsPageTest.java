@@ -32,10 +32,10 @@ final class LimitsPageTest {
               "kv-core EmbeddedFailureTest.multiKeyOperationsFailWhenTheirDeadlinePasses"),
           Map.entry(
               "Time for which a cross-shard transaction holds locks",
-              "tools/kv-testkit SlowTransactionsTest.abandonedTransactionIsUnlockedSoonerThanOneWithALiveCoordinator"),
+              "tools/kv-simulation SlowTransactionsTest.abandonedTransactionIsUnlockedSoonerThanOneWithALiveCoordinator"),
           Map.entry(
               "Keys and checks in one request",
-              "tools/kv-testkit TooManyKeysTest.requestFailsAsTooLargeAndItsConnectionContinues"),
+              "tools/kv-simulation TooManyKeysTest.requestFailsAsTooLargeAndItsConnectionContinues"),
           Map.entry(
               "Batch or transaction in a cluster",
               "kv-cluster HeapLimitsTest.onlyASmallHeapLowersTheLimitOfABatch"),
@@ -44,12 +44,12 @@ final class LimitsPageTest {
               "kv-core WriteLimitsTest.onlyASmallHeapLowersTheLimitOfABatch"),
           Map.entry(
               "Replicas per shard",
-              "tools/kv-testkit RepairTest.deadNodeStaysInItsReplicaGroupsIfNoSpareNodeCanReplaceIt"),
+              "tools/kv-simulation RepairTest.deadNodeStaysInItsReplicaGroupsIfNoSpareNodeCanReplaceIt"),
           Map.entry(
               "Lifetime of a [snapshot](../guides/modelling.md#consistent-reads)",
-              "tools/kv-testkit SnapshotReadsTest.snapshotEndsAfterItsLifetime"),
+              "tools/kv-simulation SnapshotReadsTest.snapshotEndsAfterItsLifetime"),
           Map.entry(
-              "Open snapshots", "tools/kv-testkit SnapshotReadsTest.numberOfSnapshotsIsLimited"),
+              "Open snapshots", "tools/kv-simulation SnapshotReadsTest.numberOfSnapshotsIsLimited"),
           Map.entry(
               "Name of a record store",
               "integrations/kv-records TableTest.namesHaveAMaximumLength"),
@@ -83,7 +83,7 @@ final class LimitsPageTest {
           Map.entry("Shards per pool", "kv-cluster CatalogTest.createPoolAcceptsAtMost4096Shards"),
           Map.entry(
               "Size of a keyspace",
-              "tools/kv-testkit RepairTest.keyspaceOverItsQuotaRejectsOnlyItsOwnWrites"),
+              "tools/kv-simulation RepairTest.keyspaceOverItsQuotaRejectsOnlyItsOwnWrites"),
           Map.entry(
               "Capacity of a keyspace",
               "kv-core CapacityTest.keyspaceAboveItsCapacityLosesTheEntriesWrittenLongestAgo"),
