@@ -67,7 +67,7 @@ final class Modules {
         "kv-transport-netty");
     module(
         "kv-opener",
-        "dev.quoin.kv.opener",
+        "dev.quoin.kv.opener..",
         "kv-core",
         "kv-client",
         "kv-storage-mmap",

@@ -61,4 +61,9 @@ public final class MemoryLog implements Barrier {
   public synchronized void losePower() {
     groups.replaceAll((group, storage) -> storage.afterPowerLoss());
   }
+
+  /** Returns the term of a group that would survive a loss of power. */
+  public synchronized int durableTerm(long group) {
+    return storage(group).afterPowerLoss().term();
+  }
 }
