@@ -190,18 +190,20 @@ final class Expiries {
     }
   }
 
-  /** Deletes all entries that have expired, on the calling thread. */
+  /** Deletes all entries that have expired, and all stale records, on the calling thread. */
   void sweepAll() {
-    if (index == null) {
-      return;
-    }
-    sweepLock.lock();
-    try {
-      do {
+    // Writers that must sweep get the lock between the steps.
+    for (boolean isFirst = true, hasMore = index != null; hasMore; isFirst = false) {
+      sweepLock.lock();
+      try {
+        if (isFirst) {
+          sweeper.beginFullPass();
+        }
         step(new Deadline(store.clock, LOCK_TIMEOUT));
-      } while (sweeper.hasMoreDue());
-    } finally {
-      sweepLock.unlock();
+        hasMore = sweeper.hasMoreDue() || sweeper.isInFullPass();
+      } finally {
+        sweepLock.unlock();
+      }
     }
   }
 

@@ -81,6 +81,15 @@ final class ExpirySweeper {
     return hasMoreDue || stale.hasWork();
   }
 
+  /** Makes the next steps remove every stale record, however few there are. */
+  void beginFullPass() {
+    stale.beginFullPass();
+  }
+
+  boolean isInFullPass() {
+    return stale.isInFullPass();
+  }
+
   /** Returns whether the last step left expired entries behind. */
   boolean hasMoreDue() {
     return hasMoreDue;

@@ -55,6 +55,7 @@ public final class StaleRecords {
   private Bytes position = Bytes.EMPTY;
   private long credit;
   private boolean isFirstPass = true;
+  private boolean isInFullPass;
 
   /** Reports that records were added to the index. */
   public void added(long records) {
@@ -66,9 +67,20 @@ public final class StaleRecords {
     credit = Math.max(credit, isFirstPass ? FIRST_CREDIT_PER_PERIOD : CREDIT_PER_PERIOD);
   }
 
+  /** Makes {@link #next} examine every record from the first, whatever that costs. */
+  public void beginFullPass() {
+    position = Bytes.EMPTY;
+    isInFullPass = true;
+  }
+
+  /** Returns whether the pass that {@link #beginFullPass} began has records left. */
+  public boolean isInFullPass() {
+    return isInFullPass;
+  }
+
   /** Returns whether {@link #next} would examine records. */
   public boolean hasWork() {
-    return credit > 0;
+    return credit > 0 || isInFullPass;
   }
 
   /**
@@ -91,6 +103,7 @@ public final class StaleRecords {
           position = Bytes.EMPTY;
           credit = -PASS_COST;
           isFirstPass = false;
+          isInFullPass = false;
           break;
         }
         position = cursor.key();
