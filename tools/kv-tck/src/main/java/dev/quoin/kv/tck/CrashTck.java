@@ -45,7 +45,7 @@ public abstract class CrashTck {
   }
 
   private EngineUnderTest subject() {
-    return new EngineUnderTest(factory(), settings(), List.of());
+    return new EngineUnderTest(getClass(), factory(), settings(), List.of());
   }
 
   @Test

@@ -6,6 +6,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
@@ -14,6 +15,8 @@ import dev.quoin.kv.tck.reference.ReferenceEngineFactory;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,9 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * Checks that a decorator passes every method of {@link StorageEngine} on to its engine, including
- * the default methods, which the compiler lets it forget. Also run {@link StorageEngineTck} on the
- * decorated factory, which checks the results.
+ * Checks that a decorator passes every method of {@link StorageEngine} and {@link WriteBatch} on to
+ * its engine, including the default methods, which the compiler lets it forget. Also run {@link
+ * StorageEngineTck} on the decorated factory, which checks the results.
  */
 public abstract class EngineDecoratorTck {
   /** Constructor for subclasses. */
@@ -62,12 +65,51 @@ public abstract class EngineDecoratorTck {
         .isEmpty();
   }
 
+  @Test
+  void marksOfABatchReachTheEngine(@TempDir Path directory) {
+    Set<String> called = ConcurrentHashMap.newKeySet();
+    try (StorageEngine engine =
+            new ReferenceEngineFactory()
+                .open(directory, Platform.system(), StorageListener.NONE, Map.of());
+        StorageEngine decorator = decorate(recordingBatches(engine, called));
+        WriteBatch batch = decorator.newBatch()) {
+      batch.put(decorator.table("table"), Bytes.utf8("key"), Bytes.utf8("value"));
+      batch.markAsRestored();
+      batch.markAsExpiryChange();
+      decorator.write(batch, Durability.BUFFERED);
+    }
+    assertThat(
+            Stream.of("markAsRestored", "markAsExpiryChange")
+                .filter(name -> !called.contains(name)))
+        .as(
+            "methods of WriteBatch that the decorator does not forward, and that a full store needs")
+        .isEmpty();
+  }
+
+  private static StorageEngine recordingBatches(StorageEngine engine, Set<String> called) {
+    Map<WriteBatch, WriteBatch> originals = Collections.synchronizedMap(new IdentityHashMap<>());
+    return new ForwardingStorageEngine(engine) {
+      @Override
+      public WriteBatch newBatch() {
+        WriteBatch batch = engine.newBatch();
+        WriteBatch recording = recording(WriteBatch.class, batch, called);
+        originals.put(recording, batch);
+        return recording;
+      }
+
+      @Override
+      public void write(WriteBatch batch, Durability durability) {
+        engine.write(originals.getOrDefault(batch, batch), durability);
+      }
+    };
+  }
+
   private boolean reaches(Method method, Path directory) {
     Set<String> called = ConcurrentHashMap.newKeySet();
     try (StorageEngine engine =
             new ReferenceEngineFactory()
                 .open(directory, Platform.system(), StorageListener.NONE, Map.of());
-        StorageEngine decorator = decorate(recording(engine, called));
+        StorageEngine decorator = decorate(recording(StorageEngine.class, engine, called));
         WriteBatch batch = decorator.newBatch()) {
       Table table = decorator.table("table");
       batch.put(table, Bytes.utf8("key"), Bytes.utf8("value"));
@@ -98,15 +140,15 @@ public abstract class EngineDecoratorTck {
     }
   }
 
-  private static StorageEngine recording(StorageEngine engine, Set<String> called) {
-    return (StorageEngine)
+  private static <T> T recording(Class<T> type, T target, Set<String> called) {
+    return type.cast(
         Proxy.newProxyInstance(
-            StorageEngine.class.getClassLoader(),
-            new Class<?>[] {StorageEngine.class},
+            type.getClassLoader(),
+            new Class<?>[] {type},
             (proxy, method, arguments) -> {
               called.add(method.getName());
               return ReflectionSupport.invokeMethod(
-                  method, engine, arguments == null ? new Object[0] : arguments);
-            });
+                  method, target, arguments == null ? new Object[0] : arguments);
+            }));
   }
 }

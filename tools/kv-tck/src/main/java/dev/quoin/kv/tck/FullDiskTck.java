@@ -70,7 +70,8 @@ public abstract class FullDiskTck {
 
   private void runChild(List<String> mountCommand, String... leading) {
     List<String> arguments = new ArrayList<>(List.of(leading));
-    arguments.addAll(new EngineUnderTest(factory(), settings(), List.of()).asArguments());
+    arguments.addAll(
+        new EngineUnderTest(getClass(), factory(), settings(), List.of()).asArguments());
     Path errors = scratch.resolve("errors");
     try (ChildJvm child = ChildJvm.start(mountCommand, FullDiskChild.class, arguments, errors)) {
       String line = child.receiveOrEnd();

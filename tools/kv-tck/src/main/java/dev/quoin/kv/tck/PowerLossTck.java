@@ -46,7 +46,7 @@ public abstract class PowerLossTck {
   void engineRecoversWritesWithoutGapsAtLeastUpToTheLastSyncAfterAPowerLoss() throws IOException {
     assumeTrue(UnsyncedWrites.isPossible(), "this test needs Linux and a C compiler");
     SplittableRandom random = new SplittableRandom(Seeds.next("power loss"));
-    EngineUnderTest subject = new EngineUnderTest(factory(), settings(), List.of());
+    EngineUnderTest subject = new EngineUnderTest(getClass(), factory(), settings(), List.of());
     Path home = Files.createDirectory(scratch.resolve("engine"));
     UnsyncedWrites writes = UnsyncedWrites.of(home, Files.createDirectory(scratch.resolve("work")));
     int[] synced = new int[PowerLossChild.THREADS];

@@ -31,8 +31,9 @@ public abstract class StorageEngineTck {
   protected StorageEngineTck() {}
 
   /**
-   * Returns the factory of the engine under test. Its class must be public and have a public
-   * no-argument constructor, because child processes instantiate it by name.
+   * Returns the factory of the engine under test. Child processes instantiate its class if that has
+   * a public constructor without parameters. Otherwise, as for a decorated factory, they
+   * instantiate this subclass and call this method.
    */
   protected abstract StorageEngineFactory factory();
 
@@ -50,7 +51,7 @@ public abstract class StorageEngineTck {
   }
 
   private EngineUnderTest subject() {
-    return new EngineUnderTest(factory(), settings(), badSettings());
+    return new EngineUnderTest(getClass(), factory(), settings(), badSettings());
   }
 
   @Nested
