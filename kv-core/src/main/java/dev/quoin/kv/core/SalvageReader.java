@@ -13,6 +13,7 @@ import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Damage;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.TransformingEngine;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -33,6 +34,7 @@ final class SalvageReader {
 
   /** Reads the metadata, and fails unless it is that of an embedded store. */
   SalvageReader(StorageEngine engine, SalvageFindings findings) {
+    TransformingEngine.checkDecoded(engine);
     this.engine = engine;
     this.findings = findings;
     this.metadata = findings.metadata;

@@ -7,6 +7,7 @@ import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.spi.storage.TransformingEngine;
 import java.nio.ByteBuffer;
 
 /**
@@ -85,10 +86,12 @@ public enum StoreLayout {
    *
    * @param durability the durability with which to write the record, which is then synced. Only an
    *     embedded store does without if the engine cannot sync
-   * @throws KvException WRONG_ENGINE if the engine has another layout; DAMAGED or FORMAT_TOO_NEW
+   * @throws KvException WRONG_ENGINE if the engine has another layout; INVALID_ARGUMENT if it lacks
+   *     its transform; DAMAGED or FORMAT_TOO_NEW
    */
   public static void claim(
       StorageEngine engine, Table meta, StoreLayout wanted, Durability durability) {
+    TransformingEngine.checkDecoded(engine);
     Bytes record = engine.get(meta, KEY);
     if (record != null) {
       wanted.check(record);

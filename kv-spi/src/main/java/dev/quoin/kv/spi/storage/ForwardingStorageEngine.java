@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Values are written through {@link #put(Table, Bytes, Bytes, Bytes, Durability)}, which the
  * shorter {@code put} calls, and through the batches of {@link #newBatch}. They are read through
- * {@link #get}, {@link #scan} and {@link #snapshot}. A decorator that changes values must cover all
- * of those. {@link #readConsistently} is the one method that is not forwarded: it reads through the
- * decorator's own snapshot. A decorator that leaves reads alone can forward it, which may be much
- * faster.
+ * {@link #get}, {@link #scan} and {@link #snapshot}. To change values, use {@link
+ * TransformingEngine}, which covers all of those. {@link #readConsistently} is the one method that
+ * is not forwarded: it reads through the decorator's own snapshot. A decorator that leaves reads
+ * alone can forward it, which may be much faster.
  *
  * @see StorageEngineFactory#decorate
  */
