@@ -47,6 +47,14 @@ public interface Contender extends AutoCloseable {
     return value;
   }
 
+  /**
+   * Like {@link #value(byte[])}, for an entry that expires after the run if the store supports
+   * that.
+   */
+  default Object value(byte[] value, boolean expires) {
+    return value(value);
+  }
+
   /** Writes one value with the durability that the store was opened with. */
   void put(Object key, Object value) throws IOException;
 

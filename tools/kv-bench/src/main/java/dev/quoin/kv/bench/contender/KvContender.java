@@ -3,6 +3,7 @@ package dev.quoin.kv.bench.contender;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
+import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Scan;
@@ -10,6 +11,7 @@ import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.spi.storage.StorageEngine;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,10 @@ import java.util.Optional;
 
 /** An engine that is used through {@code Kv}, as applications use it. */
 final class KvContender extends EngineContender {
+  private static final Expiry AFTER_THE_RUN = Expiry.after(Duration.ofDays(7));
+
+  private record Expiring(Bytes value) {}
+
   private final EmbeddedKv kv;
   private final Keyspace keyspace;
 
@@ -33,8 +39,17 @@ final class KvContender extends EngineContender {
   }
 
   @Override
+  public Object value(byte[] value, boolean expires) {
+    return expires ? new Expiring((Bytes) value(value)) : value(value);
+  }
+
+  @Override
   public void put(Object key, Object value) {
-    keyspace.put((Bytes) key, (Bytes) value);
+    if (value instanceof Expiring expiring) {
+      keyspace.put((Bytes) key, expiring.value(), AFTER_THE_RUN);
+    } else {
+      keyspace.put((Bytes) key, (Bytes) value);
+    }
   }
 
   @Override
@@ -71,7 +86,11 @@ final class KvContender extends EngineContender {
   public void batch(List<Object> keys, List<Object> values) {
     Batch.Builder batch = Batch.builder();
     for (int i = 0; i < keys.size(); i++) {
-      batch.put((Bytes) keys.get(i), (Bytes) values.get(i));
+      if (values.get(i) instanceof Expiring expiring) {
+        batch.put((Bytes) keys.get(i), expiring.value(), AFTER_THE_RUN);
+      } else {
+        batch.put((Bytes) keys.get(i), (Bytes) values.get(i));
+      }
     }
     keyspace.batch(batch.build());
   }

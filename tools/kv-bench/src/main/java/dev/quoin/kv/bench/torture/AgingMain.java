@@ -50,11 +50,6 @@ final class AgingMain extends StoreHost {
   }
 
   @Override
-  protected void dropKeyspace(Kv kv, String name) {
-    ((EmbeddedKv) kv).dropKeyspace(name);
-  }
-
-  @Override
   protected void pause() throws InterruptedException {
     Thread.sleep(options.pauseMillis);
   }

@@ -28,7 +28,8 @@ final class Calls {
         ordinals[slot] = order.applyAsLong(index);
         versions[slot] = firstVersion + (int) (index / data.entries());
         keys[slot] = store.key(data.key(ordinals[slot]));
-        values[slot] = store.value(data.value(ordinals[slot], versions[slot]));
+        values[slot] =
+            store.value(data.value(ordinals[slot], versions[slot]), data.expires(ordinals[slot]));
       }
 
       @Override
@@ -108,7 +109,7 @@ final class Calls {
           long ordinal = order.at((index * size + i) % data.entries());
           ordinals[slot][i] = ordinal;
           keys[slot][i] = store.key(data.key(ordinal));
-          values[slot][i] = store.value(data.value(ordinal, 1));
+          values[slot][i] = store.value(data.value(ordinal, 1), data.expires(ordinal));
         }
       }
 
@@ -156,7 +157,8 @@ final class Calls {
       public void prepare(int slot, long index) {
         super.prepare(slot, index);
         boolean read = random.nextInt(100) < readPercent;
-        values[slot] = read ? null : store.value(data.value(ordinals[slot], 2));
+        values[slot] =
+            read ? null : store.value(data.value(ordinals[slot], 2), data.expires(ordinals[slot]));
       }
 
       @Override

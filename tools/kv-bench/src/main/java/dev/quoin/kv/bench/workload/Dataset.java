@@ -29,6 +29,11 @@ public interface Dataset {
   /** Returns a new array with the given version of an ordinal's value. */
   byte[] value(long ordinal, int version);
 
+  /** Returns whether the entry of an ordinal is written with an expiry. */
+  default boolean expires(long ordinal) {
+    return false;
+  }
+
   /** Returns whether every byte equals that of {@link #value}. */
   boolean isValue(long ordinal, int version, byte[] array, int offset, int length);
 

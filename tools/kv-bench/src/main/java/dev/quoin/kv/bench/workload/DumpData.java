@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * maps, so that they take up none of the heap that is measured. A later version of a value is the
  * value of a following key, so that an overwrite changes it.
  *
- * <p>The file holds the records (key length, value length, key, value), then their offsets in key
- * order, then the number of entries, the mean key and value size, and the largest value size.
+ * <p>The file holds the records (whether it expires, key length, value length, key, value), then
+ * their offsets in key order, then the number of entries, the mean key and value size, and the
+ * largest value size.
  */
 public final class DumpData implements Dataset {
   private static final int HEADER_BYTES = 8;
@@ -69,9 +70,9 @@ public final class DumpData implements Dataset {
       RecordFile.read(
           dump,
           format,
-          (key, value) -> {
+          (key, value, expires) -> {
             places.put(key, new Place(out.size(), value.length()));
-            append(out, key, value, places.size());
+            append(out, key, value, expires, places.size());
             return places.size() < limit;
           },
           warnings);
@@ -94,7 +95,8 @@ public final class DumpData implements Dataset {
     }
   }
 
-  private static void append(DataOutputStream out, Bytes key, Bytes value, int entries) {
+  private static void append(
+      DataOutputStream out, Bytes key, Bytes value, boolean expires, int entries) {
     if (key.isEmpty() || key.length() > MAX_KEY_BYTES) {
       throw new UsageException(
           "key size: %s bytes (expected: 1 to %s)".formatted(key.length(), MAX_KEY_BYTES));
@@ -105,7 +107,8 @@ public final class DumpData implements Dataset {
           "the dump exceeds 2,000 MiB; measure its beginning with --keys " + (entries - 1));
     }
     try {
-      out.writeInt(key.length());
+      out.writeShort(expires ? 1 : 0);
+      out.writeShort(key.length());
       out.writeInt(value.length());
       out.write(key.toByteArray());
       out.write(value.toByteArray());
@@ -134,14 +137,19 @@ public final class DumpData implements Dataset {
     return file.getInt(trailer + 12);
   }
 
+  @Override
+  public boolean expires(long ordinal) {
+    return file.getShort(file.getInt(index + Integer.BYTES * (int) ordinal)) != 0;
+  }
+
   private ByteBuffer keyBuffer(long ordinal) {
     int at = file.getInt(index + Integer.BYTES * (int) ordinal);
-    return file.slice(at + HEADER_BYTES, file.getInt(at));
+    return file.slice(at + HEADER_BYTES, file.getShort(at + 2));
   }
 
   private ByteBuffer valueBuffer(long ordinal, int version) {
     int at = file.getInt(index + Integer.BYTES * (int) ((ordinal + version - 1) % entries));
-    return file.slice(at + HEADER_BYTES + file.getInt(at), file.getInt(at + 4));
+    return file.slice(at + HEADER_BYTES + file.getShort(at + 2), file.getInt(at + 4));
   }
 
   private static byte[] copy(ByteBuffer buffer) {

@@ -103,7 +103,7 @@ public final class Trial {
             long written = Math.min(PROBED_ENTRIES, data.entries());
             try (Contender store = open(files, plan.durability())) {
               for (long i = 0; i < written; i++) {
-                store.put(store.key(data.key(i)), store.value(data.value(i, 1)));
+                store.put(store.key(data.key(i)), store.value(data.value(i, 1), data.expires(i)));
               }
             }
             int kept = 0;

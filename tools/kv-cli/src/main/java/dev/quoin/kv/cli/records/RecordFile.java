@@ -7,12 +7,17 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a file as {@code kv load} does, for commands that other modules contribute. */
 public final class RecordFile {
+  /** Receives the records of a file. */
+  public interface Sink {
+    /** Returns whether to continue. */
+    boolean accept(Bytes key, Bytes value, boolean expires);
+  }
+
   private RecordFile() {}
 
   /**
@@ -23,10 +28,7 @@ public final class RecordFile {
    *     throws one
    */
   public static void read(
-      Path file,
-      @Nullable String format,
-      BiPredicate<Bytes, Bytes> records,
-      Consumer<String> warnings)
+      Path file, @Nullable String format, Sink records, Consumer<String> warnings)
       throws IOException {
     RecordFormat chosen =
         format == null
@@ -36,7 +38,7 @@ public final class RecordFile {
       RecordReader reader = RecordReader.of(in, chosen, format != null, warnings);
       for (FileRecord record = reader.next(); record != null; record = reader.next()) {
         try {
-          if (!records.test(record.key(), record.value())) {
+          if (!records.accept(record.key(), record.value(), record.expires())) {
             break;
           }
         } catch (UsageException e) {
