@@ -67,6 +67,7 @@
     <module>integrations/kv-opentelemetry</module>
     <module>integrations/kv-near-cache</module>
     <module>integrations/kv-records</module>
+    <module>integrations/kv-recipes</module>
     <module>integrations/kv-opener</module>
     <module>integrations/kv-jcache</module>
     <module>integrations/kv-spring-boot-starter</module>
@@ -252,6 +253,11 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>kv-records</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-recipes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -8,6 +8,7 @@ module dev.quoin.kv.core {
   requires dev.quoin.kv.internal;
   requires static com.google.errorprone.annotations;
   requires static com.google.guice;
+  requires static micrometer.core;
 
   exports dev.quoin.kv.core;
   exports dev.quoin.kv.core.operation;

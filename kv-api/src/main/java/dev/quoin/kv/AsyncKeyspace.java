@@ -135,6 +135,11 @@ public interface AsyncKeyspace {
   /** Counts the entries in a range; see {@link Keyspace#count}. */
   CompletableFuture<Long> count(KeyRange range);
 
+  /** Measures the entries in a range; see {@link Keyspace#usage}. */
+  default CompletableFuture<Usage> usage(KeyRange range) {
+    return CompletableFuture.failedFuture(Unsupported.operation("usage"));
+  }
+
   /** Returns a view that converts keys and values with codecs; see {@link Keyspace#typed}. */
   default <K, V> AsyncTypedKeyspace<K, V> typed(Codec<K> keyCodec, Codec<V> valueCodec) {
     return new AsyncTypedKeyspace<>(this, new TypedCodecs<>(name(), keyCodec, valueCodec));

@@ -148,6 +148,11 @@ public final class AsyncTypedKeyspace<K, V> {
     return keyspace.count(range);
   }
 
+  /** Measures the entries in a range; see {@link Keyspace#usage}. */
+  public CompletableFuture<Usage> usage(KeyRange range) {
+    return keyspace.usage(range);
+  }
+
   @Override
   public String toString() {
     return "AsyncTypedKeyspace[" + keyspace.name() + "]";

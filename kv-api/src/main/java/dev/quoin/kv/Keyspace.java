@@ -277,6 +277,18 @@ public interface Keyspace {
    */
   long count(KeyRange range);
 
+  /**
+   * Returns the number and the size of the entries in a range. The store reads them all, but sends
+   * none, so use {@link #withTimeout} for a large range. Like a count, the result is not a snapshot
+   * of several shards.
+   *
+   * @throws KvException with {@link ErrorCode#UNSUPPORTED} for a node or cluster that has not been
+   *     upgraded
+   */
+  default Usage usage(KeyRange range) {
+    throw Unsupported.operation("usage");
+  }
+
   /** Watches a range for changes from now on; see {@link #watch(KeyRange, WatchOptions)}. */
   default Watch watch(KeyRange range) {
     return watch(range, WatchOptions.DEFAULT);

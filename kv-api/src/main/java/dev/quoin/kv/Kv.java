@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * create one and share it.
  *
  * <p><b>Durability</b> depends on the store. A write to an embedded store or a standalone node is
- * as durable as the store is configured to be; by default, an embedded write survives a process
- * crash but not a power loss. A Raft pool acknowledges a write once a majority of the replicas has
- * it. For eventually consistent pools, see {@link Acknowledgement}.
+ * as durable as the store is configured to be; by default, a write survives a power loss. A Raft
+ * pool acknowledges a write once a majority of the replicas has it. For eventually consistent
+ * pools, see {@link Acknowledgement}.
  */
 public interface Kv extends AutoCloseable {
   /**
@@ -29,8 +29,7 @@ public interface Kv extends AutoCloseable {
    *
    * <p>A keyspace that does not exist reads as empty, and is created by the first write that stores
    * a value. In a cluster, a keyspace created this way lives in a single shard of the first pool.
-   * To spread it over several shards or choose a pool, create it first with {@code kv keyspace
-   * create}.
+   * To spread it over several shards, call {@link #createKeyspace} first.
    *
    * @param name 1 to 64 characters from {@code A-Z a-z 0-9 . _ -}, not starting with a dot or a
    *     hyphen
@@ -40,6 +39,38 @@ public interface Kv extends AutoCloseable {
 
   /** Returns the names of all existing keyspaces, in sorted order. */
   Set<String> keyspaces();
+
+  /**
+   * Durably creates a keyspace, unless it exists with this route. In a cluster, it belongs to the
+   * first pool. Any number of processes may call this at once, and may repeat it after a failure.
+   *
+   * <p>Call it before the first write, which would otherwise create the keyspace with the store's
+   * default route. A route cannot be changed.
+   *
+   * @throws KvException with {@link ErrorCode#CONDITION_FAILED} if the keyspace exists with another
+   *     route; {@link ErrorCode#FORBIDDEN} if it is absent and the user lacks the admin permission
+   *     on it; {@link ErrorCode#UNSUPPORTED} for a node or cluster that has not been upgraded
+   */
+  default void createKeyspace(String name, Route route) {
+    throw Unsupported.operation("createKeyspace");
+  }
+
+  /**
+   * Durably drops a keyspace with all its entries, if it exists. This takes far less time than
+   * deleting them. Any number of processes may call this at once, and may repeat it after a
+   * failure.
+   *
+   * <p>A concurrent write may fail with {@link ErrorCode#NOT_FOUND}, and a later one creates a new
+   * keyspace of the same name. Watches of the keyspace end.
+   *
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} for the keyspaces of the locks and
+   *     the users while they are in use, and for a node's {@link #DEFAULT_KEYSPACE}; {@link
+   *     ErrorCode#FORBIDDEN} if it exists and the user lacks the admin permission on it; {@link
+   *     ErrorCode#UNSUPPORTED} for a node or cluster that has not been upgraded
+   */
+  default void dropKeyspace(String name) {
+    throw Unsupported.operation("dropKeyspace");
+  }
 
   /**
    * Returns the capacity of a keyspace, which is {@link Capacity#UNLIMITED} unless one was set.

@@ -245,6 +245,13 @@ public final class TypedKeyspace<K, V> {
   }
 
   /**
+   * Returns the number and the encoded size of the entries in a range; see {@link Keyspace#usage}.
+   */
+  public Usage usage(KeyRange range) {
+    return keyspace.usage(range);
+  }
+
+  /**
    * Reads the first page of a scan; see {@link Keyspace#scan}. Use {@link #stream(Scan)} to read
    * all pages.
    *

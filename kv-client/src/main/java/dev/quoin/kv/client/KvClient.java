@@ -6,6 +6,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.ReadView;
+import dev.quoin.kv.Route;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
@@ -20,6 +21,7 @@ import dev.quoin.kv.client.keyspace.ClientWatches;
 import dev.quoin.kv.client.pool.Breakers;
 import dev.quoin.kv.client.pool.Nodes;
 import dev.quoin.kv.internal.call.AcceptedCalls;
+import dev.quoin.kv.internal.call.KeyspaceChanges;
 import dev.quoin.kv.internal.call.SnapshotView;
 import dev.quoin.kv.internal.call.WriteWait;
 import dev.quoin.kv.internal.concurrent.Redeployment;
@@ -174,6 +176,24 @@ public final class KvClient implements Kv, BackupSource {
         new Request.ListKeyspaces(),
         Response.Names.class,
         names -> Collections.unmodifiableSet(new TreeSet<>(names.names())));
+  }
+
+  @Override
+  public void createKeyspace(String name, Route route) {
+    keyspaceChanges().create(name, route);
+  }
+
+  @Override
+  public void dropKeyspace(String name) {
+    keyspaceChanges().drop(name);
+  }
+
+  private KeyspaceChanges keyspaceChanges() {
+    return new KeyspaceChanges(
+        (request, time) ->
+            Calls.await(calls.call(Arguments.nanos(time), request, Function.identity())),
+        platform.clock(),
+        timeout);
   }
 
   @Override

@@ -54,6 +54,8 @@ public enum Verb {
   EXPORT,
   /** Executes an operator's command, such as a split. */
   ADMINISTER,
+  /** Reads the number and the route of a keyspace. */
+  GET_KEYSPACE,
   /** Reads the capacity of a keyspace. */
   GET_CAPACITY,
   /** Sets or removes the capacity of a keyspace. */

@@ -10,6 +10,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.ResultPage;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.Usage;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.internal.call.AcceptedCalls;
 import dev.quoin.kv.internal.call.Edits;
@@ -138,6 +139,11 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
   @Override
   public CompletableFuture<Long> count(KeyRange range) {
     return read(AcceptedCalls.CALL_BYTES, keyspace -> keyspace.count(range));
+  }
+
+  @Override
+  public CompletableFuture<Usage> usage(KeyRange range) {
+    return read(AcceptedCalls.CALL_BYTES, keyspace -> keyspace.usage(range));
   }
 
   @Override

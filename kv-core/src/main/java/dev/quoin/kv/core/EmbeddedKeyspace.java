@@ -14,6 +14,7 @@ import dev.quoin.kv.Page;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.Usage;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
@@ -29,6 +30,7 @@ import dev.quoin.kv.internal.watch.PollingWatch;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
@@ -38,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,7 +126,13 @@ final class EmbeddedKeyspace
   public Optional<Entry> get(Bytes key, ReadOptions options) {
     Objects.requireNonNull(options, "options");
     EscapedWrites.recordRead(store, name, key);
-    return Optional.ofNullable(reads.get(key, timeoutNanos));
+    long began = store.meters.begin();
+    try {
+      return store.meters.end(
+          RequestType.GET, began, Optional.ofNullable(reads.get(key, timeoutNanos)));
+    } catch (KvException e) {
+      throw store.meters.fail(RequestType.GET, began, e);
+    }
   }
 
   @Override
@@ -131,7 +140,7 @@ final class EmbeddedKeyspace
     Objects.requireNonNull(options, "options");
     EscapedWrites.recordReads(store, name, keys);
     Map<Bytes, Entry> found = new LinkedHashMap<>();
-    for (Entry entry : reads.getAll(keys, deadline())) {
+    for (Entry entry : timed(RequestType.GET_ALL, () -> reads.getAll(keys, deadline()))) {
       found.put(entry.key(), entry);
     }
     return found;
@@ -141,7 +150,12 @@ final class EmbeddedKeyspace
   public Version put(Bytes key, Bytes value, PutOptions options) {
     if (PutOptions.ALWAYS.equals(options)) {
       EscapedWrites.checkWrite(name);
-      return writes.put(key, value, timeoutNanos);
+      long began = store.meters.begin();
+      try {
+        return store.meters.end(RequestType.PUT, began, writes.put(key, value, timeoutNanos));
+      } catch (KvException e) {
+        throw store.meters.fail(RequestType.PUT, began, e);
+      }
     }
     Result result = execute(new Request.Put(name, key, value, options));
     if (result instanceof Result.Written written) {
@@ -162,7 +176,8 @@ final class EmbeddedKeyspace
 
   @Override
   public Optional<Instant> expiry(Bytes key) {
-    long millis = reads.found(key, timeoutNanos).expiresAtMillis();
+    long millis =
+        timed(RequestType.GET_EXPIRY, () -> reads.found(key, timeoutNanos)).expiresAtMillis();
     return millis <= 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
   }
 
@@ -190,7 +205,7 @@ final class EmbeddedKeyspace
   @Override
   public long deleteRange(KeyRange range) {
     EscapedWrites.checkWrite(name);
-    return writes.deleteRange(range, deadline());
+    return timed(RequestType.DELETE_RANGE, () -> writes.deleteRange(range, deadline()));
   }
 
   @Override
@@ -200,7 +215,12 @@ final class EmbeddedKeyspace
 
   @Override
   public Page scan(Scan scan) {
-    return reads.scan(scan, false, deadline());
+    long began = store.meters.begin();
+    try {
+      return store.meters.end(RequestType.SCAN, began, reads.scan(scan, false, deadline()));
+    } catch (KvException e) {
+      throw store.meters.fail(RequestType.SCAN, began, e);
+    }
   }
 
   Page scanWithExpiries(Scan scan) {
@@ -209,7 +229,14 @@ final class EmbeddedKeyspace
 
   @Override
   public long count(KeyRange range) {
-    return reads.count(range, deadline());
+    return timed(RequestType.COUNT, () -> reads.count(range, deadline()));
+  }
+
+  @Override
+  public Usage usage(KeyRange range) {
+    Request request = new Request.Count(name, range, true);
+    return ((Response.Counted) timed(RequestType.COUNT, () -> reads.execute(request, deadline())))
+        .usage();
   }
 
   @Override
@@ -220,7 +247,23 @@ final class EmbeddedKeyspace
 
   private Result execute(Request write) {
     EscapedWrites.checkWrite(name);
-    return writes.execute(write, null, deadline());
+    RequestType verb = RequestType.of(write);
+    long began = store.meters.begin();
+    try {
+      return store.meters.end(verb, began, writes.execute(write, null, deadline()));
+    } catch (KvException e) {
+      throw store.meters.fail(verb, began, e);
+    }
+  }
+
+  /** Runs a call and records it. The most frequent calls do that themselves, without a lambda. */
+  private <T> T timed(RequestType verb, Supplier<T> call) {
+    long began = store.meters.begin();
+    try {
+      return store.meters.end(verb, began, call.get());
+    } catch (KvException e) {
+      throw store.meters.fail(verb, began, e);
+    }
   }
 
   private static Optional<Version> version(Result result) {

@@ -8,17 +8,22 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.ReadView;
+import dev.quoin.kv.Route;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
+import dev.quoin.kv.internal.call.KeyspaceChanges;
 import dev.quoin.kv.internal.call.SnapshotView;
 import dev.quoin.kv.internal.concurrent.Redeployment;
 import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.internal.transaction.TransactionRunner;
 import dev.quoin.kv.internal.wire.OwnKeyspaces;
+import dev.quoin.kv.internal.wiring.EngineEvents;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first write to a keyspace creates it; a keyspace that does not exist reads as empty. By
  * default all keys of a keyspace share one route, so a batch may contain any of them (see {@link
- * EmbeddedOptions#route}). Reads satisfy every {@link dev.quoin.kv.Consistency}.
+ * #createKeyspace}). Reads satisfy every {@link dev.quoin.kv.Consistency}.
  *
  * <p><b>Durability.</b> {@link EmbeddedOptions#durability} determines how durable a write is when
  * it returns, and by default it then survives a power loss. A read can see a write a moment
@@ -86,11 +91,16 @@ public final class EmbeddedKv implements Kv {
           ErrorCode.INVALID_ARGUMENT,
           "keepEngineOpen needs an engine that you have opened; pass it instead of a directory");
     }
+    EngineEvents events = new EngineEvents();
     StorageEngine engine =
         InstalledEngines.load()
             .choose(options.platform().files(), directory)
-            .open(directory, options.platform(), StorageListener.logging(), Map.of());
-    return open(engine, options, directory);
+            .open(
+                directory,
+                options.platform(),
+                StorageListener.both(StorageListener.logging(), events),
+                Map.of());
+    return open(engine, options, events, directory);
   }
 
   /** Opens a store with the default options. The store takes ownership of the engine. */
@@ -105,14 +115,24 @@ public final class EmbeddedKv implements Kv {
    *     FORMAT_TOO_NEW, DAMAGED or IO_ERROR if the data cannot be read
    */
   public static EmbeddedKv open(StorageEngine engine, EmbeddedOptions options) {
-    return open(engine, options, null);
+    return open(engine, options, new EngineEvents());
+  }
+
+  /** Opens a store on an engine that reports to {@code events}, and so to the store's meters. */
+  @Internal
+  public static EmbeddedKv open(
+      StorageEngine engine, EmbeddedOptions options, EngineEvents events) {
+    return open(engine, options, events, null);
   }
 
   private static EmbeddedKv open(
-      StorageEngine engine, EmbeddedOptions options, @Nullable Path directory) {
+      StorageEngine engine,
+      EmbeddedOptions options,
+      EngineEvents events,
+      @Nullable Path directory) {
     boolean opened = false;
     try {
-      EmbeddedKv kv = new EmbeddedKv(new EmbeddedStore(engine, options), directory);
+      EmbeddedKv kv = new EmbeddedKv(new EmbeddedStore(engine, options, events), directory);
       opened = true;
       return kv;
     } finally {
@@ -189,16 +209,23 @@ public final class EmbeddedKv implements Kv {
     store.evictions.setCapacity(keyspace, capacity);
   }
 
+  @Override
+  public void createKeyspace(String name, Route route) {
+    Arguments.checkKeyspace(name);
+    RouteRule rule = RouteRule.of(route);
+    store.checkOpen();
+    KeyspaceChanges.checkRule(name, store.directory.findOrCreate(name, rule).route().rule(), rule);
+  }
+
   /**
-   * Durably drops a keyspace with all its entries, and reclaims their space. Concurrent writes to
-   * it fail with NOT_FOUND. A later write creates a new keyspace of the same name.
+   * {@inheritDoc}
    *
-   * @throws dev.quoin.kv.KvException NOT_FOUND if the keyspace does not exist; INVALID_ARGUMENT for
-   *     {@code quoin.security} unless it is empty, and for {@code locks} while a lock is held. The
-   *     outcome PARTIAL means that it was dropped, but its space is reclaimed only when the store
-   *     is reopened
+   * <p>The space of the entries is reclaimed at once. A failure with the outcome PARTIAL means that
+   * the keyspace was dropped, but its space is reclaimed only when the store is reopened.
    */
+  @Override
   public void dropKeyspace(String name) {
+    Arguments.checkKeyspace(name);
     store.checkOpen();
     if (OwnKeyspaces.contains(name)) {
       Scan rest = Scan.all().keysOnly();
@@ -208,7 +235,7 @@ public final class EmbeddedKv implements Kv {
         rest = page.next();
       }
     }
-    store.directory.drop(name);
+    var unused = store.directory.drop(name, 0);
   }
 
   /**

@@ -12,6 +12,7 @@ import com.google.inject.spi.LinkedKeyBinding;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.internal.wiring.EngineEvents;
 import dev.quoin.kv.internal.wiring.IgnoredBindings;
 import dev.quoin.kv.internal.wiring.Wiring;
 import dev.quoin.kv.spi.consensus.ConsensusFactory;
@@ -40,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * <p>As on a node, the engine comes from the bound {@link StorageEngineFactory}, which needs a
  * {@linkplain StorageEngineFactory#defaultDirectory directory}, and gets the bound {@link
  * StorageListener} and {@link Platform}. A bound {@link StorageEngine} is used as it is. The store
- * records spans with a bound {@link Tracer}.
+ * records spans with a bound {@link Tracer}, and {@linkplain EmbeddedKvMetrics metrics} in a bound
+ * {@code MeterRegistry}, under the name {@code embedded}.
  */
 public final class EmbeddedKvModule extends AbstractModule {
   private static final Set<String> BUNDLED =
@@ -65,6 +67,33 @@ public final class EmbeddedKvModule extends AbstractModule {
     Provider<EmbeddedKv> store = new Once<>(() -> open(injector.get()))::get;
     bind(EmbeddedKv.class).toProvider(store);
     bind(Kv.class).to(EmbeddedKv.class);
+    Provider<EngineEvents> events = new Once<>(() -> events(injector.get()))::get;
+    bind(EngineEvents.class).toProvider(events);
+  }
+
+  private static EngineEvents events(Injector injector) {
+    EngineEvents events = new EngineEvents();
+    Object registry = registry(injector);
+    if (registry != null) {
+      events.add(EmbeddedKvMetrics.boundListener(registry));
+    }
+    return events;
+  }
+
+  /** Returns the bound registry, or null. Finds it by name, because Micrometer may be absent. */
+  private static @Nullable Object registry(Injector injector) {
+    for (Injector at = injector; at != null; at = at.getParent()) {
+      for (Key<?> key : at.getBindings().keySet()) {
+        if (key.getAnnotationType() == null
+            && key.getTypeLiteral()
+                .getRawType()
+                .getName()
+                .equals("io.micrometer.core.instrument.MeterRegistry")) {
+          return injector.getInstance(key);
+        }
+      }
+    }
+    return null;
   }
 
   private EmbeddedKv open(Injector injector) {
@@ -86,7 +115,12 @@ public final class EmbeddedKvModule extends AbstractModule {
         bound.apply(StorageEngine.class) instanceof StorageEngine it
             ? it
             : Wiring.openEmbedded(bound, directory(injector));
-    return EmbeddedKv.open(engine, options.platform(platform));
+    Object registry = registry(injector);
+    EmbeddedKv kv = EmbeddedKv.open(engine, options.platform(platform));
+    if (registry != null) {
+      EmbeddedKvMetrics.observeBound(kv, registry);
+    }
+    return kv;
   }
 
   private EmbeddedOptions options(@Nullable EmbeddedOptions bound) {

@@ -9,6 +9,7 @@ import dev.quoin.kv.core.operation.WorkingMemory;
 import dev.quoin.kv.core.snapshot.HeldSnapshots;
 import dev.quoin.kv.internal.call.AcceptedCalls;
 import dev.quoin.kv.internal.concurrent.Callbacks;
+import dev.quoin.kv.internal.wiring.EngineEvents;
 import dev.quoin.kv.spi.internal.HeapShare;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -41,6 +42,7 @@ final class EmbeddedStore {
   final WriteFeed feed;
   final HeldSnapshots snapshots;
   final AcceptedCalls accepted;
+  final StoreMeters meters;
   final NodeLink served = new NodeLink();
   private final BoundedExecutor executor;
   private final long maxAsyncCalls;
@@ -54,7 +56,7 @@ final class EmbeddedStore {
   /** Completes at the end of {@link #close}, with whether that has closed the engine. */
   private final CompletableFuture<Boolean> engineClosed = new CompletableFuture<>();
 
-  EmbeddedStore(StorageEngine engine, EmbeddedOptions given) {
+  EmbeddedStore(StorageEngine engine, EmbeddedOptions given, EngineEvents events) {
     EmbeddedOptions options =
         given.isDurabilityChosen() ? given : given.durability(StoreLayout.strongest(engine));
     if (options.durability() == Durability.SYNC
@@ -72,6 +74,7 @@ final class EmbeddedStore {
         new StripedLocks(engine.capabilities().contains(Capability.COSTLY_BUFFERED_WRITES));
     this.durability = options.durability();
     this.clock = options.platform().clock();
+    this.meters = new StoreMeters(clock, events);
     Table meta = engine.table(MetaRecord.TABLE);
     engine.keepRoomFor(meta);
     StoreLayout.claim(engine, meta, StoreLayout.EMBEDDED, StoreLayout.strongest(engine));
@@ -132,6 +135,7 @@ final class EmbeddedStore {
     expiries.close();
     closed = true;
     try {
+      meters.close();
       snapshots.close();
       revisions.close();
       feed.close();

@@ -17,6 +17,7 @@ import dev.quoin.kv.internal.transaction.TransactionalStore;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.storage.Durability;
@@ -137,8 +138,15 @@ final class EmbeddedTransactions implements TransactionalStore {
   @Override
   public Response.Transacted commit(Request.Transact request, long nanos) {
     Deadline deadline = new Deadline(store.clock, store.clock.nanos() + Math.max(0, nanos));
-    Result result = execute(request, null, commitWait, deadline);
-    return (Response.Transacted) result.toResponse(request);
+    long began = store.meters.begin();
+    try {
+      return store.meters.end(
+          RequestType.TRANSACT,
+          began,
+          (Response.Transacted) execute(request, null, commitWait, deadline).toResponse(request));
+    } catch (KvException e) {
+      throw store.meters.fail(RequestType.TRANSACT, began, e);
+    }
   }
 
   @Override

@@ -170,6 +170,10 @@ final class KeyspaceDirectory {
 
   /** Returns a keyspace, creating it durably if necessary. A failure is NOT_APPLIED. */
   KeyspaceTable findOrCreate(String name) {
+    return findOrCreate(name, route);
+  }
+
+  KeyspaceTable findOrCreate(String name, RouteRule rule) {
     KeyspaceTable found = byName.get(name);
     if (found != null) {
       return found;
@@ -177,7 +181,7 @@ final class KeyspaceDirectory {
     lock.lock();
     try {
       found = byName.get(name);
-      return found == null ? createLocked(name, route, valueLimitBytes) : found;
+      return found == null ? createLocked(name, rule, valueLimitBytes) : found;
     } finally {
       lock.unlock();
     }
@@ -204,14 +208,16 @@ final class KeyspaceDirectory {
   /**
    * Durably drops a keyspace with all its entries. Concurrent writes to it fail with NOT_FOUND.
    *
-   * @throws KvException NOT_FOUND; with the outcome PARTIAL if its table could not be deleted
+   * @param number the number that the keyspace must have, or 0 for any
+   * @return false if there is no such keyspace
+   * @throws KvException with the outcome PARTIAL if its table could not be deleted
    */
-  void drop(String name) {
+  boolean drop(String name, int number) {
     lock.lock();
     try {
       KeyspaceTable dropped = byName.get(name);
-      if (dropped == null) {
-        throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " does not exist");
+      if (dropped == null || (number != 0 && number != dropped.route().number())) {
+        return false;
       }
       try (WriteBatch batch = engine.newBatch()) {
         batch.delete(meta, PREFIX.concat(Bytes.utf8(name)));
@@ -225,6 +231,7 @@ final class KeyspaceDirectory {
       byNumber.remove(dropped.route().number());
       dropped.drop();
       removeEntries(dropped);
+      return true;
     } finally {
       lock.unlock();
     }

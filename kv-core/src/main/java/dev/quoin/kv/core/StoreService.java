@@ -110,6 +110,7 @@ public final class StoreService implements AutoCloseable {
       case OPEN_SESSION -> openSession((Request.OpenSession) request, "");
       case CREATE_KEYSPACE -> create((Request.CreateKeyspace) request);
       case DROP_KEYSPACE -> drop((Request.DropKeyspace) request);
+      case GET_KEYSPACE -> definition((Request.GetKeyspace) request);
       case GET_CAPACITY ->
           new Response.Bounded(store.evictions.capacity(((Request.GetCapacity) request).name()));
       case SET_CAPACITY -> setCapacity((Request.SetCapacity) request);
@@ -145,6 +146,12 @@ public final class StoreService implements AutoCloseable {
     return Response.Done.INSTANCE;
   }
 
+  private Response definition(Request.GetKeyspace get) {
+    Arguments.checkKeyspace(get.name());
+    KeyspaceTable found = store.directory.find(get.name());
+    return Response.Defined.of(found == null ? null : found.route());
+  }
+
   private Response create(Request.CreateKeyspace create) {
     Arguments.checkKeyspace(create.name());
     if (!create.pool().isEmpty()) {
@@ -164,7 +171,10 @@ public final class StoreService implements AutoCloseable {
           ErrorCode.INVALID_ARGUMENT,
           "cannot drop keyspace %s: it is the default keyspace".formatted(drop.name()));
     }
-    store.directory.drop(drop.name());
+    if (!store.directory.drop(drop.name(), drop.number())) {
+      throw KvException.notApplied(
+          ErrorCode.NOT_FOUND, "keyspace " + drop.name() + " does not exist");
+    }
     accessByName.remove(drop.name());
     return Response.Done.INSTANCE;
   }

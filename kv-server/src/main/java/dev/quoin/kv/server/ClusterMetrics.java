@@ -4,6 +4,7 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterHealth;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
+import dev.quoin.kv.internal.status.LatencyBuckets;
 import dev.quoin.kv.internal.status.ReplicaHealth;
 import dev.quoin.kv.internal.status.ResourceUse;
 import dev.quoin.kv.spi.internal.Internal;

@@ -1,6 +1,7 @@
 package dev.quoin.kv.server;
 
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.internal.status.LatencyBuckets;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.dispatch.RequestKind;
 import io.micrometer.core.instrument.Counter;

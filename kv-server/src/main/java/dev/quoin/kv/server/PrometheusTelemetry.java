@@ -4,6 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
+import dev.quoin.kv.core.StorageMetrics;
 import dev.quoin.kv.server.backup.NodeBackups;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.DispatchListener;
@@ -108,7 +109,14 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
             .add("sessions", "Client sessions", source -> backend.sessions())
             .add("snapshots", "Open snapshots of clients", source -> backend.snapshots());
     node.whenStopped(nodeGauges::remove);
-    node.whenStopped(StorageMetrics.watch(registry, node.name(), engines)::remove);
+    var storage =
+        new Gauges<>(
+            registry, StorageMetrics.PREFIX, node.name(), new CachedValue<>(engines::statistics));
+    for (StorageMetrics.Statistic each : StorageMetrics.STATISTICS) {
+      storage.add(
+          each.name(), each.description(), recent -> each.value().applyAsDouble(recent.get()));
+    }
+    node.whenStopped(storage::remove);
     KeyspaceMetrics keyspaces = new KeyspaceMetrics(registry, node.name());
     beforeScrape.add(() -> keyspaces.set(backend.evictions()));
     Cluster cluster = backend.cluster();

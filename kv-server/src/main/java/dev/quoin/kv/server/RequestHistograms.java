@@ -1,6 +1,7 @@
 package dev.quoin.kv.server;
 
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.internal.status.LatencyBuckets;
 import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.server.overview.RequestTotals;
 import io.prometheus.metrics.model.registry.MultiCollector;

@@ -1,6 +1,7 @@
 package dev.quoin.kv.server;
 
 import dev.quoin.kv.consensus.cluster.ClusterListener;
+import dev.quoin.kv.internal.status.LatencyBuckets;
 import dev.quoin.kv.server.backup.NodeBackups;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.DispatchListener;

@@ -91,6 +91,7 @@ record SampleRequests(String keyspace, Bytes key) {
       case EXPORT -> List.of(new Request.Export(Bytes.EMPTY));
       case ADMINISTER ->
           each(List.of(Request.Action.values()), it -> new Request.Administer(it, "default", 2));
+      case GET_KEYSPACE -> List.of(new Request.GetKeyspace(keyspace));
       case GET_CAPACITY -> List.of(new Request.GetCapacity(keyspace));
       case SET_CAPACITY ->
           each(

@@ -6,6 +6,7 @@ import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
+import dev.quoin.kv.internal.wiring.EngineEvents;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.internal.Units;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -88,8 +89,10 @@ public final class StoreOpener {
       StorageListener listener) {
     EmbeddedOptions timed = EmbeddedOptions.defaults().timeout(timeout());
     EmbeddedOptions options = isSet("quoin.durability") ? timed.durability(durability()) : timed;
-    StorageEngine engine = factory.open(directory, Platform.system(), listener, tuning);
-    return new Embedded(EmbeddedKv.open(engine, options), engine);
+    EngineEvents events = new EngineEvents();
+    StorageEngine engine =
+        factory.open(directory, Platform.system(), StorageListener.both(listener, events), tuning);
+    return new Embedded(EmbeddedKv.open(engine, options, events), engine);
   }
 
   /** Configures a client. The transport is created last, so that a bad setting cannot leak it. */

@@ -1,20 +1,16 @@
 package dev.quoin.kv.boot;
 
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.boot.cache.QuoinCache;
 import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.client.KvClientMetrics;
-import dev.quoin.kv.spi.storage.EngineStatistics;
-import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.EmbeddedKvMetrics;
 import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.cache.CacheMeterBinder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,30 +45,8 @@ final class QuoinMetrics implements StoreObserver, MeterBinder {
   }
 
   @Override
-  public void opened(StorageEngine engine) {
-    gauge("entries", engine, EngineStatistics::entries);
-    gauge("live.bytes", engine, EngineStatistics::liveBytes);
-    gauge("disk.bytes", engine, EngineStatistics::diskBytes);
-    gauge("index.bytes", engine, EngineStatistics::indexBytes);
-    gauge("pending.bytes", engine, EngineStatistics::pendingBytes);
-  }
-
-  private void gauge(String name, StorageEngine engine, ToLongFunction<EngineStatistics> value) {
-    Gauge.builder(
-            "quoin.storage." + name,
-            engine,
-            open -> {
-              try {
-                return (double) value.applyAsLong(open.statistics());
-              } catch (KvException e) {
-                // A registry may publish once more after the store has been closed.
-                if (e.code() == ErrorCode.CLOSED) {
-                  return Double.NaN;
-                }
-                throw e;
-              }
-            })
-        .register(meters);
+  public Runnable opened(EmbeddedKv store) {
+    return EmbeddedKvMetrics.observe(store, "kv", meters)::close;
   }
 
   @Override

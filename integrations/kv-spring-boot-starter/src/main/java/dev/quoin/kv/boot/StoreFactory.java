@@ -72,10 +72,7 @@ record StoreFactory(
     try {
       SharedStore shared =
           SharedStore.open(opener, Path.of(data), properties.engineSettings(), loader);
-      observer.opened(shared.store().engine());
-      return serve.enabled()
-          ? served(shared, data)
-          : new Opened(shared.store().kv(), shared::close, null);
+      return use(shared, data);
     } catch (KvException | InvalidPathException e) {
       throw new StartupException(
           "Cannot open the embedded store in %s: %s".formatted(data, e.getMessage()),
@@ -86,11 +83,14 @@ record StoreFactory(
     }
   }
 
-  private Opened served(SharedStore shared, String data) {
+  private Opened use(SharedStore shared, String data) {
     Closers closers = new Closers();
     closers.add(shared::close);
     try {
-      closers.add(ServingNode.serve(shared.store().kv(), data, serve));
+      closers.add(observer.opened(shared.store().kv())::run);
+      if (serve.enabled()) {
+        closers.add(ServingNode.serve(shared.store().kv(), data, serve));
+      }
     } catch (RuntimeException | Error e) {
       closers.closeAfter(e);
       throw e;

@@ -2,7 +2,7 @@ package dev.quoin.kv.boot;
 
 import dev.quoin.kv.boot.cache.QuoinCache;
 import dev.quoin.kv.client.KvClientBuilder;
-import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.core.EmbeddedKv;
 
 /** Instruments the store. It keeps Micrometer, which is optional, out of {@link StoreFactory}. */
 interface StoreObserver {
@@ -10,7 +10,10 @@ interface StoreObserver {
 
   default void configure(KvClientBuilder client) {}
 
-  default void opened(StorageEngine engine) {}
+  /** Observes an embedded store until the returned action runs. */
+  default Runnable opened(EmbeddedKv store) {
+    return () -> {};
+  }
 
   default void created(QuoinCache cache) {}
 

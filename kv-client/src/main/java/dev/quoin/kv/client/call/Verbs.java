@@ -36,6 +36,7 @@ public final class Verbs {
       case FINISH_UPGRADE -> Verb.FINISH_UPGRADE;
       case EXPORT -> Verb.EXPORT;
       case ADMINISTER -> Verb.ADMINISTER;
+      case GET_KEYSPACE -> Verb.GET_KEYSPACE;
       case GET_CAPACITY -> Verb.GET_CAPACITY;
       case SET_CAPACITY -> Verb.SET_CAPACITY;
       case OPEN_SNAPSHOT -> Verb.OPEN_SNAPSHOT;

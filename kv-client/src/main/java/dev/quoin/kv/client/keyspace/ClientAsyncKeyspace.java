@@ -11,6 +11,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.ResultPage;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.Usage;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.client.call.CallFuture;
 import dev.quoin.kv.client.call.Calls;
@@ -265,6 +266,12 @@ public final class ClientAsyncKeyspace implements Edits.Async {
   public CallFuture<Long> count(KeyRange range) {
     Request request = new Request.Count(name, Objects.requireNonNull(range, "range"));
     return calls.call(timeoutNanos, request, Response.Counted.class, Response.Counted::count);
+  }
+
+  @Override
+  public CallFuture<Usage> usage(KeyRange range) {
+    Request request = new Request.Count(name, Objects.requireNonNull(range, "range"), true);
+    return calls.call(timeoutNanos, request, Response.Counted.class, Response.Counted::usage);
   }
 
   private <R extends Response, T> CallFuture<T> call(

@@ -45,8 +45,8 @@ final class RoutingTable {
 
     /** Returns the group that holds the whole range, or null if the range may span groups. */
     @Nullable ReplicaGroup of(KeyRange range) {
-      Bytes prefix = RouteRule.commonPrefix(range);
-      return rule.routeOfPrefix(prefix) == null ? null : of(prefix);
+      Bytes key = rule.keyOfRange(range);
+      return key == null ? null : of(key);
     }
 
     /** Returns the group that holds all the keys, or null if there is no single such group. */

@@ -42,6 +42,10 @@ public record Answer(Response response, ReadToken seen) {
     return withoutPositions(keyspaces);
   }
 
+  public static Answer of(Response.Defined keyspace) {
+    return withoutPositions(keyspace);
+  }
+
   public static Answer of(Response.Bounded capacity) {
     return withoutPositions(capacity);
   }

@@ -261,23 +261,34 @@ public record KeyspaceReader(
     return new Result.Measured(count, digest);
   }
 
-  /** Measures the unexpired entries among the first {@link #MAX_PAGE_BYTES} of a range. */
-  Query.ReadSize.Size size(KeyRange range, long now) {
+  /** The entries that {@link #size} has measured, and the key after them, or null at the end. */
+  record Measurement(Response.Counted counted, @Nullable Bytes next) {
+    static final Measurement EMPTY = new Measurement(new Response.Counted(0), null);
+  }
+
+  /** Measures the unexpired entries among the first {@code maxBytes} that a range stores. */
+  Measurement size(KeyRange range, long maxBytes, long now, Runnable checkDeadline) {
+    long entries = 0;
     long bytes = 0;
-    long examined = 0;
+    long examinedBytes = 0;
+    int examined = 0;
     try (Cursor cursor = source.scan(table, ScanRange.forward(range))) {
       while (cursor.next()) {
+        check(++examined, checkDeadline);
         Bytes key = cursor.key();
-        if (examined >= MAX_PAGE_BYTES) {
-          return new Query.ReadSize.Size(bytes, key);
+        if (examinedBytes >= maxBytes) {
+          return new Measurement(new Response.Counted(entries, bytes), key);
         }
         Bytes stored = cursor.value();
-        examined += key.length() + stored.length();
+        examinedBytes += key.length() + stored.length();
         Entry entry = unexpired(key, stored, now);
-        bytes += entry == null ? 0 : key.length() + entry.value().length();
+        if (entry != null) {
+          entries++;
+          bytes += key.length() + entry.value().length();
+        }
       }
     }
-    return new Query.ReadSize.Size(bytes, null);
+    return new Measurement(new Response.Counted(entries, bytes), null);
   }
 
   /** Returns whether an entry of this keyspace, or the lease that owns it, has expired. */

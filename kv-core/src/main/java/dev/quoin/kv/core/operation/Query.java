@@ -67,7 +67,8 @@ public sealed interface Query
       case SCAN ->
           new ReadPage(
               keyspace, ((Request.Scan) read).scan(), ((Request.Scan) read).withExpiries());
-      case COUNT -> new Count(keyspace, ((Request.Count) read).range());
+      case COUNT ->
+          new Count(keyspace, ((Request.Count) read).range(), ((Request.Count) read).withBytes());
       default -> throw new IllegalArgumentException("not a read of entries: " + read);
     };
   }
@@ -289,7 +290,10 @@ public sealed interface Query
     }
   }
 
-  record Count(int keyspace, KeyRange range) implements Query {
+  record Count(int keyspace, KeyRange range, boolean withBytes) implements Query {
+    public Count(int keyspace, KeyRange range) {
+      this(keyspace, range, false);
+    }
 
     @Override
     public Extent extent() {
@@ -298,13 +302,18 @@ public sealed interface Query
 
     @Override
     public void encode(BinaryWriter out) {
-      out.octet(QueryCodec.COUNT).number(keyspace);
+      out.octet(withBytes ? QueryCodec.COUNT_BYTES : QueryCodec.COUNT).number(keyspace);
       CommandCodec.range(out, range);
     }
 
     @Override
     public Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline) {
-      return new Response.Counted(reader == null ? 0 : reader.count(range, now, checkDeadline));
+      if (reader == null || range.isEmpty()) {
+        return new Response.Counted(0);
+      }
+      return withBytes
+          ? reader.size(range, Long.MAX_VALUE, now, checkDeadline).counted()
+          : new Response.Counted(reader.count(range, now, checkDeadline));
     }
   }
 
@@ -359,9 +368,12 @@ public sealed interface Query
 
     @Override
     public Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline) {
-      Size size = reader == null ? new Size(0, null) : reader.size(range, now);
+      KeyspaceReader.Measurement size =
+          reader == null
+              ? KeyspaceReader.Measurement.EMPTY
+              : reader.size(range, KeyspaceReader.MAX_PAGE_BYTES, now, () -> {});
       return new Response.Exported(
-          new BinaryWriter().number(size.bytes()).optional(size.next()).finish());
+          new BinaryWriter().number(size.counted().bytes()).optional(size.next()).finish());
     }
   }
 

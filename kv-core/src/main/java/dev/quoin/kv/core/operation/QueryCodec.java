@@ -27,6 +27,7 @@ public final class QueryCodec {
   static final int READ_KEYS = 13;
   static final int TRANSACTION = 14;
   static final int TAKE_SNAPSHOT = 15;
+  static final int COUNT_BYTES = 16;
   private static final int REVERSE = 1;
   private static final int KEYS_ONLY = 2;
   private static final int EXPIRIES = 4;
@@ -50,7 +51,8 @@ public final class QueryCodec {
           case GET -> new Query.Get(keyspace, key(in));
           case GET_ALL -> new Query.GetAll(keyspace, in.list("keys", QueryCodec::key));
           case READ_PAGE -> page(keyspace, in);
-          case COUNT -> new Query.Count(keyspace, CommandCodec.range(in));
+          case COUNT, COUNT_BYTES ->
+              new Query.Count(keyspace, CommandCodec.range(in), kind == COUNT_BYTES);
           case GET_EXPIRY -> new Query.GetExpiry(keyspace, key(in));
           case READ_CHANGES -> changes(keyspace, in);
           case READ_COPY -> copy(in);
@@ -65,7 +67,7 @@ public final class QueryCodec {
           case TRANSACTION -> ReadOnlyTransaction.decode(in);
           case OPEN_SNAPSHOT, TAKE_SNAPSHOT, READ_SNAPSHOT, CLOSE_SNAPSHOT ->
               SnapshotQuery.decode(kind, in);
-          default -> throw in.malformed("query type: " + kind + " (expected: 1 to 15)");
+          default -> throw in.malformed("query type: " + kind + " (expected: 1 to 16)");
         };
     if (query.keyspace() != keyspace) {
       throw in.malformed("keyspace: " + keyspace + " (expected: none for this query)");

@@ -9,6 +9,7 @@ import dev.quoin.kv.Page;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.Usage;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -105,5 +106,10 @@ public abstract class BlockingKeyspace implements Edits.Blocking {
   @Override
   public long count(KeyRange range) {
     return await(calls.count(range));
+  }
+
+  @Override
+  public Usage usage(KeyRange range) {
+    return await(calls.usage(range));
   }
 }

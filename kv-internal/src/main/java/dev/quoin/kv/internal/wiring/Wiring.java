@@ -38,11 +38,20 @@ public final class Wiring {
   public static StorageEngine openEmbedded(Function<Type, @Nullable Object> bound, Path directory) {
     var factory =
         (StorageEngineFactory) Objects.requireNonNull(bound.apply(StorageEngineFactory.class));
+    StorageListener listener =
+        listeners(bound).reduce(StorageListener::both).orElseGet(StorageListener::logging);
+    EngineEvents meters = meters(bound);
     return factory.open(
         factory.defaultDirectory().orElse(directory),
         bound.apply(Platform.class) instanceof Platform platform ? platform : Platform.system(),
-        listeners(bound).reduce(StorageListener::both).orElseGet(StorageListener::logging),
+        meters == null ? listener : StorageListener.both(listener, meters),
         Map.of());
+  }
+
+  private static @Nullable EngineEvents meters(Function<Type, @Nullable Object> bound) {
+    return bound.apply(EngineEvents.class) instanceof EngineEvents events && !events.isEmpty()
+        ? events
+        : null;
   }
 
   /** Returns the listeners that are bound directly or in a set. */
@@ -60,7 +69,8 @@ public final class Wiring {
       Function<Type, @Nullable Object> bound, StorageEngineFactory own) {
     return own.equals(bound.apply(StorageEngineFactory.class))
         && bound.apply(Platform.class) == null
-        && listeners(bound).findAny().isEmpty();
+        && listeners(bound).findAny().isEmpty()
+        && meters(bound) == null;
   }
 
   /** Returns the error for options whose TLS a node would ignore. */

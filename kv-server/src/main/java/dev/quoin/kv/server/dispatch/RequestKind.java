@@ -45,7 +45,8 @@ public enum RequestKind {
   CLOSE_SNAPSHOT,
   LOAD,
   REVALIDATE,
-  WRITE_ALL;
+  WRITE_ALL,
+  GET_KEYSPACE;
 
   /** The kinds that only read entries, except for watches. */
   public static final Set<RequestKind> READS = singleCalls(false);

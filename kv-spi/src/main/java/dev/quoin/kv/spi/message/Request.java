@@ -403,8 +403,14 @@ public sealed interface Request {
    *
    * @param keyspace the name of the keyspace
    * @param range the range
+   * @param withBytes whether to add up the lengths of the keys and values too
    */
-  record Count(String keyspace, KeyRange range) implements Request {}
+  record Count(String keyspace, KeyRange range, boolean withBytes) implements Request {
+    /** Creates a request that only counts. */
+    public Count(String keyspace, KeyRange range) {
+      this(keyspace, range, false);
+    }
+  }
 
   /**
    * Long-polls for changes to a range. The response is {@link Response.Changes}, sent as soon as
@@ -490,8 +496,27 @@ public sealed interface Request {
    * Drops a keyspace with all its entries. The response is {@link Response.Done}.
    *
    * @param name the name of the keyspace
+   * @param number the number that the keyspace must have, or 0 for any. With a number, a late
+   *     attempt cannot drop a new keyspace of the same name: it fails with NOT_FOUND.
    */
-  record DropKeyspace(String name) implements Write {}
+  record DropKeyspace(String name, int number) implements Write {
+    /** Creates a request that drops whichever keyspace has the name. */
+    public DropKeyspace(String name) {
+      this(name, 0);
+    }
+
+    @Override
+    public boolean isRepeatable() {
+      return number != 0;
+    }
+  }
+
+  /**
+   * Reads the current definition of a keyspace. The response is {@link Response.Defined}.
+   *
+   * @param name the name of the keyspace
+   */
+  record GetKeyspace(String name) implements Request {}
 
   /**
    * Reads the capacity of a keyspace. The response is {@link Response.Bounded}.

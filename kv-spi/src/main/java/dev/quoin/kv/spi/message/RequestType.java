@@ -56,7 +56,8 @@ public enum RequestType {
   CLOSE_SNAPSHOT(Request.CloseSnapshot.class, Scope.STORE, Access.ANY_USER, Cost.LONG),
   LOAD(Request.Load.class, Scope.KEY, Access.READ, Cost.SHORT),
   REVALIDATE(Request.Revalidate.class, Scope.STORE, Access.READ_SOME, Cost.LONG),
-  WRITE_ALL(Request.WriteAll.class, Scope.PARTS, Access.OF_PARTS, Cost.SHORT);
+  WRITE_ALL(Request.WriteAll.class, Scope.PARTS, Access.OF_PARTS, Cost.SHORT),
+  GET_KEYSPACE(Request.GetKeyspace.class, Scope.STORE, Access.ANY_USER, Cost.SHORT);
 
   /** The data that a request addresses. */
   public enum Scope {
@@ -193,6 +194,7 @@ public enum RequestType {
       case CREATE_KEYSPACE -> ((Request.CreateKeyspace) request).name();
       case DROP_KEYSPACE -> ((Request.DropKeyspace) request).name();
       case REVALIDATE -> ((Request.Revalidate) request).name();
+      case GET_KEYSPACE -> ((Request.GetKeyspace) request).name();
       case GET_CAPACITY -> ((Request.GetCapacity) request).name();
       case SET_CAPACITY -> ((Request.SetCapacity) request).name();
       default -> request.keyspace();

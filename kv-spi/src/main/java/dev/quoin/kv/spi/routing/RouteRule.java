@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Route;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * embedded store.
  *
  * <p>In configuration and on the command line, rules are written as {@code whole}, {@code tag},
- * {@code prefix:8} and {@code single}.
+ * {@code prefix:8}, {@code tuple} and {@code single}.
  */
 public sealed interface RouteRule {
   /** Returns the rule that routes by the whole key; see {@link Whole}. */
@@ -44,6 +45,20 @@ public sealed interface RouteRule {
     return new Single();
   }
 
+  /** Returns the rule that routes by the first component of a tuple; see {@link Tuple}. */
+  static RouteRule tuple() {
+    return new Tuple();
+  }
+
+  /**
+   * Returns the rule that implements a route of the API.
+   *
+   * @throws KvException {@code INVALID_ARGUMENT} if the length of a prefix is out of range
+   */
+  static RouteRule of(Route route) {
+    return parse(route.toString());
+  }
+
   /** Returns the route of a key, as a view of part of the key. */
   Bytes routeOf(Bytes key);
 
@@ -52,6 +67,12 @@ public sealed interface RouteRule {
    * have different routes.
    */
   @Nullable Bytes routeOfPrefix(Bytes prefix);
+
+  /** Returns a key with the route that all keys of a range share, or null if they may differ. */
+  default @Nullable Bytes keyOfRange(KeyRange range) {
+    Bytes prefix = commonPrefix(range);
+    return routeOfPrefix(prefix) == null ? null : prefix;
+  }
 
   /** Returns the hash that selects the shard of a key in the keyspace with the given number. */
   default long hash(int keyspace, Bytes key) {
@@ -148,6 +169,43 @@ public sealed interface RouteRule {
     }
   }
 
+  /** Routes by the first element of a tuple, or by the whole key if it does not start with one. */
+  record Tuple() implements RouteRule {
+    private static final Bytes ESCAPE = Bytes.copyOf(new byte[] {(byte) FirstElement.ESCAPE});
+
+    @Override
+    public Bytes routeOf(Bytes key) {
+      int length = FirstElement.length(key);
+      return length == FirstElement.NONE ? key : key.slice(0, length);
+    }
+
+    @Override
+    public @Nullable Bytes routeOfPrefix(Bytes prefix) {
+      int length = FirstElement.length(prefix);
+      // The next byte could turn the zero that ends a string into a part of it.
+      return length == FirstElement.NONE || length == prefix.length()
+          ? null
+          : prefix.slice(0, length);
+    }
+
+    /** The range of {@code TupleCodec.prefix} ends just before the keys with an escaped zero. */
+    @Override
+    public @Nullable Bytes keyOfRange(KeyRange range) {
+      Bytes from = range.from();
+      Bytes to = range.to();
+      if (from == null || to == null || FirstElement.length(from) == FirstElement.NONE) {
+        return null;
+      }
+      Bytes route = routeOf(from);
+      return to.compareTo(route.concat(ESCAPE)) <= 0 ? route : RouteRule.super.keyOfRange(range);
+    }
+
+    @Override
+    public String toString() {
+      return "tuple";
+    }
+  }
+
   /** Gives all keys the same route. Any batch is allowed, but the keyspace uses only one shard. */
   record Single() implements RouteRule {
     @Override
@@ -181,12 +239,13 @@ public sealed interface RouteRule {
     return switch (text) {
       case "whole" -> whole();
       case "tag" -> tag();
+      case "tuple" -> tuple();
       case "single" -> single();
       default -> {
         if (!text.matches("prefix:[1-9][0-9]{0,8}")) {
           throw KvException.notApplied(
               ErrorCode.INVALID_ARGUMENT,
-              "route: " + text + " (expected: whole, tag, prefix:LENGTH or single)");
+              "route: " + text + " (expected: whole, tag, prefix:LENGTH, tuple or single)");
         }
         yield prefix(Integer.parseInt(text.substring("prefix:".length())));
       }

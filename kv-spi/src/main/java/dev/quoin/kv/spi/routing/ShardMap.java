@@ -181,11 +181,8 @@ public record ShardMap(
    * range has one route, and otherwise all shards of the pool.
    */
   public List<Shard> shards(KeyspaceRoute keyspace, KeyRange range) {
-    RouteRule rule = keyspace.rule();
-    Bytes prefix = RouteRule.commonPrefix(range);
-    return rule.routeOfPrefix(prefix) == null
-        ? pool(keyspace).shards()
-        : List.of(shard(keyspace, rule.hash(keyspace.number(), prefix)));
+    Bytes key = keyspace.rule().keyOfRange(range);
+    return key == null ? pool(keyspace).shards() : List.of(shard(keyspace, key));
   }
 
   private Shard shard(KeyspaceRoute keyspace, long hash) {

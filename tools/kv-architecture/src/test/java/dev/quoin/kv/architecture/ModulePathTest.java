@@ -20,7 +20,7 @@ final class ModulePathTest {
   /** The jars on the module path. LMDB's native jar has no valid module name. */
   private static final Pattern ON_THE_PATH =
       Pattern.compile(
-          ".*/(kv-(api|spi|internal|cluster|opentelemetry|http|json|records|core|backup|backup-s3|log|client|member|consensus|server|storage-[a-z]+|netty|resp|transport-netty)/target/.*"
+          ".*/(kv-(api|spi|internal|cluster|opentelemetry|http|json|records|recipes|core|backup|backup-s3|log|client|member|consensus|server|storage-[a-z]+|netty|resp|transport-netty)/target/.*"
               + "|(jspecify|opentelemetry-(api|context|common)|slf4j-api|resilience4j-[a-z]+|netty-[a-z-]+|config|microraft|rocksdbjni"
               + "|lmdbjava|jnr-[a-z0-9]+|jffi|asm|jackson-[a-z0-9-]+|guice|jakarta.inject-api|guava|failureaccess|aopalliance|jose4j|cron-utils)-[0-9][^/]*\\.jar)");
 
@@ -35,6 +35,7 @@ final class ModulePathTest {
         requires dev.quoin.kv.json;
         requires dev.quoin.kv.member;
         requires dev.quoin.kv.opentelemetry;
+        requires dev.quoin.kv.recipes;
         requires dev.quoin.kv.records;
         requires dev.quoin.kv.server;
         requires dev.quoin.kv.storage.lmdb;

@@ -84,6 +84,7 @@ final class Rules {
     "dev.quoin.kv.storage..",
     "dev.quoin.kv.backup.s3..",
     "dev.quoin.kv.records",
+    "dev.quoin.kv.recipes",
     "dev.quoin.kv.client.."
   };
 

@@ -46,6 +46,7 @@ final class TypeSurface {
           "dev.quoin.kv.boot..",
           "dev.quoin.kv.nearcache",
           "dev.quoin.kv.records",
+          "dev.quoin.kv.recipes",
           "dev.quoin.kv.opentelemetry",
           "dev.quoin.kv.core",
           "dev.quoin.kv.core.session",

@@ -11,6 +11,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.Route;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.client.KvClient;
@@ -107,6 +108,9 @@ final class MixedClusterTest {
           .isEqualTo(Feature.LATEST_LEVEL);
       readOneShardAtOneInstant(kv);
       assertThat(TransferLoad.attemptsBesideACredit(kv)).isOne();
+      // The old client cannot parse this route, and must not get it in its shard map.
+      kv.createKeyspace("readings", Route.tuple());
+      exchange(keyspace, "beside-tuples-");
       for (String prefix : List.of("a", "after-1-", "after-2-")) {
         check(keyspace, "new-" + prefix);
         check(keyspace, "old-" + prefix);

@@ -32,10 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  *     return EmbeddedKv.open(
  *         MyEngine.open(directory, platform), EmbeddedOptions.defaults().platform(platform));
  *   }
- *
- *   @Override protected void dropKeyspace(Kv kv, String name) {
- *     ((EmbeddedKv) kv).dropKeyspace(name);
- *   }
  * }
  * }</pre>
  *
@@ -66,7 +62,9 @@ public abstract class AgingTck {
   protected abstract Kv open(Path directory, Platform platform);
 
   /** Drops a keyspace of a store that {@link #open} returned. */
-  protected abstract void dropKeyspace(Kv kv, String name);
+  protected void dropKeyspace(Kv kv, String name) {
+    kv.dropKeyspace(name);
+  }
 
   /** Returns by how much disk usage may rise after the first three rounds. By default, 512 KiB. */
   protected long diskToleranceBytes() {

@@ -135,7 +135,12 @@ public sealed interface CatalogCommand {
   }
 
   /** Drops a keyspace and all of its entries. The result is the keyspace's number. */
-  record DropKeyspace(String name) implements CatalogCommand {}
+  record DropKeyspace(String name, int number) implements CatalogCommand {
+    /** Drops whichever keyspace has the name, which the number 0 stands for. */
+    public DropKeyspace(String name) {
+      this(name, 0);
+    }
+  }
 
   /** Starts moving a replica. The result is the group's number. */
   record StartMove(Move move) implements CatalogCommand {}

@@ -152,6 +152,11 @@ final class ClusterCommands {
    */
   static long dropKeyspace(DropKeyspace drop, CatalogDraft draft) {
     KeyspaceRoute dropped = existing(drop.name(), draft);
+    if (drop.number() != 0 && drop.number() != dropped.number()) {
+      throw new RefusedException(
+          Refusal.NOT_FOUND,
+          "keyspace %s has already been dropped, and created again".formatted(drop.name()));
+    }
     if (drop.name().equals(Kv.DEFAULT_KEYSPACE)) {
       throw new RefusedException(
           Refusal.INVALID,

@@ -125,6 +125,12 @@ final class CommandKinds {
         CommandKinds::keyspace,
         in -> keyspace(in, CreateKeyspace.NO_LIMIT),
         ClusterCommands::createKeyspace);
+    variant(
+        31,
+        DropKeyspace.class,
+        drop -> drop.number() != 0,
+        (out, drop) -> out.text(drop.name()).number(drop.number()),
+        in -> new DropKeyspace(text(in, "name"), in.number("keyspace", 1, Integer.MAX_VALUE)));
     row(
         8,
         DropKeyspace.class,

@@ -141,6 +141,11 @@ final class CatalogOperations {
         .orElse("");
   }
 
+  Answer definition(Request.GetKeyspace get) {
+    Arguments.checkKeyspace(get.name());
+    return Answer.of(Response.Defined.of(cluster.catalog().keyspaces().get(get.name())));
+  }
+
   Answer capacity(Request.GetCapacity get) {
     Arguments.checkKeyspace(get.name());
     CatalogState state = cluster.catalog();

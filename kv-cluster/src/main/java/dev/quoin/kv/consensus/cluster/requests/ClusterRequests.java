@@ -138,7 +138,11 @@ public final class ClusterRequests implements RequestService {
       Burst.run(() -> many(routing, (Request.Many) request, receiver));
       return;
     }
-    Feature missing = type.accessesEntries() ? shards.missingFeature(request) : null;
+    boolean mayNeedFeature =
+        type.accessesEntries()
+            || type == RequestType.CREATE_KEYSPACE
+            || type == RequestType.DROP_KEYSPACE;
+    Feature missing = mayNeedFeature ? shards.missingFeature(request) : null;
     if (missing == null) {
       dispatch(routing, request, receiver);
     } else {
@@ -287,6 +291,14 @@ public final class ClusterRequests implements RequestService {
       case CHANGE_NODE -> catalog.changeNode(routing, (Request.ChangeNode) request);
       case FINISH_UPGRADE -> catalog.finishUpgrade(routing);
       case ADMINISTER -> administer(routing, (Request.Administer) request);
+      case GET_KEYSPACE ->
+          cluster
+              .catchUp(routing.deadlineNanos())
+              .thenApply(
+                  current -> {
+                    shards.checkFeatures(request);
+                    return catalog.definition((Request.GetKeyspace) request);
+                  });
       case GET_CAPACITY ->
           cluster
               .catchUp(routing.deadlineNanos())

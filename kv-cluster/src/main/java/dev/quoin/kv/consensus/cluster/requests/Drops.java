@@ -39,7 +39,7 @@ record Drops(Cluster cluster, Clock clock) {
   CompletableFuture<Answer> drop(RoutingContext routing, Request.DropKeyspace drop) {
     long deadlineNanos = routing.deadlineNanos();
     return cluster
-        .change(new CatalogCommand.DropKeyspace(drop.name()), deadlineNanos)
+        .change(new CatalogCommand.DropKeyspace(drop.name(), drop.number()), deadlineNanos)
         .thenCompose(
             accepted ->
                 CompletableFuture.allOf(

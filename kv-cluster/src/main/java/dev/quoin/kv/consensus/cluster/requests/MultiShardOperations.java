@@ -83,10 +83,13 @@ final class MultiShardOperations {
         targets.stream().map(shard -> shards.read(routing, shard, query, consistency)).toList(),
         answers -> {
           long sum = 0;
+          long bytes = 0;
           for (Answer answer : answers) {
-            sum += ((Response.Counted) answer.response()).count();
+            Response.Counted part = (Response.Counted) answer.response();
+            sum += part.count();
+            bytes += part.bytes();
           }
-          return new Answer(new Response.Counted(sum), AnswerCollector.seen(answers));
+          return new Answer(new Response.Counted(sum, bytes), AnswerCollector.seen(answers));
         });
   }
 }

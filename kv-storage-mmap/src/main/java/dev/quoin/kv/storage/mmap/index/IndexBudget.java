@@ -139,8 +139,8 @@ public final class IndexBudget {
 
   private String refusal(long used, long limit) {
     long keys = Math.max(1, tables.entries());
-    return ("the index of %s keys needs %s bytes of memory (%s per key) and has reached its limit"
-            + " of %s bytes; delete entries, or raise the heap size or %s")
+    return ("the index of %s keys, in which an expiry is a key of its own, needs %s bytes of memory (%s per key) and has reached its limit"
+            + " of %s bytes; delete entries, raise the heap size or %s, or use the engine rocks, which keeps its index on disk")
         .formatted(
             keys,
             used,

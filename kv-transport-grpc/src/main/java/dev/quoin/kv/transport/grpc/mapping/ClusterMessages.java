@@ -17,6 +17,7 @@ import dev.quoin.kv.transport.grpc.v1.ChangeNodeRequest;
 import dev.quoin.kv.transport.grpc.v1.ChangeNodeRequest.Change;
 import dev.quoin.kv.transport.grpc.v1.CreateKeyspaceRequest;
 import dev.quoin.kv.transport.grpc.v1.CreatePoolRequest;
+import dev.quoin.kv.transport.grpc.v1.GetKeyspaceResponse;
 import dev.quoin.kv.transport.grpc.v1.GetShardMapResponse;
 import dev.quoin.kv.transport.grpc.v1.ListReplicasResponse;
 import dev.quoin.kv.transport.grpc.v1.ListReplicasResponse.Replica;
@@ -26,6 +27,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Converts cluster requests and responses to and from protobuf. Throws {@link
@@ -73,7 +75,11 @@ final class ClusterMessages {
       }
     }
     for (var keyspace : map.keyspaces().values()) {
-      sent.addKeyspacesBuilder()
+      ShardMap.Keyspace.Builder added =
+          keyspace.rule() instanceof RouteRule.Tuple
+              ? sent.addTupleKeyspacesBuilder()
+              : sent.addKeyspacesBuilder();
+      added
           .setName(keyspace.name())
           .setNumber(keyspace.number())
           .setPool(keyspace.pool())
@@ -90,7 +96,11 @@ final class ClusterMessages {
         Values.saturated(map.getEpoch()),
         named(map.getNodesList(), ShardMap.Node::getName, ClusterMessages::node),
         named(map.getPoolsList(), ShardMap.Pool::getName, ClusterMessages::pool),
-        named(map.getKeyspacesList(), ShardMap.Keyspace::getName, ClusterMessages::keyspace));
+        named(
+            Stream.concat(map.getKeyspacesList().stream(), map.getTupleKeyspacesList().stream())
+                .toList(),
+            ShardMap.Keyspace::getName,
+            ClusterMessages::keyspace));
   }
 
   private static <M, T> Map<String, T> named(
@@ -247,6 +257,18 @@ final class ClusterMessages {
           throw new IllegalArgumentException(
               "unknown replica role; expected a value defined in kv.proto");
     };
+  }
+
+  static GetKeyspaceResponse definition(Response response) {
+    Response.Defined defined = Responses.expect(Response.Defined.class, response);
+    return GetKeyspaceResponse.newBuilder()
+        .setNumber(defined.number())
+        .setRoute(defined.rule().toString())
+        .build();
+  }
+
+  static Response definition(GetKeyspaceResponse response) {
+    return new Response.Defined(Values.saturated(response.getNumber()), rule(response.getRoute()));
   }
 
   static CreateKeyspaceRequest.Builder createKeyspace(Request.CreateKeyspace request) {

@@ -18,6 +18,8 @@ import dev.quoin.kv.transport.grpc.v1.FinishUpgradeRequest;
 import dev.quoin.kv.transport.grpc.v1.FinishUpgradeResponse;
 import dev.quoin.kv.transport.grpc.v1.GetCapacityRequest;
 import dev.quoin.kv.transport.grpc.v1.GetCapacityResponse;
+import dev.quoin.kv.transport.grpc.v1.GetKeyspaceRequest;
+import dev.quoin.kv.transport.grpc.v1.GetKeyspaceResponse;
 import dev.quoin.kv.transport.grpc.v1.GetShardMapRequest;
 import dev.quoin.kv.transport.grpc.v1.GetShardMapResponse;
 import dev.quoin.kv.transport.grpc.v1.ListReplicasRequest;
@@ -84,9 +86,14 @@ final class ClusterMethods {
               DropKeyspaceRequest.getDefaultInstance(),
               DropKeyspaceResponse.getDefaultInstance(),
               encoder(
-                  request -> DropKeyspaceRequest.newBuilder().setName(request.name()),
+                  request ->
+                      DropKeyspaceRequest.newBuilder()
+                          .setName(request.name())
+                          .setNumber(request.number()),
                   DropKeyspaceRequest.Builder::setContext),
-              message -> new Request.DropKeyspace(message.getName()),
+              message ->
+                  new Request.DropKeyspace(
+                      message.getName(), Values.saturated(message.getNumber())),
               DropKeyspaceRequest::getContext,
               response -> Responses.done(response, DropKeyspaceResponse.getDefaultInstance()),
               message -> Response.Done.INSTANCE),
@@ -119,6 +126,17 @@ final class ClusterMethods {
               AdministerRequest::getContext,
               response -> Responses.done(response, AdministerResponse.getDefaultInstance()),
               message -> Response.Done.INSTANCE),
+          RpcMethods.unary(
+              Request.GetKeyspace.class,
+              GetKeyspaceRequest.getDefaultInstance(),
+              GetKeyspaceResponse.getDefaultInstance(),
+              encoder(
+                  request -> GetKeyspaceRequest.newBuilder().setName(request.name()),
+                  GetKeyspaceRequest.Builder::setContext),
+              message -> new Request.GetKeyspace(message.getName()),
+              GetKeyspaceRequest::getContext,
+              ClusterMessages::definition,
+              ClusterMessages::definition),
           RpcMethods.unary(
               Request.GetCapacity.class,
               GetCapacityRequest.getDefaultInstance(),

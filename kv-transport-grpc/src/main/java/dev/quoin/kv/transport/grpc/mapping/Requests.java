@@ -207,12 +207,15 @@ final class Requests {
 
   static CountRequest.Builder count(Request.Count request) {
     return in(request.keyspace(), CountRequest.newBuilder(), CountRequest.Builder::setKeyspace)
-        .setRange(Values.range(request.range()));
+        .setRange(Values.range(request.range()))
+        .setWithBytes(request.withBytes());
   }
 
   static Request.Count count(CountRequest request) {
     return new Request.Count(
-        keyspace(request.hasKeyspace(), request.getKeyspace()), Values.range(request.getRange()));
+        keyspace(request.hasKeyspace(), request.getKeyspace()),
+        Values.range(request.getRange()),
+        request.getWithBytes());
   }
 
   static ManyRequest.Builder many(Request.Many request) {

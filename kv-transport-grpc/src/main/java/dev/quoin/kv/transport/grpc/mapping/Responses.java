@@ -132,13 +132,13 @@ final class Responses {
   }
 
   static CountResponse count(Response response) {
-    return CountResponse.newBuilder()
-        .setCount(expect(Response.Counted.class, response).count())
-        .build();
+    Response.Counted counted = expect(Response.Counted.class, response);
+    return CountResponse.newBuilder().setCount(counted.count()).setBytes(counted.bytes()).build();
   }
 
   static Response count(CountResponse response) {
-    return new Response.Counted(Values.saturated(response.getCount()));
+    return new Response.Counted(
+        Values.saturated(response.getCount()), Values.saturated(response.getBytes()));
   }
 
   /** Needs the request, because a failed condition can belong to either a put or a delete. */

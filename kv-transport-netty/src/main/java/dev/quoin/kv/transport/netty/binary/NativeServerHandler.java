@@ -12,6 +12,8 @@ import dev.quoin.kv.netty.server.ConnectionEvent;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.transport.Arrival;
 import dev.quoin.kv.transport.netty.codec.Frame;
 import dev.quoin.kv.transport.netty.codec.FrameHandler;
@@ -28,7 +30,9 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +53,7 @@ final class NativeServerHandler extends FrameHandler {
   private final ConnectionContext context;
   private final int clientFrameBytes;
   private final boolean wantsHeartbeats;
+  private final boolean knowsTupleRoutes;
   private final UploadHeartbeat heartbeat;
   private final WaitingResponses waitingResponses;
 
@@ -69,6 +74,7 @@ final class NativeServerHandler extends FrameHandler {
     this.context = context;
     this.clientFrameBytes = client.maxFrameBytes();
     this.wantsHeartbeats = (client.features() & Hello.HEARTBEATS) != 0;
+    this.knowsTupleRoutes = (client.features() & Hello.TUPLE_ROUTES) != 0;
     this.heartbeat = new UploadHeartbeat(context.clock());
     this.waitingResponses = new WaitingResponses(context);
   }
@@ -291,7 +297,8 @@ final class NativeServerHandler extends FrameHandler {
 
   /** Writes a response, or a failure (returning false) if it is too large or cannot be encoded. */
   boolean write(NativeResponder call, Response answer, boolean last) {
-    Response response = context.memory().admit(answer);
+    Response response =
+        context.memory().admit(knowsTupleRoutes ? answer : withoutTupleRoutes(answer));
     if (response instanceof Response.Failed overloaded) {
       writeFailure(call.id(), overloaded.toException());
       return false;
@@ -394,5 +401,17 @@ final class NativeServerHandler extends FrameHandler {
     waitingResponses.drained();
     arrivals.clear();
     outbox().release();
+  }
+
+  /** A client rejects a whole map for one unknown route, but needs none to use a keyspace. */
+  private static Response withoutTupleRoutes(Response answer) {
+    if (!(answer instanceof Response.Mapped mapped)) {
+      return answer;
+    }
+    ShardMap map = mapped.map();
+    Map<String, ShardMap.KeyspaceRoute> known = new TreeMap<>(map.keyspaces());
+    known.values().removeIf(keyspace -> keyspace.rule() instanceof RouteRule.Tuple);
+    return new Response.Mapped(
+        new ShardMap(map.clusterId(), map.epoch(), map.nodes(), map.pools(), known));
   }
 }

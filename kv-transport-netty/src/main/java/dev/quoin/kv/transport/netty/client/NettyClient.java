@@ -106,7 +106,7 @@ public final class NettyClient implements ClientTransport {
               loop,
               endpoint,
               Hello.of(settings.maxFrameBytes(), Hello.CLIENT, settings.clusterId(), "")
-                  .withFeatures(Hello.HEARTBEATS)
+                  .withFeatures(Hello.HEARTBEATS | Hello.TUPLE_ROUTES)
                   .withCredentials(credentials),
               timeout,
               tls,

@@ -68,6 +68,17 @@ final class ClusterCodec {
         (out, create) -> out.text(create.name()).text(create.pool()).text(create.rule().toString()),
         in -> new Request.CreateKeyspace(in.text(), in.text(), rule(in)));
     kinds.add(
+        37,
+        Request.GetKeyspace.class,
+        (out, get) -> out.text(get.name()),
+        in -> new Request.GetKeyspace(in.text()));
+    kinds.addIf(
+        38,
+        Request.DropKeyspace.class,
+        drop -> drop.number() != 0,
+        (out, drop) -> out.text(drop.name()).varInt(drop.number()),
+        in -> new Request.DropKeyspace(in.text(), in.varInt()));
+    kinds.add(
         17,
         Request.DropKeyspace.class,
         (out, drop) -> out.text(drop.name()),
@@ -139,6 +150,11 @@ final class ClusterCodec {
         Response.Exported.class,
         (out, exported) -> out.bytes(exported.answer()),
         in -> new Response.Exported(in.bytes()));
+    kinds.add(
+        27,
+        Response.Defined.class,
+        (out, defined) -> out.varInt(defined.number()).text(defined.rule().toString()),
+        in -> new Response.Defined(in.varInt(), rule(in)));
     kinds.add(
         22,
         Response.Bounded.class,

@@ -20,7 +20,7 @@ import io.netty.buffer.ByteBuf;
  *
  * @param lowest the oldest supported protocol version
  * @param highest the newest supported protocol version
- * @param features a bit set of optional features: {@link #HEARTBEATS}
+ * @param features a bit set of optional features: {@link #HEARTBEATS} and {@link #TUPLE_ROUTES}
  * @param maxFrameBytes the maximum frame size that the sender accepts
  * @param role {@link #CLIENT} or {@link #PEER}
  * @param clusterId the expected cluster ID, or empty to accept any cluster
@@ -48,6 +48,9 @@ public record Hello(
 
   /** The feature of a client that wants pongs while a large request of its own is arriving. */
   public static final int HEARTBEATS = 1;
+
+  /** The feature of a client that can read a shard map with the route {@code tuple}. */
+  public static final int TUPLE_ROUTES = 2;
 
   /** Returns a hello for the current protocol version, without credentials. */
   public static Hello of(int maxFrameBytes, int role, String clusterId, String node) {

@@ -102,6 +102,12 @@ public final class RequestCodec {
         in -> new Request.DeleteRange(in.name(), ValueCodec.range(in)));
     kinds.add(10, Request.Batch.class, RequestCodec::writeBatch, RequestCodec::readBatch);
     kinds.add(11, Request.Scan.class, RequestCodec::writeScan, RequestCodec::readScan);
+    kinds.addIf(
+        36,
+        Request.Count.class,
+        Request.Count::withBytes,
+        (out, count) -> ValueCodec.write(out.name(count.keyspace()), count.range()),
+        in -> new Request.Count(in.name(), ValueCodec.range(in), true));
     kinds.add(
         12,
         Request.Count.class,

@@ -107,6 +107,12 @@ public final class ResponseCodec {
         Response.ConditionFailed.class,
         (out, failed) -> ValueCodec.writeOptional(out, failed.found()),
         in -> new Response.ConditionFailed(ValueCodec.optionalVersion(in)));
+    kinds.addIf(
+        26,
+        Response.Counted.class,
+        counted -> counted.bytes() != 0,
+        (out, counted) -> out.varLong(counted.count()).varLong(counted.bytes()),
+        in -> new Response.Counted(in.varLong(), in.varLong()));
     kinds.add(
         9,
         Response.Counted.class,

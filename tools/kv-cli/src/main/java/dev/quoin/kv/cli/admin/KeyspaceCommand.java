@@ -1,5 +1,9 @@
 package dev.quoin.kv.cli.admin;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Usage;
 import dev.quoin.kv.cli.command.Definitions;
 import dev.quoin.kv.cli.command.NodeAdminCommand;
 import dev.quoin.kv.cli.command.OpenStore;
@@ -7,6 +11,7 @@ import dev.quoin.kv.cli.command.RowPrinter;
 import dev.quoin.kv.cli.command.StoreAdminCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.cli.data.CountCommand;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.export.KeyspaceDefinition;
 import dev.quoin.kv.internal.lease.RunningLease;
@@ -68,7 +73,7 @@ public final class KeyspaceCommand {
         names = "--route",
         paramLabel = "RULE",
         description =
-            "Routing rule: whole (the entire key), tag (the part between { and }), prefix:LENGTH,"
+            "Routing rule: whole (the entire key), tag (the part between { and }), prefix:LENGTH, tuple (the first component of a tuple key),"
                 + " or single (all keys in one shard) (default: whole, or tag for locks).")
     @Nullable String route;
 
@@ -91,6 +96,12 @@ public final class KeyspaceCommand {
     @Option(names = "--long", description = "Show the pool, route, quota and capacity of each.")
     boolean detailed;
 
+    @Option(
+        names = "--sizes",
+        description =
+            "Show the number of entries in each, and the size of their keys and values. The store reads all entries for this.")
+    boolean withSizes;
+
     ListAll(Terminal terminal) {
       super(terminal);
       store.useReadOnly();
@@ -98,8 +109,13 @@ public final class KeyspaceCommand {
 
     @Override
     protected void run(OpenStore opened) throws IOException {
-      if (detailed) {
+      if (detailed && withSizes) {
+        throw new UsageException("give either --long or --sizes");
+      } else if (detailed) {
         printDefinitions(opened);
+        return;
+      } else if (withSizes) {
+        printSizes(opened);
         return;
       }
       ShardMap map = Definitions.clusterMap(opened.kv());
@@ -114,6 +130,22 @@ public final class KeyspaceCommand {
       RowPrinter rows = new RowPrinter(format, terminal(), "keyspace", "pool", "route");
       for (ShardMap.KeyspaceRoute each : map.keyspaces().values()) {
         rows.add(each.name(), each.pool(), each.rule());
+      }
+      rows.end();
+    }
+
+    private void printSizes(OpenStore opened) throws IOException {
+      RowPrinter rows = new RowPrinter(format, terminal(), "keyspace", "entries", "bytes");
+      for (String name : opened.kv().keyspaces()) {
+        try {
+          Usage usage = CountCommand.usage(opened.kv().keyspace(name), KeyRange.all());
+          rows.add(name, usage.entries(), usage.bytes());
+        } catch (KvException e) {
+          if (e.code() != ErrorCode.FORBIDDEN) {
+            throw e;
+          }
+          rows.add(name, "forbidden", "forbidden");
+        }
       }
       rows.end();
     }
@@ -156,7 +188,10 @@ public final class KeyspaceCommand {
     @Override
     protected void run(OpenStore opened) throws IOException {
       if (opened.embedded() != null) {
-        opened.embedded().dropKeyspace(name);
+        if (!opened.kv().keyspaces().contains(name)) {
+          throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " does not exist");
+        }
+        opened.kv().dropKeyspace(name);
       } else {
         ((KvClient) opened.kv()).admin().dropKeyspace(name);
       }

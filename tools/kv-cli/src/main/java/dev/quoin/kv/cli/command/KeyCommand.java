@@ -49,7 +49,13 @@ public abstract class KeyCommand extends StoreCommand {
 
   /** Points out a prefix that has probably matched nothing because the option is missing. */
   protected final void explainNoMatch(RangeOptions keys) {
-    if (!readable && keys.prefix != null && KeyParser.usesNotation(keys.prefix)) {
+    if (keys.prefix != null) {
+      explainNoMatch(keys.prefix);
+    }
+  }
+
+  protected final void explainNoMatch(Bytes prefix) {
+    if (!readable && KeyParser.usesNotation(prefix)) {
       terminal().err().println("kv: no key matches; " + HINT);
     }
   }

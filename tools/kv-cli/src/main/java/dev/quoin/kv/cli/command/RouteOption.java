@@ -14,7 +14,7 @@ public final class RouteOption {
       paramLabel = "[KEYSPACE=]RULE",
       split = ",",
       description =
-          "New route rule of a keyspace: whole, tag, prefix:LENGTH or single. Without a name, of"
+          "New route rule of a keyspace: whole, tag, prefix:LENGTH, tuple or single. Without a name, of"
               + " all keyspaces that have the rule single, except locks and quoin.security."
               + " May be repeated.")
   List<String> routes = List.of();

@@ -81,6 +81,13 @@ public abstract class KvTck {
   }
 
   @Nested
+  class Keyspaces extends KeyspaceSuite {
+    Keyspaces() {
+      super(KvTck.this);
+    }
+  }
+
+  @Nested
   class Refusals extends RefusalSuite {
     Refusals() {
       super(KvTck.this);

@@ -84,7 +84,7 @@ final class RandomRecords {
         new Request.Scan(
             text(), scan(), 1 + random.nextInt(Integer.MAX_VALUE), random.nextBoolean()),
         new Request.Scan(text(), scan(), Request.Scan.ALL_PAGES),
-        new Request.Count(text(), range()),
+        new Request.Count(text(), range(), random.nextBoolean()),
         new Request.Many(list(this::part)),
         transact(),
         new Request.Watch(
@@ -93,7 +93,8 @@ final class RandomRecords {
         new Request.ListReplicas(),
         new Request.CreateKeyspace(text(), text(), rule()),
         new Request.CreatePool(text(), one(MODES), random.nextInt(5_000), text()),
-        new Request.DropKeyspace(text()),
+        new Request.DropKeyspace(text(), random.nextInt(3)),
+        new Request.GetKeyspace(text()),
         new Request.ChangeNode(text(), one(CHANGES), random.nextBoolean()),
         new Request.FinishUpgrade());
   }
@@ -117,7 +118,8 @@ final class RandomRecords {
 
   /** Returns a route rule of a random type. */
   RouteRule rule() {
-    return switch (random.nextInt(4)) {
+    return switch (random.nextInt(5)) {
+      case 3 -> RouteRule.tuple();
       case 0 -> RouteRule.whole();
       case 1 -> RouteRule.tag();
       case 2 -> RouteRule.single();

@@ -74,7 +74,11 @@ final class RandomResponses {
       case DELETE -> coin() ? new Response.Counted(chance(2)) : conditionFailed();
       case DELETE_RANGE -> new Response.Removed(records.positive(), coin());
       case BATCH -> new Response.Written(records.version());
-      case COUNT -> new Response.Counted(records.positive());
+      case COUNT ->
+          new Response.Counted(
+              records.positive(), ((Request.Count) request).withBytes() ? records.positive() : 0);
+      case GET_KEYSPACE ->
+          coin() ? Response.Defined.ABSENT : new Response.Defined(1 + chance(9), records.rule());
       case MANY, WRITE_ALL ->
           new Response.Many(RequestType.parts(request).stream().map(this::partOrFailure).toList());
       case TRANSACT -> transacted((Request.Transact) request);

@@ -25,6 +25,7 @@ final class ReadResultCodec {
   private static final int CHANGES = 7;
   private static final int ENCODED = 8;
   private static final int LOADED = 9;
+  private static final int COUNTED_BYTES = 10;
 
   private ReadResultCodec() {}
 
@@ -41,6 +42,8 @@ final class ReadResultCodec {
       put(several.entries(), out.octet(ENTRIES));
     } else if (response instanceof Response.Page page) {
       put(page.entries(), out.octet(PAGE).octet(page.more() ? 1 : 0));
+    } else if (response instanceof Response.Counted counted && counted.bytes() != 0) {
+      out.octet(COUNTED_BYTES).number(counted.count()).number(counted.bytes());
     } else if (response instanceof Response.Counted counted) {
       out.octet(COUNTED).number(counted.count());
     } else if (response instanceof Response.Lifetime lifetime) {
@@ -78,11 +81,12 @@ final class ReadResultCodec {
             yield new Response.Page(entries(in), more);
           }
           case COUNTED -> new Response.Counted(in.number());
+          case COUNTED_BYTES -> new Response.Counted(in.number(), in.number());
           case LIFETIME -> new Response.Lifetime(in.flag("exists"), in.number());
           case CHANGES -> changes(in);
           case LOADED -> new Response.Loaded(in.flag("exists") ? entry(in) : null, in.number());
           case ENCODED -> new Response.Exported(in.bytes("answer", PeerCalls.MAX_BYTES));
-          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 9)");
+          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 10)");
         };
     in.end();
     return new ReadResult(index, response);

@@ -8,6 +8,7 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.ReadView;
+import dev.quoin.kv.Route;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
@@ -17,6 +18,7 @@ import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.internal.call.BlockingKeyspace;
 import dev.quoin.kv.internal.call.CallObserver;
 import dev.quoin.kv.internal.call.Edits;
+import dev.quoin.kv.internal.call.KeyspaceChanges;
 import dev.quoin.kv.internal.call.RemoteKeyspace;
 import dev.quoin.kv.internal.call.SnapshotView;
 import dev.quoin.kv.internal.concurrent.Futures;
@@ -160,6 +162,24 @@ public final class SimulatedKv implements Kv, BackupSource, TransactionalStore {
   @Override
   public Set<String> keyspaces() {
     return cluster.shardMap().keyspaces().keySet();
+  }
+
+  @Override
+  public void createKeyspace(String name, Route route) {
+    keyspaceChanges().create(name, route);
+  }
+
+  @Override
+  public void dropKeyspace(String name) {
+    keyspaceChanges().drop(name);
+  }
+
+  private KeyspaceChanges keyspaceChanges() {
+    return new KeyspaceChanges(
+        (request, time) ->
+            cluster.await(((RemoteKeyspace) client.keyspace(DEFAULT_KEYSPACE)).send(request, time)),
+        platform.clock(),
+        TIMEOUT);
   }
 
   @Override

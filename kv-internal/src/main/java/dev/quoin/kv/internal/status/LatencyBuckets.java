@@ -1,11 +1,11 @@
-package dev.quoin.kv.server;
+package dev.quoin.kv.internal.status;
 
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
 /** The bucket bounds of latency histograms. Existing bounds must stay, because queries use them. */
-final class LatencyBuckets {
+public final class LatencyBuckets {
   /** From 20 µs to 10 s, fine enough to estimate p50, p95 and p99. */
   private static final Duration[] LATENCIES = {
     Duration.ofNanos(20_000),
@@ -30,11 +30,11 @@ final class LatencyBuckets {
 
   private LatencyBuckets() {}
 
-  static List<Long> latencyNanos() {
+  public static List<Long> latencyNanos() {
     return Arrays.stream(LATENCIES).map(Duration::toNanos).toList();
   }
 
-  static Duration[] latencies() {
+  public static Duration[] latencies() {
     return LATENCIES.clone();
   }
 }

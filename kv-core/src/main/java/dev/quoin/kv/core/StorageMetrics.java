@@ -1,16 +1,35 @@
-package dev.quoin.kv.server;
+package dev.quoin.kv.core;
 
+import dev.quoin.kv.internal.status.LatencyBuckets;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.storage.EngineStatistics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
-/** The {@code quoin.storage.*} metrics, aggregated over all engines of a node. */
-final class StorageMetrics implements StorageListener {
-  private static final String PREFIX = "quoin.storage.";
+/** The {@code quoin.storage.*} metrics, aggregated over all engines that report to a registry. */
+@Internal
+public final class StorageMetrics implements StorageListener {
+  public static final String PREFIX = "quoin.storage.";
+
+  /** A gauge of an engine's statistics, whose name follows the {@link #PREFIX}. */
+  public record Statistic(
+      String name, String description, ToDoubleFunction<EngineStatistics> value) {}
+
+  public static final List<Statistic> STATISTICS =
+      List.of(
+          new Statistic(
+              "entries", "Estimated number of entries in all replicas", EngineStatistics::entries),
+          new Statistic("live.bytes", "Size of live keys and values", EngineStatistics::liveBytes),
+          new Statistic(
+              "disk.bytes", "Size of the engines' files on disk", EngineStatistics::diskBytes),
+          new Statistic("index.bytes", "Memory used by key indexes", EngineStatistics::indexBytes),
+          new Statistic(
+              "pending.bytes", "Bytes awaiting compaction", EngineStatistics::pendingBytes));
 
   private final MeterRegistry registry;
   private final Timer syncs;
@@ -22,7 +41,7 @@ final class StorageMetrics implements StorageListener {
   private final Counter failures;
   private final Counter indexWarnings;
 
-  StorageMetrics(MeterRegistry registry) {
+  public StorageMetrics(MeterRegistry registry) {
     this.registry = registry;
     this.syncs =
         Timer.builder(PREFIX + "sync")
@@ -53,23 +72,6 @@ final class StorageMetrics implements StorageListener {
         .baseUnit("bytes")
         .description(description)
         .register(registry);
-  }
-
-  /** Registers gauges of the engines' statistics. The caller must remove them. */
-  static Gauges<CachedValue<EngineStatistics>> watch(
-      MeterRegistry registry, String node, OpenEngines engines) {
-    return new Gauges<>(registry, PREFIX, node, new CachedValue<>(engines::statistics))
-        .add(
-            "entries", "Estimated number of entries in all replicas", of(EngineStatistics::entries))
-        .add("live.bytes", "Size of live keys and values", of(EngineStatistics::liveBytes))
-        .add("disk.bytes", "Size of the engines' files on disk", of(EngineStatistics::diskBytes))
-        .add("index.bytes", "Memory used by key indexes", of(EngineStatistics::indexBytes))
-        .add("pending.bytes", "Bytes awaiting compaction", of(EngineStatistics::pendingBytes));
-  }
-
-  private static ToDoubleFunction<CachedValue<EngineStatistics>> of(
-      ToDoubleFunction<EngineStatistics> metric) {
-    return recent -> metric.applyAsDouble(recent.get());
   }
 
   @Override

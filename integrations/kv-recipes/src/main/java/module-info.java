@@ -1,0 +1,7 @@
+/** The loops around a watch and an election. Start at {@link dev.quoin.kv.recipes.Mirror}. */
+module dev.quoin.kv.recipes {
+  requires transitive dev.quoin.kv.spi;
+  requires static com.google.errorprone.annotations;
+
+  exports dev.quoin.kv.recipes;
+}
