@@ -87,13 +87,13 @@ class SessionCrashTest {
           List.of(
               "Written",
               "Written",
-              "Counted[count=1]",
+              "Counted[count=1, bytes=0]",
               "Written",
               "Written",
               "ConditionFailed",
               "Removed[count=2, more=false]",
-              "Counted[count=0]",
-              "Counted[count=1]"),
+              "Counted[count=0, bytes=0]",
+              "Counted[count=1, bytes=0]"),
           Map.of("d", "5"));
 
   private static final Scenario MULTI_WRITES =
@@ -103,9 +103,9 @@ class SessionCrashTest {
               new Request.Many(List.of(delete("a"), putIfAbsent("b", "9"), putIfAbsent("c", "3"))),
               delete("b")),
           List.of(
-              "Written, Written, Counted[count=0]",
-              "Counted[count=1], ConditionFailed, Written",
-              "Counted[count=1]"),
+              "Written, Written, Counted[count=0, bytes=0]",
+              "Counted[count=1, bytes=0], ConditionFailed, Written",
+              "Counted[count=1, bytes=0]"),
           Map.of("c", "3"));
 
   private static String withoutVersions(Response response) {

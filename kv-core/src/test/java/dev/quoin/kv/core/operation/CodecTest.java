@@ -346,7 +346,7 @@ class CodecTest {
     Map<String, String> queries =
         Map.of(
             "010007",
-            "query type: 0 (expected: 1 to 15)",
+            "query type: 0 (expected: 1 to 16)",
             "0107070000000a03",
             "keyspace: 7 (expected: none",
             "010100016b",

@@ -31,7 +31,6 @@ public final class TransformingEngine extends ForwardingStorageEngine {
   private static final int MIN_ENTRY_BYTES = 16;
 
   private final ValueTransform transform;
-  private final EngineLimits limits;
 
   /**
    * Decorates an engine that is empty, or that was written through this class.
@@ -41,7 +40,7 @@ public final class TransformingEngine extends ForwardingStorageEngine {
   public TransformingEngine(StorageEngine engine, ValueTransform transform) {
     super(engine);
     this.transform = transform;
-    this.limits = reduce(engine.limits(), transform.overheadBytes());
+
     Set<String> tables = engine.tableNames();
     if (tables.isEmpty() && !engine.isReadOnly()) {
       var unused = engine.table(MARK);
@@ -62,7 +61,10 @@ public final class TransformingEngine extends ForwardingStorageEngine {
     }
   }
 
-  private static EngineLimits reduce(EngineLimits own, int overhead) {
+  @Override
+  public EngineLimits limits() {
+    EngineLimits own = delegate().limits();
+    int overhead = transform.overheadBytes();
     if (overhead < 0 || overhead >= own.valueBytes()) {
       throw new IllegalArgumentException(
           "overheadBytes: %s (expected: 0 to %s)".formatted(overhead, own.valueBytes() - 1));
@@ -73,11 +75,6 @@ public final class TransformingEngine extends ForwardingStorageEngine {
             own.batchBytes() / (MIN_ENTRY_BYTES + overhead) * MIN_ENTRY_BYTES);
     return new EngineLimits(
         own.keyBytes(), (int) Math.min(batch, own.valueBytes() - overhead), batch);
-  }
-
-  @Override
-  public EngineLimits limits() {
-    return limits;
   }
 
   @Override
@@ -112,7 +109,7 @@ public final class TransformingEngine extends ForwardingStorageEngine {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT, "the batch belongs to another engine");
     }
-    limits.checkBatch(encoding.plainBytes);
+    limits().checkBatch(encoding.plainBytes);
     delegate().write(encoding.batch, durability);
   }
 
@@ -147,7 +144,7 @@ public final class TransformingEngine extends ForwardingStorageEngine {
   }
 
   private Bytes encode(Table table, Bytes key, Bytes head, Bytes body) {
-    limits.checkValue(head, body);
+    limits().checkValue(head, body);
     try {
       return transform.encode(table.name(), key, head.concat(body));
     } catch (Exception e) {

@@ -216,8 +216,8 @@ class CatalogCodecTest {
   @CsvSource({
     "'', unexpected end of input",
     "0001, format: 0",
-    "0100, kind: 0 (expected: 1 to 30)",
-    "011f, kind: 31 (expected: 1 to 30)",
+    "0100, kind: 0 (expected: 1 to 31)",
+    "0120, kind: 32 (expected: 1 to 31)",
     "0103016e00, 1 unexpected trailing bytes",
     "0104016e02, force: 2 (expected: 0 to 1)",
     "01090500" + "00, a move adds and removes the same node \"\"",

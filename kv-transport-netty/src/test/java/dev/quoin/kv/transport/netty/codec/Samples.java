@@ -19,6 +19,7 @@ import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.transport.Credentials;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -59,7 +60,8 @@ final class Samples {
     all.put("welcome-write-all", welcome(8191));
     all.put("welcome-counter-checks", welcome(Feature.MIN_BITS));
     all.put("welcome-validated-reads", welcome(Feature.MIN_BITS | Feature.VALIDATED_READS.bit()));
-    all.put("welcome-scanned-expiries", Welcome.of(20 << 20, "cluster-7"));
+    all.put("welcome-scanned-expiries", welcome(65535));
+    all.put("welcome-tuple-routes", Welcome.of(20 << 20, "cluster-7"));
     all.put(
         "welcome-refusal",
         Welcome.refusal(KvException.notApplied(ErrorCode.OVERLOADED, "too many connections")));
@@ -178,7 +180,11 @@ final class Samples {
                 .with(ReadOptions.of(Consistency.SEQUENTIAL)),
             1));
     all.put("count", new Request.Count("default", KeyRange.atLeast(utf8("m"))));
+
     all.put("count-below", new Request.Count("default", KeyRange.lessThan(utf8("m"))));
+    all.put("count-bytes", new Request.Count("default", KeyRange.atLeast(utf8("m")), true));
+    all.put("get-keyspace", new Request.GetKeyspace("day"));
+    all.put("drop-numbered-keyspace", new Request.DropKeyspace("day", 7));
     all.put("many", new Request.Many(many()));
     all.putAll(ClusterSamples.requests());
     all.putAll(UpdateSamples.requests());
@@ -215,6 +221,8 @@ final class Samples {
     all.put("condition-failed", new Response.ConditionFailed(UNSIGNED));
     all.put("condition-failed-absent", new Response.ConditionFailed(null));
     all.put("counted", new Response.Counted(1L << 40));
+    all.put("counted-bytes", new Response.Counted(2, 300));
+    all.put("defined", new Response.Defined(7, RouteRule.tuple()));
     all.put("removed", new Response.Removed(100, true));
     all.put(
         "many",

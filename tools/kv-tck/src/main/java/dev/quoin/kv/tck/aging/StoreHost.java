@@ -35,7 +35,9 @@ public abstract class StoreHost {
   protected abstract Kv open(Path directory, int crashes, long steps);
 
   /** Drops a keyspace of the store. */
-  protected abstract void dropKeyspace(Kv kv, String name);
+  protected void dropKeyspace(Kv kv, String name) {
+    kv.dropKeyspace(name);
+  }
 
   /** Leaves the store to its background work for more than a second of its time. */
   protected abstract void pause() throws InterruptedException;

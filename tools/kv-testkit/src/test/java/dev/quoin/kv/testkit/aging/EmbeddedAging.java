@@ -26,9 +26,4 @@ abstract class EmbeddedAging extends AgingTck {
         factory.open(directory, platform, StorageListener.NONE, settings),
         EmbeddedOptions.defaults().platform(platform));
   }
-
-  @Override
-  protected void dropKeyspace(Kv kv, String name) {
-    ((EmbeddedKv) kv).dropKeyspace(name);
-  }
 }

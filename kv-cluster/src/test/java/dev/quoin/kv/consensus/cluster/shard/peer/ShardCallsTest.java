@@ -350,8 +350,8 @@ class ShardCallsTest {
     ReadResult reading = new ReadResult(1, Response.Done.INSTANCE);
     assertThatThrownBy(() -> ReadResultCodec.encode(reading))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> ReadResultCodec.decode(Bytes.copyOf(new byte[] {1, 1, 10})))
-        .hasMessageContaining("kind: 10 (expected: 1 to 9)");
+    assertThatThrownBy(() -> ReadResultCodec.decode(Bytes.copyOf(new byte[] {1, 1, 11})))
+        .hasMessageContaining("kind: 11 (expected: 1 to 10)");
   }
 
   @Test
