@@ -18,7 +18,8 @@ import org.rocksdb.Slice;
  * A cursor that reads a native iterator in chunks. Native code copies consecutive keys and values
  * into one heap array, and the returned entries are views of that array. An entry therefore costs
  * one copy and no separate array, and the gate is entered once per chunk. Chunks start small and
- * grow, so that a short scan does not read far ahead.
+ * grow, so that a short scan does not read far ahead. The iterator stays on the last entry of a
+ * chunk, because its next step may have to skip many deleted keys.
  *
  * <p>The thread that removes the cursor from its table's set frees the native objects: either in
  * {@link #close} inside the table's gate, or when closing the table after the gate has drained.
@@ -27,6 +28,7 @@ final class RocksCursor implements Cursor {
   private static final int FIRST_CHUNK_BYTES = 4 << 10;
   private static final int MAX_CHUNK_BYTES = 64 << 10;
   private static final int CHUNK_ENTRIES = 512;
+  private static final int EXPECTED_ENTRY_BYTES = 512;
 
   /** A chunk that takes longer than this has skipped many tombstones or waited for the disk. */
   private static final long SLOW_NANOS = 2_000_000;
@@ -47,6 +49,13 @@ final class RocksCursor implements Cursor {
 
   private int entries;
   private int current = -1;
+
+  /** The number of further entries that the caller will probably read. */
+  private long expected = Long.MAX_VALUE;
+
+  /** Whether the iterator is on an entry that has been copied. */
+  private boolean isCopied;
+
   private boolean exhausted;
   private boolean slow;
 
@@ -94,6 +103,13 @@ final class RocksCursor implements Cursor {
     }
     current = 0;
     return true;
+  }
+
+  @Override
+  public void expect(long count) {
+    expected = Math.max(1, count);
+    chunkBytes =
+        (int) Math.min(chunkBytes, Math.min(expected, CHUNK_ENTRIES) * EXPECTED_ENTRY_BYTES);
   }
 
   @Override
@@ -166,8 +182,7 @@ final class RocksCursor implements Cursor {
   private void copyChunk() {
     chunk = new byte[chunkBytes];
     int used = 0;
-    exhausted = !iterator.isValid();
-    while (!exhausted && entries < CHUNK_ENTRIES && used < chunk.length) {
+    while (entries < Math.min(expected, CHUNK_ENTRIES) && used < chunk.length && moveToUncopied()) {
       int keyEnd = used + iterator.key(chunk, used, chunk.length - used);
       int end = keyEnd;
       if (!keysOnly) {
@@ -183,9 +198,10 @@ final class RocksCursor implements Cursor {
       }
       addEntry(used, keyEnd, end);
       used = end;
-      advance();
-      exhausted = !iterator.isValid();
+      isCopied = true;
     }
+    // A caller that reads on is skipping entries, such as expired ones, and may skip many more.
+    expected = entries < expected ? expected - entries : 8L * entries;
     chunkBytes = Math.min(chunkBytes * 2, MAX_CHUNK_BYTES);
   }
 
@@ -200,12 +216,15 @@ final class RocksCursor implements Cursor {
     entries++;
   }
 
-  private void advance() {
-    if (reverse) {
+  private boolean moveToUncopied() {
+    if (isCopied && reverse) {
       iterator.prev();
-    } else {
+    } else if (isCopied) {
       iterator.next();
     }
+    isCopied = false;
+    exhausted = !iterator.isValid();
+    return !exhausted;
   }
 
   private int currentIndex() {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -43,6 +44,8 @@ record RocksDatabase(
     MemtableFilters filters,
     InitialDiskState disk,
     NativeObjects natives) {
+  private static final int SKIPPED_KEYS_PER_FLUSH = 1_000;
+
   /** The table format of RocksDB 8.6 and later. Older formats use more memory and check less. */
   private static final int TABLE_FORMAT = 6;
 
@@ -184,7 +187,12 @@ record RocksDatabase(
         options.compression() == Compression.LZ4
             ? CompressionType.LZ4_COMPRESSION
             : CompressionType.NO_COMPRESSION;
-    ColumnFamilyOptions table = natives.own(new ColumnFamilyOptions());
+    // A lock or a queue scans past its own deleted keys at each use, and only a flush lets RocksDB
+    // drop those. The option has no setter.
+    Properties flushes = new Properties();
+    flushes.setProperty("memtable_op_scan_flush_trigger", Integer.toString(SKIPPED_KEYS_PER_FLUSH));
+    ColumnFamilyOptions table =
+        natives.own(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(flushes));
     disk.shape(options).applyTo(table);
     return table
         .setComparator(BuiltinComparator.BYTEWISE_COMPARATOR)
