@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
   private static final int BATCH_ENTRIES = 256;
   private static final int BATCH_BYTES = 1 << 20;
+  private static final Scan FULL_PAGES = Scan.all().pageBytes(Scan.DEFAULT_PAGE_BYTES);
 
   private final TypedKeyspace<K, V> keyspace;
   private final Expiry expiry;
@@ -181,21 +184,56 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     }
   }
 
-  /**
-   * A batch takes one request and one sync, but a store may refuse it and still take its entries.
-   */
   private void putTogether(Map<Bytes, Bytes> entries) {
     Batch.Builder batch = Batch.builder();
     entries.forEach((key, value) -> batch.put(key, value, expiry));
+    if (!tryBatch(batch.build())) {
+      entries.forEach((key, value) -> putEncoded(key, value, PutOptions.ALWAYS));
+    }
+  }
+
+  /** Deletes keys, of which only those up to the first that exists need a read. */
+  private boolean removeKeys(Collection<?> keys) {
+    boolean isChanged = false;
+    List<Bytes> pending = new ArrayList<>();
+    for (Object key : keys) {
+      if (key != null && (isChanged || containsKey(key))) {
+        isChanged = true;
+        pending.add(keyspace.codecs().key(cast(key)));
+      }
+      if (pending.size() == BATCH_ENTRIES) {
+        deleteTogether(pending);
+        pending.clear();
+      }
+    }
+    if (!pending.isEmpty()) {
+      deleteTogether(pending);
+    }
+    return isChanged;
+  }
+
+  private void deleteTogether(List<Bytes> keys) {
+    Batch.Builder batch = Batch.builder();
+    keys.forEach(batch::delete);
+    if (!tryBatch(batch.build())) {
+      keys.forEach(keyspace.keyspace()::delete);
+    }
+  }
+
+  /**
+   * A batch takes one request and one sync, but a store may refuse it and still take its writes.
+   */
+  private boolean tryBatch(Batch batch) {
     try {
-      keyspace.keyspace().batch(batch.build());
+      keyspace.keyspace().batch(batch);
+      return true;
     } catch (KvException e) {
       if (e.outcome() != Outcome.NOT_APPLIED
           || e.code() == ErrorCode.DEADLINE_EXCEEDED
           || e.code() == ErrorCode.UNAVAILABLE) {
         throw e;
       }
-      entries.forEach((key, value) -> putEncoded(key, value, PutOptions.ALWAYS));
+      return false;
     }
   }
 
@@ -294,6 +332,12 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
       public boolean remove(Object key) {
         return keyspace.delete(cast(key));
       }
+
+      /** The inherited method would first count the whole keyspace. */
+      @Override
+      public boolean removeAll(Collection<?> keys) {
+        return removeKeys(keys);
+      }
     };
   }
 
@@ -371,21 +415,31 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
       this.remover = remover;
     }
 
-    /** Begins with a full page, so that a loop over a small map sees one instant. */
+    /**
+     * A loop first asks whether there is an element. It begins with a full page, so that it sees
+     * one instant of a small map. A caller that just takes an element begins with a small page.
+     */
     @Override
     public Iterator<T> iterator() {
-      Iterator<S> all = source.apply(Scan.all().pageBytes(Scan.DEFAULT_PAGE_BYTES)).iterator();
       return new Iterator<>() {
+        private @Nullable Iterator<S> all;
         private @Nullable S last;
+
+        private Iterator<S> elements(Scan first) {
+          if (all == null) {
+            all = source.apply(first).iterator();
+          }
+          return all;
+        }
 
         @Override
         public boolean hasNext() {
-          return all.hasNext();
+          return elements(FULL_PAGES).hasNext();
         }
 
         @Override
         public T next() {
-          S next = all.next();
+          S next = elements(Scan.all()).next();
           last = next;
           return mapper.apply(next);
         }

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -249,5 +250,19 @@ class PendingSyncsTest {
 
     assertThat(syncs).hasValue(4);
     assertThat(view).isEqualTo(entries);
+  }
+
+  @Test
+  void removeAllOfAMapViewSyncsOnceForManyKeys() {
+    Map<String, String> view = kv.keyspace("map").typed(Codec.utf8(), Codec.utf8()).asMap();
+    List<String> keys = IntStream.range(0, 1_001).mapToObj(i -> "key" + i).toList();
+    view.putAll(keys.stream().collect(Collectors.toMap(key -> key, key -> "value")));
+    syncs.set(0);
+
+    assertThat(view.keySet().removeAll(List.of("absent"))).isFalse();
+    assertThat(view.keySet().removeAll(keys.subList(1, keys.size()))).isTrue();
+
+    assertThat(syncs).hasValue(4);
+    assertThat(view).containsOnlyKeys("key0");
   }
 }

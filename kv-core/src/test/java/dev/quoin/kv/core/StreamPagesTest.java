@@ -150,4 +150,12 @@ class StreamPagesTest {
 
     assertThat(found).isTrue();
   }
+
+  @Test
+  void takingOneElementOfAMapViewFetchesASmallPage() {
+    Iterator<String> values = jobs.asMap().values().iterator();
+    assertThat(values.next()).isEqualTo(VALUE);
+    kv.keyspace("jobs").deleteRange(KeyRange.all());
+    assertThat(values).toIterable().hasSize(7);
+  }
 }
