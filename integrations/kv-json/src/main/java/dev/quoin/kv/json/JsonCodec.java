@@ -64,6 +64,10 @@ public final class JsonCodec<T> implements Codec<T> {
   private final ObjectReader reader;
   private final LostProperties lostProperties;
   private final UnknownProperties unknownProperties;
+  private final int maxLosslessBytes;
+
+  /** Whether a value has been read back, which shows that Jackson can create the classes at all. */
+  private volatile boolean isReadable;
 
   private JsonCodec(JavaType type, ObjectMapper mapper) {
     this.type = type;
@@ -72,6 +76,8 @@ public final class JsonCodec<T> implements Codec<T> {
     this.reader = mapper.readerFor(type);
     this.lostProperties = new LostProperties(mapper);
     this.unknownProperties = new UnknownProperties(mapper, writer);
+    this.maxLosslessBytes =
+        mapper.equals(DEFAULT_MAPPER) ? LosslessTypes.maxBytes(type) : LosslessTypes.NONE;
   }
 
   static JsonMapper.Builder defaults() {
@@ -106,7 +112,9 @@ public final class JsonCodec<T> implements Codec<T> {
   }
 
   /**
-   * Serializes a value to JSON, and checks that it can be read back.
+   * Serializes a value to JSON, and checks that it can be read back. With the default mapper, only
+   * the first value is checked if its type can lose nothing: a record without Jackson's annotations
+   * that consists of scalars, collections and such records.
    *
    * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if Jackson cannot serialize it or
    *     read it back, would lose a property that it cannot set, or would read it or a part of it as
@@ -115,11 +123,16 @@ public final class JsonCodec<T> implements Codec<T> {
   @Override
   public Bytes encode(T value) {
     Bytes json = write(value);
+    if (isReadable && json.length() <= maxLosslessBytes) {
+      return json;
+    }
     try {
       T copy = decode(json);
       LostSubclasses.check(mapper, value, copy);
       if (!isWrittenAs(copy, json)) {
         lostProperties.check(value, copy, json);
+      } else if (!isReadable && value != null) {
+        isReadable = true;
       }
     } catch (UncheckedIOException e) {
       throw KvException.notApplied(
