@@ -2,10 +2,14 @@ package dev.quoin.kv.resp.codec;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +29,17 @@ public final class Hash {
   /** The error for a string that would be mistaken for a hash. */
   public static final String RESERVED =
       "ERR a string must not start with the 12 bytes that mark a hash";
+
+  private static final Bytes WITHOUT_FIELDS =
+      MARKER.concat(new BinaryWriter().octet(FORMAT).finish());
+
+  /**
+   * The result of {@link #edit}.
+   *
+   * @param value the new value, or null if no field is left
+   * @param found the number of the given fields that existed
+   */
+  public record Edited(@Nullable Bytes value, int found) {}
 
   private Hash() {}
 
@@ -62,42 +77,94 @@ public final class Hash {
   public static Map<Bytes, Bytes> decode(
       @Nullable Bytes value, Predicate<Bytes> wanted, int limit) {
     Map<Bytes, Bytes> fields = new LinkedHashMap<>();
+    for (HashCursor cursor = cursor(value); fields.size() < limit && cursor.next(); ) {
+      Bytes field = cursor.field();
+      if (wanted.test(field)) {
+        fields.put(field, cursor.value());
+      }
+    }
+    return fields;
+  }
+
+  /** Returns the value of a field, or null. Throws as {@link #decode(Bytes)} does. */
+  public static @Nullable Bytes get(@Nullable Bytes value, Bytes field) {
+    for (HashCursor cursor = cursor(value); cursor.next(); ) {
+      if (cursor.isAt(field)) {
+        return cursor.value();
+      }
+    }
+    return null;
+  }
+
+  /** Returns the number of fields. Throws as {@link #decode(Bytes)} does. */
+  public static int size(@Nullable Bytes value) {
+    int size = 0;
+    for (HashCursor cursor = cursor(value); cursor.next(); ) {
+      size++;
+    }
+    return size;
+  }
+
+  /**
+   * Sets fields, or deletes those whose new value is null. It copies the other fields without
+   * decoding them, and appends new ones in the given order. Throws as {@link #decode(Bytes)} does.
+   */
+  public static Edited edit(@Nullable Bytes value, Map<Bytes, @Nullable Bytes> changes) {
+    Bytes old = value == null ? WITHOUT_FIELDS : value;
+    Map<Bytes, @Nullable Bytes> left = new LinkedHashMap<>(changes);
+    // A comparison is much faster than a lookup, and most commands have one field.
+    Bytes only = left.size() == 1 ? left.keySet().iterator().next() : null;
+    List<Bytes> parts = new ArrayList<>();
+    int copied = 0;
+    for (HashCursor cursor = cursor(old); !left.isEmpty() && cursor.next(); ) {
+      if (only == null ? left.containsKey(cursor.field()) : cursor.isAt(only)) {
+        parts.add(old.slice(copied, old.length() - cursor.bytesFromField()));
+        parts.add(encode(cursor.field(), left.remove(cursor.field())));
+        copied = old.length() - cursor.bytesAfterValue();
+      }
+    }
+    parts.add(old.slice(copied, old.length()));
+    left.forEach((field, content) -> parts.add(encode(field, content)));
+    ByteBuffer joined = ByteBuffer.allocate(parts.stream().mapToInt(Bytes::length).sum());
+    parts.forEach(part -> joined.put(part.asByteBuffer()));
+    return new Edited(
+        joined.capacity() == WITHOUT_FIELDS.length() ? null : UnsafeBytes.wrap(joined.array()),
+        changes.size() - left.size());
+  }
+
+  private static Bytes encode(Bytes field, @Nullable Bytes content) {
+    return content == null ? Bytes.EMPTY : new BinaryWriter().bytes(field).bytes(content).finish();
+  }
+
+  private static HashCursor cursor(@Nullable Bytes value) {
     if (value == null) {
-      return fields;
+      return new HashCursor(Bytes.EMPTY);
     } else if (!isHash(value)) {
       throw new CommandException(RespErrors.WRONG_TYPE);
     }
     try {
-      BinaryReader in = new BinaryReader(value.slice(MARKER.length(), value.length()), "hash");
-      in.format(FORMAT);
-      while (in.remaining() > 0 && fields.size() < limit) {
-        Bytes field = in.bytes("field", in.remaining());
-        Bytes content = in.bytes("value", in.remaining());
-        if (wanted.test(field)) {
-          fields.put(field, content);
-        }
-      }
-      return fields;
+      new BinaryReader(value.slice(MARKER.length(), value.length()), "hash").format(FORMAT);
     } catch (KvException e) {
       throw new CommandException(RespErrors.of(e));
     }
+    return new HashCursor(value.slice(WITHOUT_FIELDS.length(), value.length()));
   }
 
-  /** Throws {@link CommandException} unless a value is a well-formed hash with a field. */
+  /**
+   * Throws {@link CommandException} unless a value is a hash that commands could have written: with
+   * a field, without a repeated one, and with the shortest lengths.
+   */
   public static void check(Bytes value) {
-    if (value.length() <= MARKER.length() + 1) {
+    if (value.length() <= WITHOUT_FIELDS.length()) {
       throw new CommandException("ERR a hash must have at least one field");
+    } else if (!encode(decode(value)).equals(value)) {
+      throw new CommandException("ERR malformed hash: it repeats a field, or pads a length");
     }
-    decode(value, field -> false, Integer.MAX_VALUE);
   }
 
   public static Bytes encode(Map<Bytes, Bytes> fields) {
     BinaryWriter out = new BinaryWriter();
-    for (int i = 0; i < MARKER.length(); i++) {
-      out.octet(MARKER.byteAt(i) & 0xFF);
-    }
-    out.octet(FORMAT);
     fields.forEach((field, value) -> out.bytes(field).bytes(value));
-    return out.finish();
+    return WITHOUT_FIELDS.concat(out.finish());
   }
 }

@@ -14,10 +14,12 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Commands that read a {@link Hash}. Each reads the whole value. */
 final class HashReads {
@@ -59,12 +61,18 @@ final class HashReads {
       Predicate<Bytes> wanted,
       int limit,
       BiConsumer<Map<Bytes, Bytes>, ByteBuf> reply) {
+    return readStored(
+        arguments, session, (hash, out) -> reply.accept(Hash.decode(hash, wanted, limit), out));
+  }
+
+  private static Step readStored(
+      RespArguments arguments, RespSession session, BiConsumer<@Nullable Bytes, ByteBuf> reply) {
     return StringCommands.readAny(
         session.keyspace(),
         arguments.bytes(1),
         (entry, out) -> {
           try {
-            reply.accept(Hash.decode(entry == null ? null : entry.value(), wanted, limit), out);
+            reply.accept(entry == null ? null : entry.value(), out);
           } catch (CommandException e) {
             RespWriter.error(out, e.error());
           }
@@ -73,12 +81,10 @@ final class HashReads {
 
   private static Step get(RespArguments arguments, RespSession session) {
     Bytes field = arguments.bytes(2);
-    return read(
+    return readStored(
         arguments,
         session,
-        field::equals,
-        1,
-        (fields, out) -> RespWriter.bulkOrNull(out, session, fields.get(field)));
+        (hash, out) -> RespWriter.bulkOrNull(out, session, Hash.get(hash, field)));
   }
 
   private static Step getSeveral(RespArguments arguments, RespSession session) {
@@ -122,26 +128,24 @@ final class HashReads {
 
   private static Step exists(RespArguments arguments, RespSession session) {
     Bytes field = arguments.bytes(2);
-    return read(
+    return readStored(
         arguments,
         session,
-        field::equals,
-        1,
-        (fields, out) -> RespWriter.integer(out, fields.containsKey(field) ? 1 : 0));
+        (hash, out) -> RespWriter.integer(out, Hash.get(hash, field) == null ? 0 : 1));
   }
 
   private static Step valueLength(RespArguments arguments, RespSession session) {
     Bytes field = arguments.bytes(2);
-    return read(
+    return readStored(
         arguments,
         session,
-        field::equals,
-        1,
-        (fields, out) -> RespWriter.integer(out, fields.getOrDefault(field, Bytes.EMPTY).length()));
+        (hash, out) ->
+            RespWriter.integer(
+                out, Objects.requireNonNullElse(Hash.get(hash, field), Bytes.EMPTY).length()));
   }
 
   private static Step size(RespArguments arguments, RespSession session) {
-    return read(arguments, session, (fields, out) -> RespWriter.integer(out, fields.size()));
+    return readStored(arguments, session, (hash, out) -> RespWriter.integer(out, Hash.size(hash)));
   }
 
   private static Step keys(RespArguments arguments, RespSession session) {

@@ -11,9 +11,13 @@ import dev.quoin.kv.resp.command.RespCommand.Keys;
 import dev.quoin.kv.resp.rewrite.Rewrite;
 import dev.quoin.kv.resp.rewrite.Rewrite.Decision;
 import java.math.BigDecimal;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Commands that change a {@link Hash}. Each rewrites the whole value and keeps its expiry. */
 final class HashWrites {
@@ -41,17 +45,18 @@ final class HashWrites {
   }
 
   private static Step rewrite(
-      RespArguments arguments, RespSession session, Function<Map<Bytes, Bytes>, Decision> change) {
-    return new Rewrite(
-        session.rewrites,
-        session.keyspace(),
-        arguments.bytes(1),
-        found -> change.apply(Hash.decode(found)));
+      RespArguments arguments, RespSession session, Function<@Nullable Bytes, Decision> change) {
+    return new Rewrite(session.rewrites, session.keyspace(), arguments.bytes(1), change::apply);
   }
 
   /** As in Redis, a hash without fields does not exist. */
-  private static Decision store(Map<Bytes, Bytes> fields, Step.Reply reply) {
-    return fields.isEmpty() ? Decision.delete(reply) : Decision.write(Hash.encode(fields), reply);
+  private static Decision store(Hash.Edited hash, Step.Reply reply) {
+    Bytes value = hash.value();
+    return value == null ? Decision.delete(reply) : Decision.write(value, reply);
+  }
+
+  private static Decision store(@Nullable Bytes hash, Bytes field, Bytes value, Step.Reply reply) {
+    return store(Hash.edit(hash, Collections.singletonMap(field, value)), reply);
   }
 
   private static Step.Reply integer(long number) {
@@ -63,15 +68,17 @@ final class HashWrites {
       return RespErrors.wrongArity(repliesCount ? "hset" : "hmset");
     }
     List<Bytes> pairs = arguments.bytes(2, arguments.count());
+    Map<Bytes, @Nullable Bytes> changes = new LinkedHashMap<>();
+    for (int i = 0; i < pairs.size(); i += 2) {
+      changes.put(pairs.get(i), pairs.get(i + 1));
+    }
     return rewrite(
         arguments,
         session,
-        fields -> {
-          int before = fields.size();
-          for (int i = 0; i < pairs.size(); i += 2) {
-            fields.put(pairs.get(i), pairs.get(i + 1));
-          }
-          return store(fields, repliesCount ? integer(fields.size() - before) : RespWriter::ok);
+        hash -> {
+          Hash.Edited edited = Hash.edit(hash, changes);
+          return store(
+              edited, repliesCount ? integer(changes.size() - edited.found()) : RespWriter::ok);
         });
   }
 
@@ -81,22 +88,23 @@ final class HashWrites {
     return rewrite(
         arguments,
         session,
-        fields ->
-            fields.putIfAbsent(field, value) == null
-                ? store(fields, integer(1))
+        hash ->
+            Hash.get(hash, field) == null
+                ? store(hash, field, value, integer(1))
                 : Decision.leave(integer(0)));
   }
 
   private static Step delete(RespArguments arguments, RespSession session) {
-    List<Bytes> names = arguments.bytes(2, arguments.count());
+    Map<Bytes, @Nullable Bytes> changes = new HashMap<>();
+    arguments.bytes(2, arguments.count()).forEach(name -> changes.put(name, null));
     return rewrite(
         arguments,
         session,
-        fields -> {
-          int before = fields.size();
-          names.forEach(fields::remove);
-          int deleted = before - fields.size();
-          return deleted == 0 ? Decision.leave(integer(0)) : store(fields, integer(deleted));
+        hash -> {
+          Hash.Edited edited = Hash.edit(hash, changes);
+          return edited.found() == 0
+              ? Decision.leave(integer(0))
+              : store(edited, integer(edited.found()));
         });
   }
 
@@ -106,15 +114,14 @@ final class HashWrites {
     return rewrite(
         arguments,
         session,
-        fields -> {
-          Bytes value = fields.get(field);
+        hash -> {
+          Bytes value = Hash.get(hash, field);
           Long number = value == null ? Long.valueOf(0) : NumberCommands.number(value);
           if (number == null) {
             throw new CommandException("ERR hash value is not an integer");
           }
           long sum = NumberCommands.sum(number, amount);
-          fields.put(field, Bytes.utf8(Long.toString(sum)));
-          return store(fields, integer(sum));
+          return store(hash, field, Bytes.utf8(Long.toString(sum)), integer(sum));
         });
   }
 
@@ -124,15 +131,14 @@ final class HashWrites {
     return rewrite(
         arguments,
         session,
-        fields -> {
-          Bytes value = fields.get(field);
+        hash -> {
+          Bytes value = Hash.get(hash, field);
           BigDecimal number = value == null ? BigDecimal.ZERO : NumberCommands.decimal(value);
           if (number == null) {
             throw new CommandException("ERR hash value is not a float");
           }
           Bytes sum = Bytes.utf8(NumberCommands.text(number.add(amount)));
-          fields.put(field, sum);
-          return store(fields, out -> RespWriter.bulk(out, sum));
+          return store(hash, field, sum, out -> RespWriter.bulk(out, sum));
         });
   }
 }
