@@ -43,7 +43,7 @@ final class Commit {
   enum Wait {
     /** The commit does, before it returns. */
     HERE,
-    /** Its caller does, with {@link PendingSyncs#awaitAll}, once for several commits. */
+    /** Its caller does, with a {@link SharedSync}, once for several commits. */
     IN_CALLER,
     /** Nobody does, because this is upkeep, whose loss is harmless. */
     NEVER;

@@ -91,9 +91,14 @@ final class PendingSyncs {
     return ticket <= synced.get();
   }
 
-  /** Like {@link #await}, for every write so far. */
-  void awaitAll() {
-    await(issued.get());
+  /** Returns a ticket that covers every write so far. */
+  long last() {
+    return issued.get();
+  }
+
+  /** Returns whether a commit is quick if its caller syncs for it. */
+  boolean canDefer() {
+    return isInUse && !syncsWithEachWrite;
   }
 
   /**

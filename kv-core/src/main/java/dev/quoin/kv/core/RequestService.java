@@ -40,6 +40,11 @@ public interface RequestService {
     return type.takesLong();
   }
 
+  /** Returns whether {@link #execute} returns before a write is synced, and responds afterwards. */
+  default boolean syncsWithoutThread(RequestContext context, Request write) {
+    return false;
+  }
+
   /** Starts a scan. */
   Pages scan(RequestContext context, Request.Scan scan);
 

@@ -22,12 +22,16 @@ final class SharedSync {
   /** Whether a write was refused, for a reason that may depend on an unsynced write. */
   private boolean hasRefusal;
 
+  /** Covers every write and refusal so far, but not the later writes of others. */
+  private long ticket = PendingSyncs.NONE;
+
   SharedSync(PendingSyncs syncs, List<Response> responses) {
     this.responses = responses;
     this.syncs = syncs;
   }
 
   void add(int part, Attempt attempt) {
+    ticket = syncs.last();
     try {
       members.add(new Member(part, attempt));
     } catch (Error e) {
@@ -38,6 +42,7 @@ final class SharedSync {
 
   void addRefusal() {
     hasRefusal = true;
+    ticket = syncs.last();
   }
 
   /**
@@ -64,7 +69,7 @@ final class SharedSync {
   private void syncMembers() {
     KvException failure = null;
     try {
-      syncs.awaitAll();
+      syncs.await(ticket);
     } catch (KvException e) {
       failure = e;
     }

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -267,6 +268,10 @@ public final class StoreService implements AutoCloseable {
   }
 
   private Response many(RequestContext context, Request.Many many) {
+    return new Response.Many(executeAll(contexts(context, many), many.requests()));
+  }
+
+  private static List<RequestContext> contexts(RequestContext context, Request.Many many) {
     List<RequestContext> contexts = new ArrayList<>(many.requests().size());
     long sequence = context.sequence();
     for (Request part : many.requests()) {
@@ -276,7 +281,35 @@ public final class StoreService implements AutoCloseable {
               ? context.withSession(context.session(), sequence++, context.acknowledged())
               : context);
     }
-    return new Response.Many(executeAll(contexts, many.requests()));
+    return contexts;
+  }
+
+  /** Returns whether a request is a short write that needs a sync, and may use {@link #begin}. */
+  public boolean canBegin(Request request) {
+    return store.syncs.canDefer()
+        && request.isWrite()
+        && switch (RequestType.of(request)) {
+          case PUT, UPDATE, DELETE, BATCH, WRITE_ALL, MANY -> true;
+          case TRANSACT ->
+              RequestType.isSmallTransaction(request)
+                  && !RequestType.isReadOnlyTransaction(request);
+          default -> false;
+        };
+  }
+
+  /**
+   * Executes a write for which {@link #canBegin} holds, without waiting for the disk.
+   *
+   * @return a function that blocks until the write is durable, and returns its response or {@link
+   *     Response.Failed}. Any thread may call it, and one must, because retries wait for that.
+   */
+  public Supplier<Response> begin(RequestContext context, Request request) {
+    if (request instanceof Request.Many many) {
+      Supplier<List<Response>> parts = beginAll(contexts(context, many), many.requests());
+      return () -> new Response.Many(parts.get());
+    }
+    Supplier<List<Response>> only = beginAll(List.of(context), List.of(request));
+    return () -> only.get().get(0);
   }
 
   /**
@@ -286,6 +319,14 @@ public final class StoreService implements AutoCloseable {
    * @return one response per request, which is {@link Response.Failed} for a request that failed
    */
   public List<Response> executeAll(List<RequestContext> contexts, List<Request> requests) {
+    return beginAll(contexts, requests).get();
+  }
+
+  /**
+   * Like {@link #executeAll}, but leaves the wait for the disk to its result, as {@link #begin}
+   * does.
+   */
+  public Supplier<List<Response>> beginAll(List<RequestContext> contexts, List<Request> requests) {
     store.checkOpen();
     List<Response> responses = new ArrayList<>(requests.size());
     SharedSync sync =
@@ -301,12 +342,18 @@ public final class StoreService implements AutoCloseable {
           responses.add(budget.take(part(contexts.get(next), requests.get(next), next, sync)));
         }
       }
-    } finally {
+      return () -> {
+        if (sync != null) {
+          sync.end();
+        }
+        return responses;
+      };
+    } catch (RuntimeException | Error e) {
       if (sync != null) {
         sync.end();
       }
+      throw e;
     }
-    return responses;
   }
 
   /** Returns an empty group for the writes from {@code first} on, or null to run one alone. */

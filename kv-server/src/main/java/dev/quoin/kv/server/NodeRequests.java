@@ -82,6 +82,11 @@ final class NodeRequests implements RequestService {
   }
 
   @Override
+  public boolean syncsWithoutThread(RequestContext context, Request write) {
+    return backend.syncsWithoutThread(context, write);
+  }
+
+  @Override
   public Pages scan(RequestContext context, Request.Scan scan) {
     return backend.scan(context, scan);
   }

@@ -23,7 +23,6 @@ import dev.quoin.kv.spi.runtime.DataDirectories;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.storage.StorageEngine;
-import dev.quoin.kv.spi.trace.Tracer;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +38,7 @@ final class StandaloneBackend implements NodeBackend {
   private final EmbeddedKv store;
   private final StoreService service;
   private final DeviceFailureListener device;
-  private final Tracer tracer;
+  private final Platform platform;
   private final String instance;
 
   private StandaloneBackend(
@@ -47,7 +46,7 @@ final class StandaloneBackend implements NodeBackend {
     this.store = store;
     this.service = service;
     this.device = device;
-    this.tracer = platform.tracer();
+    this.platform = platform;
     this.instance = Long.toHexString(platform.random().nextLong());
   }
 
@@ -90,7 +89,7 @@ final class StandaloneBackend implements NodeBackend {
 
   @Override
   public RequestService requests(Supplier<Map<String, String>> facts) {
-    return new StandaloneRequests(service, facts, tracer);
+    return new StandaloneRequests(service, facts, platform);
   }
 
   @Override

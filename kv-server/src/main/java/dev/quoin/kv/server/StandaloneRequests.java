@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.trace.Span;
 import dev.quoin.kv.spi.trace.Tracer;
 import java.util.ArrayList;
@@ -24,11 +25,13 @@ final class StandaloneRequests implements RequestService {
   private final StoreService store;
   private final Supplier<Map<String, String>> facts;
   private final Tracer tracer;
+  private final SyncQueue syncs;
 
-  StandaloneRequests(StoreService store, Supplier<Map<String, String>> facts, Tracer tracer) {
+  StandaloneRequests(StoreService store, Supplier<Map<String, String>> facts, Platform platform) {
     this.store = store;
     this.facts = facts;
-    this.tracer = tracer;
+    this.tracer = platform.tracer();
+    this.syncs = new SyncQueue(platform.scheduler());
   }
 
   @Override
@@ -38,12 +41,23 @@ final class StandaloneRequests implements RequestService {
       case OPEN_SESSION ->
           caller.answer(store.openSession((Request.OpenSession) request, caller.client()));
       case WATCH -> watch(context, (Request.Watch) request, caller);
-      default ->
-          caller.answer(
-              context.trace() != null && request.isWrite()
-                  ? executeTraced(context, request)
-                  : store.execute(context, request));
+      default -> {
+        if (syncsWithoutThread(context, request)) {
+          Supplier<Response> synced = store.begin(context, request);
+          answerAfterSync(List.of(caller), () -> List.of(synced.get()));
+        } else if (context.trace() != null && request.isWrite()) {
+          caller.answer(executeTraced(context, request));
+        } else {
+          caller.answer(store.execute(context, request));
+        }
+      }
     }
+  }
+
+  /** The span of a traced write includes its sync. */
+  @Override
+  public boolean syncsWithoutThread(RequestContext context, Request write) {
+    return context.trace() == null && store.canBegin(write);
   }
 
   @Override
@@ -54,12 +68,30 @@ final class StandaloneRequests implements RequestService {
       contexts.add(write.context());
       requests.add(write.request());
     }
-    List<Response> responses = store.executeAll(contexts, requests);
-    for (int i = 0; i < writes.size(); i++) {
+    if (!writes.isEmpty() && syncsWithoutThread(contexts.get(0), requests.get(0))) {
+      answerAfterSync(writes, store.beginAll(contexts, requests));
+    } else {
+      answer(writes, store.executeAll(contexts, requests));
+    }
+  }
+
+  private void answerAfterSync(List<? extends Caller> callers, Supplier<List<Response>> synced) {
+    syncs.add(
+        () -> {
+          try {
+            answer(callers, synced.get());
+          } catch (RuntimeException | Error e) {
+            callers.forEach(caller -> caller.fail(e));
+          }
+        });
+  }
+
+  private static void answer(List<? extends Caller> callers, List<Response> responses) {
+    for (int i = 0; i < callers.size(); i++) {
       if (responses.get(i) instanceof Response.Failed failed) {
-        writes.get(i).fail(failed.toException());
+        callers.get(i).fail(failed.toException());
       } else {
-        writes.get(i).answer(responses.get(i));
+        callers.get(i).answer(responses.get(i));
       }
     }
   }

@@ -31,8 +31,8 @@ final class CallBatch implements Runnable {
     all.add(call);
   }
 
-  boolean isWrite() {
-    return first.request().isWrite();
+  Call first() {
+    return first;
   }
 
   boolean isFull() {

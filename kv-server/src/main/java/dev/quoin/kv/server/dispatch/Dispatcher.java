@@ -135,7 +135,7 @@ public final class Dispatcher implements RequestHandler {
       }
       if (takesLong(call) || !threads.allowsBatches()) {
         submitAlone(call);
-      } else if (!writesWait || !call.request().isWrite()) {
+      } else if (!waitsForSync(call)) {
         run = add(run, call);
       } else if (call.isCombinable()) {
         waiting = add(waiting, call);
@@ -157,6 +157,12 @@ public final class Dispatcher implements RequestHandler {
    */
   private boolean takesLong(Call call) {
     return service.takesLong(call.kind().type()) && !RequestType.isSmallTransaction(call.request());
+  }
+
+  private boolean waitsForSync(Call call) {
+    return writesWait
+        && call.request().isWrite()
+        && !service.syncsWithoutThread(call.context(), call.request());
   }
 
   /** Adds a call to a batch or starts one. Submits a full batch, and then returns null. */
@@ -194,7 +200,7 @@ public final class Dispatcher implements RequestHandler {
   }
 
   private void submit(ExecutionModel model, CallBatch run) {
-    boolean waits = writesWait && run.isWrite();
+    boolean waits = waitsForSync(run.first());
     if (!(waits ? model.executeBlocking(run) : model.execute(run))) {
       if (model == threads) {
         delay.recordRejection(clock.nanos());
