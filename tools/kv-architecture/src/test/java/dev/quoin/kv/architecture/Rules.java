@@ -78,6 +78,10 @@ final class Rules {
 
   /** Modules whose time, threads, randomness and files come from {@code spi.runtime}. */
   private static final String[] SIMULATED = {
+    "dev.quoin.kv.internal.call",
+    "dev.quoin.kv.internal.lease",
+    "dev.quoin.kv.internal.transaction",
+    "dev.quoin.kv.internal.watch",
     "dev.quoin.kv.core..",
     "dev.quoin.kv.backup",
     "dev.quoin.kv.consensus..",
