@@ -419,8 +419,8 @@ public sealed interface Request {
    *
    * @param keyspace the name of the keyspace
    * @param range the range
-   * @param token the encoded {@link dev.quoin.kv.internal.watch.WatchToken} after which to report
-   *     changes; if empty, the node responds at once with the current positions
+   * @param token the encoded watch token after which to report changes; if empty, the node responds
+   *     at once with the current positions
    * @param previous whether to include the previous values
    * @param waitMillis the maximum time to wait for a change
    */

@@ -27,7 +27,7 @@ record ReadsAfterWrites(
       long ordinal = written.at((index * WRITES_PER_READ + i) % data.entries());
       byte[] value = data.value(ordinal, ledger.version(ordinal));
       keys.add(store.key(data.key(ordinal)));
-      values.add(store.value(value));
+      values.add(store.value(value, data.expires(ordinal)));
       bytes += value.length;
     }
     try {

@@ -252,7 +252,7 @@ public final class Trial {
         long ordinal = order.applyAsLong(next++);
         byte[] value = data.value(ordinal, version);
         keys.add(store.key(data.key(ordinal)));
-        values.add(store.value(value));
+        values.add(store.value(value, data.expires(ordinal)));
         bytes += value.length;
       }
       store.batch(keys, values);
