@@ -7,6 +7,7 @@ import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Identity;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Executes requests. An implementation may block and respond before it returns, or return
@@ -72,6 +73,11 @@ public interface RequestService {
      * session, and ignores the versions that its writes return.
      */
     default boolean expectsSerialOrder() {
+      return false;
+    }
+
+    /** See {@link dev.quoin.kv.spi.transport.Responder#holdUntil}. */
+    default boolean holdUntil(CompletableFuture<?> synced) {
       return false;
     }
 

@@ -5,6 +5,7 @@ import dev.quoin.kv.core.session.Attempt;
 import dev.quoin.kv.spi.message.Response;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One engine sync for all writes of a {@code Request.Many} or a pipeline. The writes execute
@@ -47,14 +48,14 @@ final class SharedSync {
 
   /**
    * Syncs the writes added since the last call. If that fails, replaces the response of each write
-   * with the failure.
+   * with the failure, and returns it.
    */
-  void end() {
+  @Nullable KvException end() {
     if (members.isEmpty() && !hasRefusal) {
-      return;
+      return null;
     }
     try {
-      syncMembers();
+      return syncMembers();
     } catch (RuntimeException | Error e) {
       // An iterator would need memory.
       for (int i = 0; i < members.size(); i++) {
@@ -66,7 +67,7 @@ final class SharedSync {
     }
   }
 
-  private void syncMembers() {
+  private @Nullable KvException syncMembers() {
     KvException failure = null;
     try {
       syncs.await(ticket);
@@ -81,5 +82,6 @@ final class SharedSync {
         responses.set(member.part(), Response.Failed.of(failure));
       }
     }
+    return failure;
   }
 }

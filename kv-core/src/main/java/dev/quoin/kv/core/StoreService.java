@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -298,18 +297,13 @@ public final class StoreService implements AutoCloseable {
   }
 
   /**
-   * Executes a write for which {@link #canBegin} holds, without waiting for the disk.
-   *
-   * @return a function that blocks until the write is durable, and returns its response or {@link
-   *     Response.Failed}. Any thread may call it, and one must, because retries wait for that.
+   * Executes a write for which {@link #canBegin} holds, or the parts of a {@link Request.Many},
+   * without waiting for the disk.
    */
-  public Supplier<Response> begin(RequestContext context, Request request) {
-    if (request instanceof Request.Many many) {
-      Supplier<List<Response>> parts = beginAll(contexts(context, many), many.requests());
-      return () -> new Response.Many(parts.get());
-    }
-    Supplier<List<Response>> only = beginAll(List.of(context), List.of(request));
-    return () -> only.get().get(0);
+  public PendingWrites begin(RequestContext context, Request request) {
+    return request instanceof Request.Many many
+        ? beginAll(contexts(context, many), many.requests())
+        : beginAll(List.of(context), List.of(request));
   }
 
   /**
@@ -319,14 +313,16 @@ public final class StoreService implements AutoCloseable {
    * @return one response per request, which is {@link Response.Failed} for a request that failed
    */
   public List<Response> executeAll(List<RequestContext> contexts, List<Request> requests) {
-    return beginAll(contexts, requests).get();
+    PendingWrites pending = beginAll(contexts, requests);
+    pending.sync();
+    return pending.responses();
   }
 
   /**
    * Like {@link #executeAll}, but leaves the wait for the disk to its result, as {@link #begin}
    * does.
    */
-  public Supplier<List<Response>> beginAll(List<RequestContext> contexts, List<Request> requests) {
+  public PendingWrites beginAll(List<RequestContext> contexts, List<Request> requests) {
     store.checkOpen();
     List<Response> responses = new ArrayList<>(requests.size());
     SharedSync sync =
@@ -342,12 +338,7 @@ public final class StoreService implements AutoCloseable {
           responses.add(budget.take(part(contexts.get(next), requests.get(next), next, sync)));
         }
       }
-      return () -> {
-        if (sync != null) {
-          sync.end();
-        }
-        return responses;
-      };
+      return new PendingWrites(responses, sync);
     } catch (RuntimeException | Error e) {
       if (sync != null) {
         sync.end();

@@ -3,6 +3,7 @@ package dev.quoin.kv.server;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.PagedScan;
+import dev.quoin.kv.core.PendingWrites;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.StoreService;
@@ -17,6 +18,7 @@ import dev.quoin.kv.spi.trace.Tracer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +45,7 @@ final class StandaloneRequests implements RequestService {
       case WATCH -> watch(context, (Request.Watch) request, caller);
       default -> {
         if (syncsWithoutThread(context, request)) {
-          Supplier<Response> synced = store.begin(context, request);
-          answerAfterSync(List.of(caller), () -> List.of(synced.get()));
+          write(context, request, caller);
         } else if (context.trace() != null && request.isWrite()) {
           caller.answer(executeTraced(context, request));
         } else {
@@ -69,21 +70,53 @@ final class StandaloneRequests implements RequestService {
       requests.add(write.request());
     }
     if (!writes.isEmpty() && syncsWithoutThread(contexts.get(0), requests.get(0))) {
-      answerAfterSync(writes, store.beginAll(contexts, requests));
+      PendingWrites pending = store.beginAll(contexts, requests);
+      syncs.add(
+          () -> {
+            try {
+              pending.sync();
+              answer(writes, pending.responses());
+            } catch (RuntimeException | Error e) {
+              writes.forEach(write -> write.fail(e));
+            }
+          });
     } else {
       answer(writes, store.executeAll(contexts, requests));
     }
   }
 
-  private void answerAfterSync(List<? extends Caller> callers, Supplier<List<Response>> synced) {
+  /** Answers after the sync, or at once if the caller's transport waits for the sync itself. */
+  private void write(RequestContext context, Request request, Caller caller) {
+    PendingWrites pending = store.begin(context, request);
+    CompletableFuture<@Nullable Void> synced = new CompletableFuture<>();
+    List<Response> early = caller.holdUntil(synced) ? responses(request, pending) : null;
     syncs.add(
         () -> {
           try {
-            answer(callers, synced.get());
+            KvException failure = pending.sync();
+            if (failure == null) {
+              synced.complete(null);
+            } else {
+              synced.completeExceptionally(failure);
+            }
+            if (early == null) {
+              answer(List.of(caller), responses(request, pending));
+            }
           } catch (RuntimeException | Error e) {
-            callers.forEach(caller -> caller.fail(e));
+            synced.completeExceptionally(e);
+            caller.fail(e);
           }
         });
+    if (early != null) {
+      answer(List.of(caller), early);
+    }
+  }
+
+  private static List<Response> responses(Request request, PendingWrites pending) {
+    return List.of(
+        request instanceof Request.Many
+            ? new Response.Many(pending.responses())
+            : pending.responses().get(0));
   }
 
   private static void answer(List<? extends Caller> callers, List<Response> responses) {

@@ -4,6 +4,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Responder;
+import java.util.concurrent.CompletableFuture;
 
 /** A responder that forwards every call to another. Subclasses intercept some calls. */
 public class ForwardingResponder implements Responder {
@@ -71,5 +72,10 @@ public class ForwardingResponder implements Responder {
   @Override
   public long waitedNanos(long nowNanos) {
     return caller.waitedNanos(nowNanos);
+  }
+
+  @Override
+  public boolean holdUntil(CompletableFuture<?> synced) {
+    return caller.holdUntil(synced);
   }
 }

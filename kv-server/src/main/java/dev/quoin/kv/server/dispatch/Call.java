@@ -13,6 +13,7 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Responder;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -134,6 +135,11 @@ final class Call implements RequestService.Write {
   @Override
   public boolean expectsSerialOrder() {
     return responder.wire().equals("resp") && !context.isValidated();
+  }
+
+  @Override
+  public boolean holdUntil(CompletableFuture<?> synced) {
+    return responder.holdUntil(synced);
   }
 
   /** Sends a response that is not the last one. */

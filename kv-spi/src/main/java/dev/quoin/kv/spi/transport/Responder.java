@@ -1,7 +1,9 @@
 package dev.quoin.kv.spi.transport;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.message.Response;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends the responses to one request back to the client. Methods do not block, and may be called
@@ -86,5 +88,17 @@ public interface Responder {
    */
   default boolean isSheddable() {
     return true;
+  }
+
+  /**
+   * Offers to answer a write before it is durable, so that the client's next commands can run and
+   * share its sync. A transport that accepts must send the client nothing until {@code synced} has
+   * completed, and must disconnect if it fails. The future covers all earlier writes too.
+   *
+   * @return whether the transport accepts the offer
+   */
+  @Internal
+  default boolean holdUntil(CompletableFuture<?> synced) {
+    return false;
   }
 }

@@ -3,6 +3,7 @@ package dev.quoin.kv.netty.text;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,9 @@ final class ReplyBuffer {
   private int expectedBytes = MIN_BYTES;
 
   private long takenBytes;
+
+  /** The sync that must complete before anything is sent, or null. */
+  private @Nullable CompletableFuture<?> hold;
 
   /** Returns the size of all replies so far. */
   long totalBytes() {
@@ -45,8 +49,30 @@ final class ReplyBuffer {
     return ctx.channel().isWritable();
   }
 
+  /** Keeps all replies until a sync has completed, which covers any that they waited for so far. */
+  void holdUntil(CompletableFuture<?> synced) {
+    hold = synced;
+  }
+
+  @Nullable CompletableFuture<?> hold() {
+    return hold;
+  }
+
+  boolean isHeld() {
+    return hold != null;
+  }
+
+  /** Ends the hold if its sync has succeeded, and returns whether the replies may be sent. */
+  boolean tryEndHold() {
+    if (hold != null && hold.isDone() && !hold.isCompletedExceptionally()) {
+      hold = null;
+    }
+    return hold == null;
+  }
+
+  /** Sends the replies, unless they are held. */
   void send(ChannelHandlerContext ctx) {
-    if (unsent != null) {
+    if (unsent != null && hold == null) {
       expectedBytes =
           Math.min(FLUSH_BYTES, Math.max(unsent.readableBytes() + MIN_BYTES, expectedBytes / 2));
       ByteBuf replies = take();

@@ -8,6 +8,7 @@ import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Responder;
 import io.netty.buffer.ByteBuf;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,10 +20,18 @@ final class TextCall implements Responder, Runnable {
   private final Step.Call step;
   private final long arrivedNanos;
   private final long deadlineNanos;
+  private final boolean mayHold;
+  private volatile @Nullable CompletableFuture<?> hold;
   private @Nullable Response response;
   private boolean ended;
 
-  TextCall(TextConnection connection, Step.Call step, long arrivedNanos, long deadlineNanos) {
+  TextCall(
+      TextConnection connection,
+      Step.Call step,
+      long arrivedNanos,
+      long deadlineNanos,
+      boolean mayHold) {
+    this.mayHold = mayHold;
     this.connection = connection;
     this.step = step;
     this.arrivedNanos = arrivedNanos;
@@ -88,6 +97,19 @@ final class TextCall implements Responder, Runnable {
   @Override
   public String client() {
     return connection.context().login().client();
+  }
+
+  @Override
+  public boolean holdUntil(CompletableFuture<?> synced) {
+    if (mayHold) {
+      hold = synced;
+    }
+    return mayHold;
+  }
+
+  /** Returns the sync that the reply must wait for, or null. Valid once the call has completed. */
+  @Nullable CompletableFuture<?> hold() {
+    return hold;
   }
 
   @Override

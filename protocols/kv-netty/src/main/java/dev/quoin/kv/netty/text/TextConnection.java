@@ -12,6 +12,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,11 @@ import org.jspecify.annotations.Nullable;
  * has been asynchronous, pipelined commands with distinct keys are dispatched as a {@link
  * CommandBatch}. Pipelined writes are always batched, because stores apply batches efficiently.
  *
+ * <p>If each pipelined write waited for its sync, the next one could not share it. So a standalone
+ * node answers such a write at once, and the connection {@linkplain ReplyBuffer#holdUntil holds}
+ * its replies: it runs the commands that are ready, waits for the last sync, and only then sends
+ * them.
+ *
  * <p>While the client is not reading its replies, commands run only if that saves memory (see
  * {@link RunAhead}), and the others are {@linkplain ConnectionMemory#enableReadAhead buffered}.
  * Reading pauses while too much input waits for the store; see {@link InFlightBytes}. Except for
@@ -34,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 public final class TextConnection extends ChannelInboundHandlerAdapter {
   /** The default timeout of a command. */
   public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The size of the commands and replies after which a pipeline waits for its sync. */
+  private static final int MAX_HELD_BYTES = 128 << 10;
 
   private final Dialect dialect;
   private final ConnectionContext context;
@@ -61,6 +71,13 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
   /** The number of input bytes from which {@link #call} was parsed. */
   private int callBytes;
 
+  /** The {@link #traffic} when the replies were first held. */
+  private long heldFrom;
+
+  /** Whether no command runs until the held replies are sent. */
+  private boolean awaitsSync;
+
+  private boolean closesAfterSync;
   private boolean dispatching;
   private boolean respondedInline = true;
   private boolean pumping;
@@ -159,7 +176,9 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
       call = null;
       outstanding.abandon(replies.buffer(ctx));
     }
-    replies.send(ctx);
+    if (replies.tryEndHold()) {
+      replies.send(ctx);
+    }
   }
 
   @Override
@@ -202,7 +221,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
         int had = in.readableBytes();
         Step step = nextStep();
         if (step == null) {
-          hasPartialCommand = in.isReadable();
+          hasPartialCommand = in.isReadable() && !replies.isHeld();
           if (inputEnded) {
             closeAfterReplies();
           }
@@ -217,7 +236,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     } finally {
       pumping = false;
     }
-    inFlight.update(call == null ? 0 : callBytes + in.readableBytes());
+    inFlight.update(call == null && !replies.isHeld() ? 0 : callBytes + in.readableBytes());
     if (gone) {
       return;
     }
@@ -240,6 +259,9 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
   }
 
   private boolean mayRun(ChannelHandlerContext ctx) {
+    if (awaitsSync || (replies.isHeld() && traffic() - heldFrom >= MAX_HELD_BYTES)) {
+      return false;
+    }
     if (replies.hasRoom(ctx)) {
       runAhead.reset();
       return true;
@@ -247,6 +269,11 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     long parsedBytes = receivedBytes - in.readableBytes();
     return runAhead.allows(
         replies.totalBytes() - parsedBytes, context.memory().unreadBytes(), in.readableBytes());
+  }
+
+  /** Returns the size of all parsed commands and all replies so far. */
+  private long traffic() {
+    return receivedBytes - in.readableBytes() + replies.totalBytes();
   }
 
   /** Keeps earlier commands from using up a command's timeout. Fast commands share a context. */
@@ -337,7 +364,9 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void startCall(ChannelHandlerContext ctx, Step.Call callStep, RequestContext until) {
-    TextCall started = new TextCall(this, callStep, context.arrivedNanos(), until.deadlineNanos());
+    boolean isPipelined = replies.isHeld() || lookahead != null || in.isReadable();
+    TextCall started =
+        new TextCall(this, callStep, context.arrivedNanos(), until.deadlineNanos(), isPipelined);
     call = started;
     respondedInline = false;
     dispatching = true;
@@ -377,8 +406,13 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     if (ctx == null || ended != call) {
       return;
     }
+    continueAfter(ctx, () -> proceed(ctx, ended));
+  }
+
+  /** Runs an action outside any event of the channel, and then the commands that were waiting. */
+  private void continueAfter(ChannelHandlerContext ctx, Runnable action) {
     try {
-      proceed(ctx, ended);
+      action.run();
       pump(ctx);
       flush(ctx);
     } catch (RuntimeException e) {
@@ -392,6 +426,14 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
 
   private void proceed(ChannelHandlerContext ctx, TextCall ended) {
     call = null;
+    CompletableFuture<?> synced = ended.hold();
+    if (synced != null) {
+      if (replies.tryEndHold()) {
+        replies.send(ctx);
+        heldFrom = traffic();
+      }
+      replies.holdUntil(synced);
+    }
     ByteBuf buffer = replies.buffer(ctx);
     int before = buffer.readableBytes();
     rest = ended.step().onResponse(context.memory().admit(ended.response()), buffer);
@@ -405,11 +447,41 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
    * waiting. While the client is not reading, short replies are collected in full buffers instead.
    */
   private void flush(ChannelHandlerContext ctx) {
+    if (replies.isHeld()) {
+      if (call == null || call.step().isStreaming()) {
+        awaitSync(ctx);
+      }
+      return;
+    }
     if (ctx.channel().isWritable()) {
       replies.send(ctx);
     }
     if (!isWaiting() && ctx.channel().isWritable()) {
       inFlight.end();
+    }
+  }
+
+  private void awaitSync(ChannelHandlerContext ctx) {
+    CompletableFuture<?> synced = replies.hold();
+    if (synced != null && !awaitsSync) {
+      awaitsSync = true;
+      var unused = synced.whenCompleteAsync((done, failure) -> afterSync(ctx), ctx.executor());
+    }
+  }
+
+  private void afterSync(ChannelHandlerContext ctx) {
+    if (gone) {
+      return;
+    }
+    if (!replies.tryEndHold()) {
+      // The replies report writes that may be lost. To a client, a disconnect means "in doubt".
+      replies.release();
+      context.close(Unpooled.EMPTY_BUFFER);
+    } else if (closesAfterSync) {
+      closeAfterReplies();
+    } else {
+      awaitsSync = false;
+      continueAfter(ctx, () -> replies.send(ctx));
     }
   }
 
@@ -424,7 +496,12 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
 
   /** Sends the buffered replies and closes the connection, which removes this handler. */
   private void closeAfterReplies() {
-    context.close(replies.take());
+    if (replies.isHeld()) {
+      closesAfterSync = true;
+      awaitSync(Objects.requireNonNull(channel));
+    } else {
+      context.close(replies.take());
+    }
   }
 
   ConnectionContext context() {

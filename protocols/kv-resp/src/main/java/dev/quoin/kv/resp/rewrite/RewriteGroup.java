@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.transport.Responder;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +91,11 @@ final class RewriteGroup implements Step.Call {
     @Override
     public Identity identity() {
       return all.identity();
+    }
+
+    @Override
+    public boolean holdUntil(CompletableFuture<?> synced) {
+      return all.holdUntil(synced);
     }
   }
 }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,11 @@ final class RewriteRound {
   /** Returns the client address of the first member that the in-flight request serves. */
   String client() {
     return members.get(0).responder().client();
+  }
+
+  /** Returns whether all members that the in-flight request serves hold their replies back. */
+  boolean holdUntil(CompletableFuture<?> synced) {
+    return members.stream().allMatch(member -> member.responder().holdUntil(synced));
   }
 
   void join(Member member) {

@@ -3,6 +3,7 @@ package dev.quoin.kv.resp.rewrite;
 import dev.quoin.kv.resp.codec.UnaryResponder;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Identity;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -46,5 +47,10 @@ final class RoundResponder implements UnaryResponder {
   @Override
   public Identity identity() {
     return round.target().identity();
+  }
+
+  @Override
+  public boolean holdUntil(CompletableFuture<?> synced) {
+    return round.holdUntil(synced);
   }
 }
