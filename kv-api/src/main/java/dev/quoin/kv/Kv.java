@@ -192,6 +192,11 @@ public interface Kv extends AutoCloseable {
    * replica. A node also ends it if it has not heard from the client for 15 seconds; the client
    * renews it in the background. Further reads then fail with {@link ErrorCode#HISTORY_GONE}.
    *
+   * <p>In an embedded store or on a standalone node, taking a snapshot needs no log entry, and
+   * pauses writers briefly. On one shard of a cluster, it takes a linearizable read, and one log
+   * entry if entries are about to expire; writers normally do not pause. On several shards, it
+   * takes two log entries for each shard, and writers pause until it is taken.
+   *
    * @param keyspaces the keyspaces that the function reads; one that does not exist is empty
    * @param lifetime how long the function may take, at most one hour
    * @return the result of the function

@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * with {@link ErrorCode#INVALID_ARGUMENT} for a keyspace that was not passed to {@code read},
  * {@link ErrorCode#NOT_FOUND} for one that has been dropped since, and {@link
  * ErrorCode#HISTORY_GONE} once the store has ended the snapshot.
+ *
+ * <p>A read fails with {@link ErrorCode#UNAVAILABLE} while a node that holds part of the snapshot
+ * is down. The store may also end a snapshot because it needs the heap. In both cases, call {@link
+ * Kv#read} again. Each key or range that is read must lie within one of the user's {@code read}
+ * grants.
  */
 public interface ReadView {
   /**

@@ -333,6 +333,15 @@ public final class TypedKeyspace<K, V> {
    * <p>Map entries do not support {@code setValue}. Removing an entry or a value through an
    * iterator has no effect if the entry has been written since the iterator read it.
    *
+   * <p>The map passes Guava's conformance suite for {@code ConcurrentMap}, except for {@code
+   * setValue} and {@code toString}. An entry is a snapshot, so use {@code replace} or {@code
+   * replaceAll} instead of {@code setValue}. {@code toString} omits the entries, so that logging
+   * the map does not scan the keyspace.
+   *
+   * <p>On a key that others keep writing, an update may retry for as long as they write. {@code
+   * put} and {@code remove(key)} succeed promptly even then, so {@code remove} can drain a busy
+   * counter. If the previous value exceeds 256 KiB, they retry like other updates.
+   *
    * @param expiry the expiry of every entry written through the map
    */
   public ConcurrentMap<K, V> asMap(Expiry expiry) {
