@@ -218,7 +218,11 @@ public interface Keyspace {
     throw Unsupported.operation("getAndPut");
   }
 
-  /** Atomically deletes an entry and returns it, with the limit of {@link #getAndPut}. */
+  /**
+   * Atomically deletes an entry and returns it, with the limit of {@link #getAndPut}.
+   *
+   * <p>In a cluster, this runs as a transaction, so unlike {@code delete} it creates its keyspace.
+   */
   default Optional<Entry> getAndDelete(Bytes key) {
     throw Unsupported.operation("getAndDelete");
   }

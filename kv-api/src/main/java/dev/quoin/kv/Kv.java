@@ -130,6 +130,20 @@ public interface Kv extends AutoCloseable {
    * <p>If the function throws an exception, nothing is written and the exception propagates to the
    * caller. However, the function may first be run again if the data it read has changed.
    *
+   * <p>A {@code transact} inside the function is a separate transaction, which commits at once and
+   * again in every attempt. If it changes what the outer function has read, that attempt conflicts.
+   * If both use the same {@code Kv}, and that happens three times for one key or 100 times in all,
+   * the outer call fails with {@link ErrorCode#CONFLICT}.
+   *
+   * <p>After a conflict, no write is sent in the last 250 ms of a 10 s timeout, where it could end
+   * in doubt.
+   *
+   * <p>In a cluster, a transaction creates every keyspace that it names, because validating a read
+   * needs a shard. If the user may not create it, a read-only transaction sees it as empty, and any
+   * other fails with {@link ErrorCode#FORBIDDEN}. All writes of a transaction get one timestamp, so
+   * a point-in-time restore never splits it. While it commits across shards, an entry that it has
+   * read does not expire.
+   *
    * @return the result of the attempt that committed
    * @throws KvException with {@link ErrorCode#CONFLICT} if every attempt conflicts, or for the same
    *     reasons as a {@link Keyspace} operation. As with any write, the outcome may be {@link

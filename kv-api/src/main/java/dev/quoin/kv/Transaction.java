@@ -16,6 +16,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transaction is thread-safe: concurrent calls take turns. Using it after its function has
  * returned throws {@link IllegalStateException}.
+ *
+ * <p><b>Cost on a cluster.</b> The first {@code get}, {@code getAll} or {@code tryDecrement} is one
+ * request, for which the leader consults a majority: about two round trips. Each further one takes
+ * one round trip, or two in a rerun and for a {@code getAll} that spans shards. A key that the
+ * function has already read, put or deleted costs nothing. A {@code scan} takes two round trips for
+ * each page. {@code put}, {@code delete} and {@code increment} cost nothing until the commit.
+ *
+ * <p>The commit is one request and a write to the log: about three round trips, with a sync.
+ * Without writes it takes two, and nothing if the function has read only one key. A standalone node
+ * then gets one request, to confirm that the value is durable.
  */
 public interface Transaction {
   /**

@@ -33,6 +33,13 @@ public final class Table<K, V> extends TableWriter<K, V> {
   /**
    * Returns a view whose reads and writes belong to a transaction of the same store. Calls on the
    * table itself never do, even inside the transaction function.
+   *
+   * <p>In the view, {@code get} is one read. It also serves a write of that row if the {@code Kv}
+   * mostly writes the table after reading it in a transaction. Otherwise a transaction's first
+   * write to a table takes a read, as does a write of a row that it has not read.
+   *
+   * <p>A warning is logged if a transaction writes a row that it read through the table itself,
+   * because that can overwrite a concurrent update.
    */
   public TableWriter<K, V> in(Transaction transaction) {
     return new TableWriter<>(layout, requireNonNull(transaction, "transaction"));

@@ -38,6 +38,8 @@ public final class WorkQueue<T> extends QueueWriter<T> {
   /**
    * Returns a view whose writes belong to a transaction of the same store. Calls on the queue
    * itself never do, even inside the transaction function.
+   *
+   * <p>In the view, {@code addIfAbsent} takes one read, and {@code add} takes none.
    */
   public QueueWriter<T> in(Transaction transaction) {
     return new QueueWriter<>(layout, codec, requireNonNull(transaction, "transaction"));
