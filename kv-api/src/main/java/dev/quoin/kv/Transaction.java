@@ -92,6 +92,11 @@ public interface Transaction {
    * <p>The default implementation calls {@link #get} and {@link #increment}. It has the same
    * effect, but conflicts with every concurrent change of the counter.
    *
+   * <p>A counter is a decimal integer without a plus sign or leading zeros. This call sees the
+   * transaction's own writes. Reading the key with {@link #getAll} or a scan conflicts like {@link
+   * #get}. At a quota, the commit fails with {@code NO_SPACE} as for other writes, unless the
+   * transaction is an exchange, which the manual describes under "Writes to a full store".
+   *
    * @return whether the counter was at least {@code amount}; if not, it is unchanged
    * @throws IllegalArgumentException if {@code amount} is negative
    * @throws KvException CONDITION_FAILED if the value is not a 64-bit decimal integer

@@ -98,7 +98,7 @@ class RecipesTest {
   void manualShowsTheTestedPayment() throws IOException {
     String source = Files.readString(Path.of("src/main/java/dev/quoin/kv/examples/Payments.java"));
 
-    assertThat(Files.readString(Path.of("../docs/guides/recipes.md")))
+    assertThat(Files.readString(Path.of("../docs/guides/counters.md")))
         .containsIgnoringWhitespaces(source.substring(source.indexOf("final class Payments")));
   }
 
@@ -112,7 +112,7 @@ class RecipesTest {
             .map(found -> found.group(1))
             .toList();
     assertThat(methods).hasSize(3);
-    assertThat(Files.readString(Path.of("../docs/guides/recipes.md")))
+    assertThat(Files.readString(Path.of("../docs/guides/counters.md")))
         .containsIgnoringWhitespaces(methods.toArray(String[]::new));
   }
 }

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * });
  * }</pre>
  *
+ * <p>Counters have no expiry and no indexes. They are not listed as tables, and only {@link
+ * RecordStore#drop} deletes them all at once.
+ *
  * @param <K> the type of keys
  */
 public final class Counters<K> {
