@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * A-Z a-z 0-9 . _ -}. The factory methods throw {@link IllegalArgumentException} for other types
  * and names.
  *
+ * <p>Equal prices or instants are one value, whatever their scale or offset, and enums sort by
+ * name.
+ *
  * @param <V> the type of rows
  * @param <I> the type of index values
  */
@@ -54,6 +57,9 @@ public final class Index<V, I> {
   /**
    * Like {@link #of}, but no two rows may have the same value. Any number of them may have null, or
    * a record with a null component.
+   *
+   * <p>While the index is being built, or catches up with the writes of processes that lack it, the
+   * check costs a write one or two more requests.
    */
   public static <V, I> Index<V, I> unique(
       String name, Class<I> type, Function<? super V, ? extends @Nullable I> value) {

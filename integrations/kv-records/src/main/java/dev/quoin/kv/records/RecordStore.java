@@ -49,6 +49,10 @@ public final class RecordStore {
    * Returns one of several record stores in a keyspace, such as that of a tenant. If the keyspace
    * has the route rule {@code tag}, its record stores are spread over the shards.
    *
+   * <p>With the rule {@code whole}, tables are slow, because nearly every write spans shards. A
+   * scan also sees each shard at its own instant, so use a transaction there for a lookup or {@link
+   * Selection#deleteAll} that must not miss a row whose index value changes.
+   *
    * @param name 1 to 200 bytes of UTF-8, without braces
    * @throws IllegalArgumentException if the name is invalid
    */

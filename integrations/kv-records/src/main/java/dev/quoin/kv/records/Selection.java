@@ -134,6 +134,10 @@ public final class Selection<K, V> {
    * Returns the number of selected rows. It counts keys or index entries without reading rows,
    * unless the index is incomplete or a row could have several entries here. It therefore includes
    * stale entries, which {@link #stream} skips and {@link Table#verify} reports.
+   *
+   * <p>Stale entries remain if a process that declares the index deletes or replaces a row that it
+   * cannot decode. Counting takes one or two requests, except in a transaction, where it scans all
+   * of those keys.
    */
   public long count() {
     return finder.count(window.range()).orElseGet(() -> hits().count());
@@ -144,6 +148,9 @@ public final class Selection<K, V> {
    * transaction, it deletes them in atomic batches, and a failure says how many were deleted. It
    * leaves no row that has matched for the whole call, and so goes on while matching rows arrive
    * faster than it deletes.
+   *
+   * <p>It repeats its pass until one batch holds the rest, so that it also finds a row that has
+   * moved within the index. Beside other writers, it makes its batches smaller.
    *
    * @throws KvException with {@link ErrorCode#UNSUPPORTED} in a snapshot
    */

@@ -22,6 +22,9 @@ import java.util.function.Supplier;
  * on; see {@link #awaitIndexes}. An index that this process does not declare stays correct until
  * {@link #dropIndex} removes it.
  *
+ * <p>A conflict, the first calls for a table through a {@code Kv}, and a change of the indexes take
+ * further requests. A {@code Kv} remembers the indexes of the 4,096 tables that it has used last.
+ *
  * @param <K> the type of keys
  * @param <V> the type of rows
  */
@@ -60,6 +63,14 @@ public final class Table<K, V> extends TableWriter<K, V> {
    *
    * <p>If the indexes are built but those writes keep arriving faster than this process can index
    * them, it logs a warning and returns.
+   *
+   * <p>It covers the rows that exist when it is called, so it also ends on a busy table. It does
+   * not wait for a growing backlog, so that a deployment can replace the writers that cause it.
+   *
+   * <p>Rows that cannot be indexed keep their notes, which slow lookups and count toward the limit
+   * on notes. Lookups find rows with duplicate and oversized values. They miss rows that cannot be
+   * decoded, or whose index function throws. With more than 16 such rows, a unique index may miss a
+   * value that a process without the index has just written.
    *
    * @throws KvException with {@link ErrorCode#CONDITION_FAILED} and their keys if some rows cannot
    *     be indexed; {@link ErrorCode#DEADLINE_EXCEEDED} after the timeout, while the build
@@ -104,6 +115,10 @@ public final class Table<K, V> extends TableWriter<K, V> {
    * it, and their lookups in it fail. That version cannot be added again. If this call fails,
    * repeat it to delete the remaining entries. It works on a full store, unless the index has no
    * entry or note to free.
+   *
+   * <p>A dropped unique index rejects no duplicates, so a process that declares no other version of
+   * it logs a warning, and {@link #verify} names it. An index without entries frees nothing, so
+   * dropping it fails with {@code NO_SPACE} on a full disk and at a quota.
    *
    * @return false if the table has never had that version, in which case nothing is changed
    */

@@ -82,6 +82,9 @@ public class TableWriter<K, V> extends TableReader<K, V> {
    * exception is a batch that the store rejects as too large, as when a row exceeds the keyspace's
    * value limit. That is written in parts, so the rows before such a row stay.
    *
+   * <p>A batch with too many index entries for one request is written in parts too. If a call with
+   * a single batch keeps failing with {@code CONFLICT}, pass fewer rows.
+   *
    * @throws DuplicateException if a key or a unique value is taken, also by an earlier row of this
    *     call
    */
@@ -137,7 +140,15 @@ public class TableWriter<K, V> extends TableReader<K, V> {
         });
   }
 
-  /** Deletes a row, even if it cannot be decoded, and returns whether it existed. */
+  /**
+   * Deletes a row, even if it cannot be decoded, and returns whether it existed.
+   *
+   * <p>This works on a full store. For each stored index that this table does not declare, the row
+   * leaves a note, which is as large as the row. If the store has no room for the notes, the call
+   * scans each undeclared index for the row's entries instead; {@link Selection#deleteAll} does so
+   * once for each batch. In the caller's own transaction it cannot, and the commit fails with
+   * {@code NO_SPACE}.
+   */
   public boolean delete(K key) {
     Bytes id = layout.id(key);
     checkOverwrite(id);
