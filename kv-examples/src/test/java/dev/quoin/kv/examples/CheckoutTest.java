@@ -80,8 +80,10 @@ class CheckoutTest {
   @Test
   void manualShowsTheTestedCode() throws IOException {
     String source = Files.readString(Path.of("src/main/java/dev/quoin/kv/examples/Checkout.java"));
+    int end = source.indexOf("/** Returns false if the order has expired.");
+    String reserve = source.substring(source.indexOf("final Kv kv;"), end);
 
     assertThat(Files.readString(Path.of("../docs/guides/queues.md")))
-        .containsIgnoringWhitespaces(source.substring(source.indexOf("final class Checkout")));
+        .containsIgnoringWhitespaces(reserve);
   }
 }

@@ -15,6 +15,14 @@ import java.time.Instant;
  *
  * <p>The next occurrence is stored, so a restart does not postpone it. If processes declare
  * different schedules, that of the last one to start applies.
+ *
+ * <p>A changed schedule applies from the next start, after any occurrence that is already due. If
+ * another process has scheduled the next occurrence differently, the newest process reschedules it
+ * within one {@linkplain WorkerOptions#claimTime claim time}. After a rollback, restart one of the
+ * remaining processes, or the task waits for the occurrence that the withdrawn release has chosen.
+ *
+ * <p>The task logs a warning with the first occurrence that it skips, at most every half hour. A
+ * task that no process starts does not run, and keeps three small entries.
  */
 public final class RecurringTask {
   private final QueueLayout layout;

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * the writes of a transaction that calls {@link Job#complete} take effect exactly once. Jobs start
  * roughly in the order in which they are due, and any number of processes may run workers.
  *
+ * <p>Adding a job takes one write. Idle workers watch the queue and scan it once a second. A watch
+ * makes the store keep its change history.
+ *
  * @param <T> the type of payloads
  */
 public final class WorkQueue<T> extends QueueWriter<T> {
@@ -96,6 +99,9 @@ public final class WorkQueue<T> extends QueueWriter<T> {
   /**
    * Returns the backlog and the number of dead letters, by this process's clock. It reads a bounded
    * number of keys, so it suits a queue of any length.
+   *
+   * <p>It reads at most 20,000 keys. On RocksDB, it also steps over the entries of recently
+   * completed jobs.
    */
   public QueueStatus status() {
     return QueueStatus.of(layout);

@@ -63,6 +63,12 @@ public final class WorkerOptions {
   /**
    * Sets after how many attempts a job becomes a dead letter. The default is 25, and unlimited for
    * a {@link RecurringTask}.
+   *
+   * <p>An attempt counts from its start, so a job that ends its process, as by exhausting the
+   * memory, becomes a dead letter after its last attempt. The jobs that ran beside it lose their
+   * attempts too. From the fourth attempt on, workers start such jobs at different times, so that a
+   * short job is repeated only a few times. A job that takes longer than the time between two
+   * crashes is repeated until the crashing one has died.
    */
   public WorkerOptions maxAttempts(int attempts) {
     if (attempts < 1) {
@@ -98,6 +104,9 @@ public final class WorkerOptions {
    * Sets after how long a handler is interrupted and its attempt fails. By default there is no
    * limit. A handler that is still running a second later keeps its thread, but no longer counts as
    * a worker, for up to 256 such handlers.
+   *
+   * <p>A handler that ignores interrupts, as in a blocking socket read, may run beside its retry.
+   * After that second, a warning shows where its thread is stuck.
    */
   public WorkerOptions timeLimit(Duration time) {
     check("timeLimit", time, Duration.ofMillis(1));
@@ -116,6 +125,9 @@ public final class WorkerOptions {
    * Runs handlers on the application's executor, which the workers never shut down. A job that it
    * rejects returns to the queue without counting the attempt. So does one that it has not started
    * within the {@linkplain #claimTime claim time}.
+   *
+   * <p>Give it at least as many threads as there are workers, and more if handlers can get stuck.
+   * By default, handlers run on Quoin's daemon threads.
    */
   public WorkerOptions executor(Executor handlers) {
     requireNonNull(handlers, "executor");
