@@ -302,6 +302,9 @@ public interface Keyspace {
    * Opens a watch that streams every change to a range. It starts with the first change after this
    * method returns, or just after the token given in the options. The keyspace need not exist yet.
    *
+   * <p>A keyspace that does not exist yet may be created in any Raft pool, even in one that is
+   * newer than the watch.
+   *
    * @return the watch, which the caller must close
    * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if the token is malformed, {@link
    *     ErrorCode#NOT_FOUND} if it belongs to a different or dropped keyspace, or {@link

@@ -24,6 +24,11 @@ import java.time.Duration;
  *
  * <p>Locks, semaphores and elections are stored in the keyspace {@code locks}, for which the caller
  * needs read and write permission. Instances are thread-safe.
+ *
+ * <p>Renewals and {@link #onLost} do not wait for the application's continuations or its queued
+ * calls. Renewals also overtake the client's other calls. A saturated node, however, answers them
+ * as late as any other request. A full store still renews leases and releases locks. Acquiring one
+ * fails with {@code NO_SPACE}, except in a cluster whose memory is full.
  */
 public interface Lease extends AutoCloseable {
   /** Returns how long this lease lasts without renewal, as passed to {@link Kv#lease}. */
@@ -48,6 +53,14 @@ public interface Lease extends AutoCloseable {
   /**
    * Writes an entry that is deleted when this lease ends. A later put or delete of the key through
    * a {@link Keyspace} detaches the entry from the lease, and the lease stays valid.
+   *
+   * <p>Closing the lease makes all its entries absent at once. Watches see up to 32 of them as
+   * deletes, and the rest as expiries within about a second. A renewal costs one write per keyspace
+   * and shard in which the lease has entries, and causes no watch events.
+   *
+   * <p>The lease is lost, with all its locks, if a keyspace in which it has entries is dropped and
+   * created again before the next renewal. If the keyspace stays absent, only those entries are
+   * gone, and neither a renewal nor {@link #close} creates it again.
    *
    * @throws KvException with {@link ErrorCode#CLOSED} if the lease has ended, or for the same
    *     reasons as {@link Keyspace#put}

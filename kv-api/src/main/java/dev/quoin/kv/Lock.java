@@ -17,6 +17,10 @@ public interface Lock {
    * that time. If the store is slow, the call may take 1.5 seconds longer, and leaves the queue in
    * the background. With a timeout of zero, it waits for the store as long as any other call.
    *
+   * <p>A turn costs two writes, one to join the queue and one to release, however many others wait.
+   * The first time that a lease waits, there is one more write. A waiter that cannot renew its
+   * lease in time loses its place, and joins again at the end.
+   *
    * @return the hold; close it to release the lock
    * @throws KvException with {@link ErrorCode#DEADLINE_EXCEEDED} if the lock does not become free
    *     in time, {@link ErrorCode#CANCELLED} if the thread is interrupted, or {@link

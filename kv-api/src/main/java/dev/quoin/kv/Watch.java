@@ -31,6 +31,13 @@ import java.util.concurrent.Flow;
  * a watch of a single key. Watches of one client on the same range share their requests, which adds
  * up to 20 ms. An embedded store and a standalone node keep no history until the first watch
  * starts.
+ *
+ * <p>A replica's move or failure delays changes by about a second, and the first write of a new
+ * keyspace takes up to 100 ms longer.
+ *
+ * <p>In the history, a change takes about 30 bytes plus its key and values. The store retains the
+ * last changes of each keyspace, so heavy writes to one keyspace do not invalidate the tokens of
+ * another that rarely changes.
  */
 public interface Watch extends Iterable<Change>, Flow.Publisher<Change>, AutoCloseable {
   /**

@@ -18,12 +18,21 @@ public final class WatchOptions {
   /**
    * Returns a copy of these options that resumes just after a {@link Change#token} or {@link
    * Watch#token}. A token is valid on every node of the cluster and for any range of its keyspace.
+   *
+   * <p>A keyspace that is dropped and created again is another keyspace, so its old tokens fail
+   * with {@code NOT_FOUND}. A token from a time when the keyspace did not exist is valid for the
+   * one that exists when the watch resumes, from its first write on.
    */
   public WatchOptions from(String resumeToken) {
     return new WatchOptions(Objects.requireNonNull(resumeToken, "token"), previous);
   }
 
-  /** Returns a copy of these options that requests {@link Change#previous} values. */
+  /**
+   * Returns a copy of these options that requests {@link Change#previous} values.
+   *
+   * <p>The store records previous values only from the first time a watch asks for them until a
+   * minute after the last time. Recording them costs one extra read per write.
+   */
   public WatchOptions withPrevious() {
     return new WatchOptions(token, true);
   }

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A function that was paused, or that ignores its interrupt, may still run after another process
  * has taken over. Where that would do harm, have the resource check the {@linkplain Hold#token
  * fencing token}.
+ *
+ * <p>The user needs the read and write permissions on the election's keys in the keyspace {@code
+ * locks}. Without them, the task logs a warning and keeps trying.
  */
 public final class LeaderTask implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(LeaderTask.class.getName());
