@@ -9,6 +9,9 @@ package dev.quoin.kv;
  * {@code EVENTUAL} as {@code LOCAL}. Any other combination fails with {@link
  * ErrorCode#UNSUPPORTED}. An embedded store or a standalone node accepts every level, because all
  * its reads are linearizable.
+ *
+ * <p>The guarantees also hold for a running client if its keyspace is dropped and created again,
+ * even in another shard or pool. Its first call to the new keyspace waits for a new shard map.
  */
 public enum Consistency {
   /** The read sees every write that was acknowledged before the read began. */
