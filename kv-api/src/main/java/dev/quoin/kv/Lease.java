@@ -28,7 +28,7 @@ import java.time.Duration;
  * <p>Renewals and {@link #onLost} do not wait for the application's continuations or its queued
  * calls. Renewals also overtake the client's other calls. A saturated node, however, answers them
  * as late as any other request. A full store still renews leases and releases locks. Acquiring one
- * fails with {@code NO_SPACE}, except in a cluster whose memory is full.
+ * fails with {@code NO_SPACE}, except in a cluster up to 109% of its memory budget.
  */
 public interface Lease extends AutoCloseable {
   /** Returns how long this lease lasts without renewal, as passed to {@link Kv#lease}. */
