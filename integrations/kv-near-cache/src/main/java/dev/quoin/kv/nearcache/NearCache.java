@@ -34,6 +34,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. Create one for each keyspace, share it, and close it before its {@code Kv}.
  *
+ * <p>Reads also go to the store while any shard of the keyspace is unavailable, and while the
+ * keyspace does not exist. The cache is cleared after a split, a restore, a drop of the keyspace,
+ * or more changes than the nodes retain or a poll can list.
+ *
+ * <p>A write that is {@code IN_DOUBT} and takes effect later is seen within {@code maxStaleness}. A
+ * revoked permission ends hits within that time plus one second. With a prefix grant, only that
+ * prefix is cached.
+ *
  * @param <K> the type of keys
  * @param <V> the type of values
  */
