@@ -55,6 +55,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads.</b> Thread-safe, and suitable for virtual threads. A read waits for writes only if
  * it meets an entry at the moment of its expiry. Writes to the same key are serialized, and each
  * step of a range deletion blocks all other writes.
+ *
+ * <p><b>Out of memory.</b> A write that throws {@code OutOfMemoryError} is in doubt, but atomic. If
+ * the error interrupted an internal change, the store rejects writes with {@code IO_ERROR} until
+ * you reopen it.
  */
 public final class EmbeddedKv implements Kv {
   private final EmbeddedStore store;

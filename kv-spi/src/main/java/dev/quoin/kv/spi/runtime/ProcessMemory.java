@@ -16,6 +16,8 @@ import java.util.function.LongSupplier;
  * {@code NO_SPACE}; it still opens, reads, overwrites and deletes. Thread-safe.
  *
  * <p>The default is half of the maximum heap size, which leaves room for the application.
+ *
+ * <p>Each class loader that loads Quoin has its own budget.
  */
 public final class ProcessMemory {
   /**

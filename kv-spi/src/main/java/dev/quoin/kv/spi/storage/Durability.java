@@ -1,6 +1,11 @@
 package dev.quoin.kv.spi.storage;
 
-/** The failures that a write is guaranteed to survive once the call returns. */
+/**
+ * The failures that a write is guaranteed to survive once the call returns.
+ *
+ * <p>Every bundled engine treats {@link #NONE} like {@link #BUFFERED}. A sync fails if the
+ * directory of the store was removed or replaced over a second ago.
+ */
 public enum Durability {
   /** No guarantee: the write may be lost if the process crashes. */
   NONE,
