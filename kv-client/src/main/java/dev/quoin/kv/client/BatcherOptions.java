@@ -13,6 +13,16 @@ import java.time.Duration;
  * default {@code linger}, a call to an idle shard is sent at once. Traced calls and calls to
  * eventual pools are not batched.
  *
+ * <p>Without these options, the client of a cluster applies the same rules once more than 64 gets,
+ * or 64 unconditional puts and deletes, are in flight to one shard of a keyspace.
+ *
+ * <p>If a key is forbidden or too large, only its own call fails. A key that a transaction has
+ * locked delays the other gets of its batch, but does not fail them: after half of their timeout,
+ * the client sends them separately.
+ *
+ * <p>Batching saves CPU time on a standalone node too, but the reads of a batch wait for each other
+ * if the disk is slow.
+ *
  * @param maxCalls the maximum number of calls in a batch; 1 turns batching off; 512 by default
  * @param maxBytes the maximum total size of the keys and values in a batch; a larger call is sent
  *     by itself; 256 KiB by default

@@ -13,6 +13,9 @@ package dev.quoin.kv.client;
  * snapshots and near caches never wait. Before a call is rejected, calls to shards that have had no
  * leader for 500 ms fail with {@code UNAVAILABLE}, to make room for calls to other shards.
  *
+ * <p>A queued write gives up in time for a response. It fails as {@code NOT_APPLIED} instead of
+ * being sent in the last 500 ms of a 10 s timeout, where it could end in doubt.
+ *
  * @param maxCalls the maximum number of calls in flight; 4,096 by default
  * @param maxWaiting how many further calls may wait for a free slot, a read until its deadline and
  *     a write until shortly before; calls beyond that fail immediately with {@code OVERLOADED};

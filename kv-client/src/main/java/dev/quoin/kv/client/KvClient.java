@@ -71,6 +71,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Continuations of asynchronous calls may block. They run on one background thread, and threads
  * are added when waiting continuations have made no progress for 10 ms. If the transport's thread
  * is blocked, the client ends a call itself, at most 0.2 seconds after its deadline.
+ *
+ * <p>The client stays usable whatever the application's code throws. A codec, a transaction
+ * function or a continuation runs on the caller's thread or a background thread, and its exception
+ * fails only that call or stage. A watch's subscriber runs on a background thread, except for
+ * {@code onSubscribe}; if it throws, the watch closes, and {@code onError} receives the cause. What
+ * a listener, a tracer, {@code Lease.onLost} or {@code Election.onChange} throws is logged.
+ *
+ * <p>Writes and linearizable reads go to the shard's leader, and weaker reads to any replica. A
+ * call that spans shards goes to any healthy node, which forwards it. While a shard has no leader,
+ * its calls wait. If only this client cannot reach the leader, it sends the calls through other
+ * nodes. When several nodes can serve a call, the client picks the healthy node with the fewest
+ * calls in flight.
  */
 public final class KvClient implements Kv, BackupSource {
   private final Calls calls;

@@ -6,6 +6,9 @@ import java.time.Duration;
  * Options for the connection pool that the client keeps for each node. Immutable. For example:
  * {@code PoolOptions.defaults().connections(1, 8)}.
  *
+ * <p>Calls wait in order while the pool is full. A call that has less time left than the node's
+ * responses take lets newer ones pass, because those are more likely to finish in time.
+ *
  * @param minConnections the number of connections kept open after the first call to the node; 1 by
  *     default
  * @param maxConnections the maximum number of connections, besides one for the renewals of leases,

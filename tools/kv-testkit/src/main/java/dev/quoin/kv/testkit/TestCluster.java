@@ -35,6 +35,8 @@ import java.util.TreeMap;
  * <p>Each node has its own clock, disk and peer transport. By default, disks are in memory and lose
  * power when their node is killed, so unsynced writes may be lost. Nodes are named {@code n1},
  * {@code n2} and so on.
+ *
+ * <p>Its clients do not fail fast, so a call succeeds as soon as the nodes are back.
  */
 public final class TestCluster implements ReplicatedStore {
   private final Transports transports;
