@@ -42,6 +42,20 @@ import org.jspecify.annotations.Nullable;
  * is called once per change and in order, and only one process loads a missing key. If the store
  * then rejects the entry, the cache tries to delete the old one.
  *
+ * <p>An entry processor that conflicts for the keyspace's timeout logs a warning, and keeps trying.
+ * In a read-through cache without a writer, each process loads a missing key once. Beyond 256
+ * concurrent calls, {@code loadAll} blocks.
+ *
+ * <p>With an expiry on access, a read is also a write, unless this process has extended the entry
+ * within the last 1% of its lifetime. An entry may therefore expire up to 1% early.
+ *
+ * <p>A write returns after this process's synchronous listeners have run. To avoid a deadlock, a
+ * write made inside a listener, or while holding a lock that a listener needs, may return earlier.
+ *
+ * <p>Hibernate's entities, collections and natural IDs are misses for a process that maps the
+ * entity differently. The cache compares the version of Hibernate, and the fields, getters and
+ * mapping annotations of the entity, its superclasses and its embedded classes.
+ *
  * @param <K> the type of keys
  * @param <V> the type of values
  */

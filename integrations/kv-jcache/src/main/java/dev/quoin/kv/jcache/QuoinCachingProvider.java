@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Managers and Spring contexts with the same directory share the store, with the settings of the
  * first. An unknown {@code quoin.*} name causes a warning, unless it is a system property.
+ *
+ * <p>A URI that is neither the default one nor that of a {@code .properties} file gives its manager
+ * separate caches. A warning names the settings that have no effect, such as values that are not
+ * strings, or new settings for a manager that is already open.
  */
 public final class QuoinCachingProvider implements CachingProvider {
   /** The property whose value is a {@link Kv} to use. The caller remains its owner. */

@@ -24,6 +24,11 @@ import org.springframework.util.ClassUtils;
 /**
  * Provides a {@link CacheManager} if caching is enabled and {@code spring.cache.type} is not set. A
  * {@code Codec<Object>} bean named {@code quoinCacheCodec} replaces Java serialization.
+ *
+ * <p>Unless the application sets {@code quoin.cache.max-entries} or {@code quoin.cache.max-bytes},
+ * the starter keeps a capacity that the caches' keyspace already has. If the keyspace has none, the
+ * starter applies the defaults, unless that could evict existing data. It only warns if the
+ * keyspace holds data other than caches, or is already above 90% of a default limit.
  */
 @AutoConfiguration(
     after = QuoinAutoConfiguration.class,

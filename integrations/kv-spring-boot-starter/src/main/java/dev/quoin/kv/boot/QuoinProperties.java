@@ -20,6 +20,9 @@ import org.springframework.boot.convert.DurationUnit;
  * the durability have no effect with {@code quoin.endpoints}, and a value other than the default
  * then causes a warning.
  *
+ * <p>A profile can unset a property with an empty value. A warning names the properties that have
+ * no effect, such as a password for an embedded store.
+ *
  * @param endpoints Addresses of one or more nodes, as host:port. Set either this or quoin.data.
  * @param data Directory of an embedded store. Set either this or quoin.endpoints.
  * @param timeout Time limit of each call, including its retries.

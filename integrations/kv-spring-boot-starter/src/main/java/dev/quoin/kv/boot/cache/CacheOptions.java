@@ -49,6 +49,13 @@ public final class CacheOptions {
   /**
    * Returns a copy that says whether puts, evictions and clears wait until the thread's Spring
    * transaction has committed. This needs {@code spring-tx}.
+   *
+   * <p>Until the commit, even that transaction reads the old values. If this process changes the
+   * key outside the transaction meanwhile, the transaction's value is not stored. An eviction by
+   * another process does not prevent that.
+   *
+   * <p>{@code CacheEvict} with {@code beforeInvocation = true} and {@code Cache.putIfAbsent} take
+   * effect at once. Reactive transactions are not covered.
    */
   public CacheOptions transactionAware(boolean enabled) {
     return new CacheOptions(timeout, fallback, enabled, near);

@@ -27,6 +27,9 @@ import org.springframework.integration.support.locks.LockRegistry;
  * false, and {@code lock} and {@code unlock} throw {@link IllegalStateException}.
  *
  * <p>Under Spring Boot 4, the locks are plain {@code Lock}s, and not {@code DistributedLock}s.
+ *
+ * <p>At shutdown, the starter waits up to the length of the lease for threads that still hold a
+ * lock.
  */
 public final class QuoinLockRegistry implements LockRegistry, AutoCloseable {
   private static final int MAX_NAME_BYTES = 200;
