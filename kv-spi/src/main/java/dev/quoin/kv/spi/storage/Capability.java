@@ -36,6 +36,9 @@ public enum Capability {
    * Even a {@code BUFFERED} write waits for a commit, which only concurrent writers share. A store
    * then lets as many writers as possible reach the engine at once, and passes {@code SYNC} with
    * each write instead of syncing later.
+   *
+   * <p>Without this capability, a store with {@code SYNC} writes with {@code BUFFERED} and then
+   * calls {@link StorageEngine#sync}, whose concurrent callers should share one sync.
    */
   COSTLY_BUFFERED_WRITES
 }

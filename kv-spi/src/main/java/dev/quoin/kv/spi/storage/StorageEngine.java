@@ -51,6 +51,13 @@ import java.util.function.Function;
  * and without a {@link dev.quoin.kv.spi.event.StorageListener#deviceFailed} event. The engine
  * reserves space so that reads, deletes of keys and tables, closing, and opening an existing
  * directory always work.
+ *
+ * <p><b>Cleanup.</b> An engine that reclaims space in the background must also do a bounded share
+ * on opening or closing, and before it rejects a write. A process may end before any background
+ * task runs.
+ *
+ * <p><b>Ownership.</b> {@link Bytes} are immutable, so an engine may keep the ones that it
+ * receives. The ones that it returns must be on the heap and stay valid after it is closed.
  */
 public interface StorageEngine extends StorageReader, AutoCloseable {
   /** Returns the name of this engine type, as given to {@code --engine}. */
