@@ -19,12 +19,12 @@ import java.util.function.Predicate;
  * <p>Unlike plain serialization, it keeps the fields that an object inherits from classes that are
  * not serializable, unless its class has a {@code writeObject} or {@code readResolve} method.
  *
- * <p>The first byte of a value gives its form: a UTF-8 string, a byte array, a long, or a
- * serialization stream.
- *
  * <p>It refuses a value if such an inherited field holds something that cannot be stored, or if a
  * set or a map's key is hashed by that field. Make the field {@code transient}, or the superclass
  * {@code Serializable}. Loggers, and shared objects that the constructor assigns, need no change.
+ *
+ * <p>The first byte of a value gives its form: a UTF-8 string, a byte array, a long, or a
+ * serialization stream.
  */
 public final class SerializationCodec implements Codec<Object> {
   private final TrustedSerialization serialization;
