@@ -3,8 +3,7 @@
  * which overrides the defaults in {@code reference.conf}.
  *
  * <p>Start at {@link dev.quoin.kv.server.config.NodeConfig}. Every setting is listed with its
- * default in {@code reference.conf} and in {@code docs/reference/configuration.md}. May use
- * Typesafe Config, but must not expose its types.
+ * default in {@code reference.conf}. May use Typesafe Config, but must not expose its types.
  */
 @NullMarked
 package dev.quoin.kv.server.config;

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,10 +18,12 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks {@code docs/reference/configuration.md} against {@code reference.conf}. */
+/** Checks that {@code reference.conf} describes every setting, and that the manual matches it. */
 class ConfigurationPageTest {
-  private static final Pattern ROW =
-      Pattern.compile("\\| `(quoin\\.[^`]+)` \\|(?: `([^`]+)`)? \\| (.+) \\|");
+  /** A row of the table "Settings". */
+  private static final Pattern BLOCK = Pattern.compile("(?m)^\\| `quoin\\.([a-z]+)` \\| .+ \\|$");
+
+  private static final Pattern NAME = Pattern.compile("`(quoin\\.[a-z.-]+)`");
 
   /** A row of the table "Client limits". */
   private static final Pattern LIMIT = Pattern.compile("\\| .+ \\| `(quoin\\..+)` \\|");
@@ -33,20 +34,6 @@ class ConfigurationPageTest {
       here = here.getParent();
     }
     return here.resolve("docs/reference/configuration.md");
-  }
-
-  private static Map<String, String> documented() throws IOException {
-    // An empty default is an empty cell.
-    Map<String, String> documented = new LinkedHashMap<>();
-    for (String line : Files.readAllLines(page())) {
-      Matcher row = ROW.matcher(line);
-      if (row.matches()) {
-        assertThat(row.group(3)).as("description of %s", row.group(1)).hasSizeGreaterThan(10);
-        String value = row.group(2) == null ? "" : row.group(2);
-        assertThat(documented.put(row.group(1), value)).as("duplicate row: %s", line).isNull();
-      }
-    }
-    return documented;
   }
 
   private static Map<String, ConfigValue> settings() {
@@ -67,32 +54,41 @@ class ConfigurationPageTest {
         });
   }
 
-  private static Map<String, String> defaults() {
-    Map<String, String> defaults = new TreeMap<>();
-    settings().forEach((path, value) -> defaults.put(path, String.valueOf(value.unwrapped())));
-    return defaults;
+  @Test
+  void everySettingIsDescribedInTheReferenceConfig() {
+    assertThat(settings())
+        .hasSizeGreaterThan(20)
+        .allSatisfy(
+            (path, value) ->
+                assertThat(String.join(" ", value.origin().comments()).strip())
+                    .as("description of %s", path)
+                    .hasSizeGreaterThan(10));
   }
 
   @Test
-  void everySettingIsDocumentedWithItsDefault() throws IOException {
-    Map<String, String> expected = defaults();
-    assertThat(expected).hasSizeGreaterThan(20);
-    assertThat(new TreeMap<>(documented())).isEqualTo(expected);
+  void pageListsEveryBlockAndLinksToTheReferenceConfig() throws IOException {
+    String text = Files.readString(page());
+    assertThat(BLOCK.matcher(text).results().map(row -> row.group(1)))
+        .containsExactlyInAnyOrderElementsOf(Layers.reference().getObject("quoin").keySet());
+    assertThat(text).contains("/dev/quoin/kv/server/config/reference.conf)");
+  }
+
+  @Test
+  void pageNamesOnlyExistingSettings() throws IOException {
+    assertThat(NAME.matcher(Files.readString(page())).results().map(name -> name.group(1)))
+        .isNotEmpty()
+        .allMatch(Layers.reference()::hasPath);
   }
 
   @Test
   void documentedLimitsNameExistingSettings() throws IOException {
     assertThat(LIMIT.matcher(Files.readString(page())).results().map(row -> row.group(1)))
         .hasSizeGreaterThan(10)
-        .isSubsetOf(defaults().keySet());
+        .isSubsetOf(settings().keySet());
   }
 
   @Test
-  void everySettingInTheReferenceConfigHasACommentAndIsKnownToTheParser() {
-    settings()
-        .forEach(
-            (path, value) ->
-                assertThat(value.origin().comments()).as("comment of %s", path).isNotEmpty());
+  void everySettingInTheReferenceConfigIsKnownToTheParser() {
     // Parsing would reject a setting that the code never reads as unknown.
     assertThat(NodeConfig.parse("", "none", Map.of()).name()).isNotEmpty();
   }

@@ -34,7 +34,12 @@ import picocli.CommandLine.Option;
     description = {
       "Run a node.",
       "On Ctrl-C or SIGTERM, the node completes in-flight requests and closes its store. See"
-          + " docs/reference/configuration.md for all settings."
+          + " docs/reference/configuration.md for all settings.",
+      "--check also reports a port that other machines could use without a login. If"
+          + " quoin.security.enabled is not set, it also fails if the store has users. It does"
+          + " not open a standalone node's store, but relies on a marker that the node writes"
+          + " when it starts and stops. Users that were added since, for example by a restore,"
+          + " are noticed only at the start."
     })
 public final class ServerCommand extends TerminalCommand implements Callable<Integer> {
   /** The system property that holds the ID of a parent process that the node must not outlive. */
