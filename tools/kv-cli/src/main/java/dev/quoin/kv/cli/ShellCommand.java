@@ -27,7 +27,13 @@ import picocli.CommandLine.Spec;
       "Run commands interactively or from a script.",
       "Enter commands without the leading 'kv'. They share one open store or connection. When"
           + " reading from a file or a pipe, the shell stops at the first failed command and exits"
-          + " with its code."
+          + " with its code.",
+      "Each command inherits the shell's --data, --endpoints, --keyspace, --timeout and"
+          + " -w, except that restore does not inherit --keyspace. Quoting and comments follow"
+          + " the rules of a POSIX shell, but nothing is expanded. watch, dev, server, lock,"
+          + " bench and torture cannot run inside the shell.",
+      "On a terminal, the shell has Tab completion. It saves its history in ~/.kv_history,"
+          + " except for lines that start with a space."
     })
 final class ShellCommand extends KeyspaceOptionsCommand {
   /**

@@ -23,7 +23,9 @@ import picocli.CommandLine.Option;
     description = {
       "Reclaim the disk space of deleted and overwritten entries now.",
       "Compacts one node at a time, and waits until it is done. The nodes keep serving.",
-      "With --data, compacts a local store that no other process has open."
+      "With --data, compacts a local store that no other process has open.",
+      "LMDB reuses the space, but its file does not shrink. In JSON, compacted lists the"
+          + " nodes, if any."
     })
 public final class CompactCommand extends StoreAdminCommand {
   @Option(

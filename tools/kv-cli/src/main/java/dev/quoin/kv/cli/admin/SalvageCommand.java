@@ -31,7 +31,12 @@ import picocli.CommandLine.Option;
     name = "salvage",
     description = {
       "Save everything readable from a damaged local store to a new directory.",
-      "Lists what is lost, and does not change the damaged store."
+      "Lists what is lost, and does not change the damaged store.",
+      "Exits with 0 once the new store is complete, and with 5 if nothing is readable.",
+      "The findings go to standard output; docs/guides/damage.md explains them. In JSON,"
+          + " each has effect, description and, where known, keyspace and key or keyBase64. The"
+          + " summary has entries (saved), keyspaces, bytes, lost, unidentified, stale and"
+          + " harmless."
     })
 public final class SalvageCommand extends TerminalCommand implements Callable<Integer> {
   @Option(names = "--data", paramLabel = "DIR", required = true, description = "The damaged store.")

@@ -21,7 +21,10 @@ import picocli.CommandLine.Command;
       "Show the status of a cluster or a standalone node.",
       "For a cluster, shows how full each node is, the leader of each group and the lag of each replica. Use -w"
           + " table for one row per replica.",
-      "Exits with 3 if the cluster has no majority."
+      "Exits with 3 if the cluster has no majority.",
+      "In JSON, memory and disk are objects with usedBytes, limitBytes, percent and state."
+          + " The state is ok, low from 80 percent, or full. A node that keeps no index on the"
+          + " heap has no memory, and the table shows a hyphen."
     })
 public final class StatusCommand extends NodeAdminCommand {
   StatusCommand(Terminal terminal) {

@@ -26,7 +26,10 @@ import picocli.CommandLine.Command;
     name = "verify",
     description = {
       "Verify the checksums of all data in a local store, without changing it.",
-      "Lists the damaged keys, and exits with 5 if any data is damaged."
+      "Lists the damaged keys, and exits with 5 if any data is damaged.",
+      "The findings go to standard error; docs/guides/damage.md explains them. Fields in"
+          + " JSON: entries (readable or lost), keyspaces, bytes and damaged (all findings except"
+          + " torn)."
     })
 public final class VerifyCommand extends KeyspaceOptionsCommand {
   VerifyCommand(Terminal terminal) {

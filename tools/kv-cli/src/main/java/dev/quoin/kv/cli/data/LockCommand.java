@@ -24,7 +24,13 @@ import picocli.CommandLine.Parameters;
     description = {
       "Run a command while holding a lock.",
       "Exits with the command's exit code. The fencing token is passed in the KV_LOCK_TOKEN"
-          + " environment variable. If the lock is lost, stops the command and exits with 6."
+          + " environment variable. If the lock is lost, stops the command and exits with 6.",
+      "Processes get the lock in order of arrival. After --wait, kv exits with 3 without"
+          + " running the command.",
+      "If kv receives SIGINT or SIGTERM, the command and its descendants receive SIGTERM,"
+          + " and SIGKILL 5 seconds later. Then kv releases the lock and exits with 130 or 143."
+          + " If the lock is lost, the command is stopped in the same way.",
+      "With --data, not even the command can open the store while the lock is held."
     })
 public final class LockCommand extends TerminalCommand implements Callable<Integer> {
   @Mixin StoreOptions store = new StoreOptions();

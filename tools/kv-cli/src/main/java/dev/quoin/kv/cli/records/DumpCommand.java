@@ -41,7 +41,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kv dump FILE}: exports entries. A regular file is replaced atomically. */
-@Command(name = "dump", description = "Export the entries of one instant to a file, in key order.")
+@Command(
+    name = "dump",
+    description = {
+      "Export the entries of one instant to a file, in key order.",
+      "With --no-snapshot, and in an eventual pool, a dump ends at the key that was last"
+          + " when it began, but can still follow a faster writer that appends before that key."
+          + " 'kv scan' follows any faster writer."
+    })
 public final class DumpCommand extends KeyCommand {
   private static final Path STANDARD_OUTPUT = Path.of("-");
   private static final Duration SNAPSHOT_LIFETIME = Duration.ofHours(1);

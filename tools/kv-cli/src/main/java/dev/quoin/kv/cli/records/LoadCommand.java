@@ -24,7 +24,9 @@ import picocli.CommandLine.Parameters;
     description = {
       "Import records from a file.",
       "Prints 'acknowledged N' every second and at the end, meaning that the first N records are"
-          + " stored with the configured durability."
+          + " stored with the configured durability.",
+      "If it fails, run it again. To save time with a huge file, pass the last N as --skip"
+          + " N, provided that those records are unchanged in the file and in the store."
     })
 public final class LoadCommand extends StoreCommand {
   private static final Path STANDARD_INPUT = Path.of("-");

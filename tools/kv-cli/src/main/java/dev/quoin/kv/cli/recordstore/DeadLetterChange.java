@@ -106,7 +106,8 @@ abstract class DeadLetterChange extends RecordStoreCommand {
       name = "retry",
       description = {
         "Return one or all dead letters to their queue.",
-        "Each is due at once, and has all its attempts again."
+        "Each is due at once, and has all its attempts again.",
+        "Field in JSON: retried."
       })
   static final class Retry extends DeadLetterChange {
     Retry(Terminal terminal) {
@@ -123,7 +124,11 @@ abstract class DeadLetterChange extends RecordStoreCommand {
 
   @Command(
       name = "delete",
-      description = {"Delete one or all dead letters.", "With --all, it asks for confirmation."})
+      description = {
+        "Delete one or all dead letters.",
+        "With --all, it asks for confirmation.",
+        "Field in JSON: deleted."
+      })
   static final class Delete extends DeadLetterChange {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     boolean yes;

@@ -26,7 +26,14 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = {
       "List work queues and recurring tasks; show, retry and delete dead letters.",
-      "The commands find a queue by its name, in any record store that you may read."
+      "The commands find a queue by its name, in any record store that you may read.",
+      "They search with a few reads for each record store. --keyspace and --store narrow"
+          + " the search. Use them if a name occurs twice, if there are thousands of tenants, or"
+          + " if your grant covers only one record store. Looking needs the permission read, and"
+          + " changing also needs write.",
+      "A missing queue or dead letter gives the exit code 1, and so does a refused"
+          + " confirmation. An empty list gives 0. Empty queues have no keys, and so are not"
+          + " found."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
@@ -44,7 +51,13 @@ public final class QueueCommand {
             + " and the dead letters. Delayed and running jobs are not due. Counts end at 10,000.",
         "For a task, prints its occurrence, its next run or how long it has been running, and its"
             + " failed attempts. So that scripts read only queues, tasks go to standard error, and are"
-            + " left out of JSON, unless you pass --tasks."
+            + " left out of JSON, unless you pass --tasks.",
+        "If a run has lost its claim, the next run is in the past. A running time assumes"
+            + " the default claimTime, and with another it is off by the difference. Ages follow"
+            + " the clock of the machine that runs kv.",
+        "Fields in JSON: keyspace, store, queue, due, dueAgeSeconds and dead. With"
+            + " --tasks: keyspace, store, task, occurrence, failedAttempts, and nextRun or"
+            + " runningSeconds."
       })
   static final class ListAll extends RecordStoreCommand {
     @Option(names = "--tasks", description = "List only the recurring tasks, on standard output.")
@@ -116,7 +129,11 @@ public final class QueueCommand {
       description = {
         "Show the dead letters of a queue with their errors.",
         "Prints the ID, the time of the last failure, the attempts, the error and the payload. A"
-            + " payload that is binary or has control characters is printed in Base64."
+            + " payload that is binary or has control characters is printed in Base64.",
+        "Such a payload follows 'base64:'. In IDs and errors, control characters appear as"
+            + " hexadecimal escapes, also when the output is not a terminal. retry and delete"
+            + " accept an ID in that form.",
+        "Fields in JSON: id, time, attempts, error, and payload or payloadBase64."
       })
   static final class Dead extends RecordStoreCommand {
     /** A page holds its payloads, each of which may have a megabyte. */

@@ -25,7 +25,13 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = {
       "List tables with their indexes, watch the build of an index, or drop one.",
-      "The commands find a table by its name, in any record store that you may read."
+      "The commands find a table by its name, in any record store that you may read.",
+      "They search with a few reads for each record store. --keyspace and --store narrow"
+          + " the search. Use them if a name occurs twice, if there are thousands of tenants, or"
+          + " if your grant covers only one record store. Looking needs the permission read, and"
+          + " changing also needs write.",
+      "A missing table or index gives the exit code 1, and so does a refused confirmation."
+          + " An empty list gives 0."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
@@ -102,7 +108,9 @@ public final class TableCommand {
         "List the tables, with the state of each index.",
         "Prints the keyspace, record store and table, and for each index its version and state:"
             + " building, catching-up, ready or dropped. A note stands for a row that waits to be"
-            + " indexed, or cannot be."
+            + " indexed, or cannot be.",
+        "Fields in JSON: keyspace, store, table, and for an index also index, version,"
+            + " unique, state, percent and notes."
       })
   static final class ListAll extends IndexReport {
     ListAll(Terminal terminal) {
@@ -123,7 +131,8 @@ public final class TableCommand {
       name = "watch",
       description = {
         "Print the progress of a table's indexes until all are built and have no notes.",
-        "Only an application that declares an index builds it."
+        "Only an application that declares an index builds it.",
+        "Prints the rows of 'kv table list' as they change, with the same fields in JSON."
       })
   static final class Watch extends IndexReport {
     private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
@@ -185,7 +194,8 @@ public final class TableCommand {
       description = {
         "Delete one version of an index.",
         "Lookups in it then fail, a unique index no longer rejects duplicates, and that version"
-            + " cannot be built again. It asks for confirmation."
+            + " cannot be built again. It asks for confirmation.",
+        "Fields in JSON: dropped and version."
       })
   static final class DropIndex extends RecordStoreCommand {
     @Parameters(index = "0", paramLabel = "TABLE", description = "Name of the table.")
