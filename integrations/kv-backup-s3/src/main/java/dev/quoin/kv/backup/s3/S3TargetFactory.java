@@ -13,6 +13,12 @@ import java.util.Map;
  * lists. With {@code KV_S3_CREDENTIALS=sdk}, the credentials come from the AWS SDK instead, which
  * reads the process's own environment and system properties.
  *
+ * <p>To use the SDK, an application adds the runtime dependencies {@code sts} and {@code
+ * url-connection-client} of the group {@code software.amazon.awssdk}, in version 2.59.7. On the
+ * module path, it also needs {@code --add-modules ALL-MODULE-PATH}. Exclude {@code
+ * netty-nio-client} and {@code apache5-client} from {@code sts}, to keep out a second Netty and an
+ * unused HTTP client.
+ *
  * <p>Each file is one object of at most 64 MiB. It is uploaded in a single request with its
  * checksums, so an interrupted upload leaves nothing behind. Backups retry these failures:
  *

@@ -57,7 +57,16 @@ public final class BackupCommand {
       description = {
         "Back up all keyspaces while the store stays online.",
         "The backup is a point-in-time snapshot. Only data that changed since the last backup is"
-            + " written."
+            + " written.",
+        "A location has one owner: the store that last wrote to it, whether by schedule,"
+            + " from Java or through a client. An unrelated store cannot write to a location that"
+            + " holds backups.",
+        "A restored copy becomes the owner if the original was lost before the restore."
+            + " Right after a crash, this takes up to 25 seconds. The copy's backup fails with"
+            + " IN_USE if the original is running with scheduled backups, or has taken a manual"
+            + " backup since the restore. The second case relies on a record that the restore"
+            + " leaves in the location. If the restore had no write access there, the copy's"
+            + " backup succeeds."
       })
   static final class Create extends StoreAdminCommand {
     /** The key under which the first backup records the identity of an embedded store. */

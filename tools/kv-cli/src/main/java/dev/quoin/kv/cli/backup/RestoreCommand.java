@@ -58,7 +58,14 @@ import picocli.CommandLine.TypeConversionException;
     description = {
       "Restore data from backups to a point in time.",
       "Restores everything into the new directory --data, or one --keyspace into a running cluster"
-          + " or a local store. Existing data is never overwritten."
+          + " or a local store. Existing data is never overwritten.",
+      "If it can write to the location, a restore leaves a record there. That keeps"
+          + " pruning from deleting the files that it is reading. It also makes the restored"
+          + " store issue greater versions than other stores that were restored since the last"
+          + " backup.",
+      "Before it restores a keyspace under its own name, the command reads the backup, and"
+          + " if it finds a queue or a task, asks whether the workers are stopped. --yes answers"
+          + " that, and saves the reading."
     })
 public final class RestoreCommand extends AdminCommand {
   private static final String NOTHING_RESTORED = "nothing was restored";
