@@ -176,7 +176,14 @@ public final class KeyspaceCommand {
     }
   }
 
-  @Command(name = "drop", description = "Drop a keyspace and delete all its entries.")
+  @Command(
+      name = "drop",
+      description = {
+        "Drop a keyspace and delete all its entries.",
+        "quoin.security cannot be dropped while it has entries, and Redis's FLUSHALL skips"
+            + " it. To remove all users and roles for good, disable authentication, delete its"
+            + " entries, and then drop it."
+      })
   static final class Drop extends StoreAdminCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the keyspace.")
     String name = "";
