@@ -121,7 +121,14 @@ public final class PoolCommand {
       name = "split",
       description = {
         "Double the number of shards of a pool in raft mode, while it keeps serving.",
-        "Copies all of the pool's data, and shows the progress. The split continues if this command is interrupted."
+        "Copies all of the pool's data, and shows the progress. The split continues if this command is interrupted.",
+        "Bulk writes may slow down. A split does not end while the writes are faster than"
+            + " it copies them, as with an uninterrupted load of values above 2 MiB. 'kv status'"
+            + " and the log call it overdue once that has lasted longer than its scan, and at"
+            + " least 30 seconds.",
+        "The old shards are kept for five minutes. They are neither moved nor repaired, so"
+            + " a drain waits for them. Afterwards, a watch that resumes from before the split"
+            + " fails with HISTORY_GONE. The next backup copies the pool in full."
       })
   static final class Split extends NodeAdminCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the pool.")

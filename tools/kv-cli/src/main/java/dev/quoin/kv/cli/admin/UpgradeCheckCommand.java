@@ -31,7 +31,9 @@ import picocli.CommandLine.Option;
     description = {
       "Check whether the next step of an upgrade is safe.",
       "Shows the release and feature level of each node, and changes nothing. Exits with 0 if the"
-          + " step is safe and with 1 otherwise."
+          + " step is safe and with 1 otherwise.",
+      "Fields in JSON: nodes, featureLevel, canStop, canFinish, finished, stopObstacles,"
+          + " finishObstacles and warnings."
     })
 final class UpgradeCheckCommand extends NodeAdminCommand {
   private static final Duration PAUSE = Duration.ofMillis(200);

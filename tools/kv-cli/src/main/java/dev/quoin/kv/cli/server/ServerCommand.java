@@ -39,7 +39,11 @@ import picocli.CommandLine.Option;
           + " quoin.security.enabled is not set, it also fails if the store has users. It does"
           + " not open a standalone node's store, but relies on a marker that the node writes"
           + " when it starts and stops. Users that were added since, for example by a restore,"
-          + " are noticed only at the start."
+          + " are noticed only at the start.",
+      "The log goes to standard error. Standard output has only the lines that a script"
+          + " can wait for, such as 'n1 listens at 127.0.0.1:7400 (main)'. They keep this form"
+          + " whatever quoin.logging says. An error in the configuration file, and the JVM's own"
+          + " messages, are plain text too."
     })
 public final class ServerCommand extends TerminalCommand implements Callable<Integer> {
   /** The system property that holds the ID of a parent process that the node must not outlive. */
