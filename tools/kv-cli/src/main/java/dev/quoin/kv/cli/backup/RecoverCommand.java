@@ -33,7 +33,12 @@ import picocli.CommandLine.Option;
     description = {
       "Rebuild a cluster after a majority of its nodes was lost.",
       "Creates a new cluster from the surviving data directories, which keep their data. Reports"
-          + " which writes may be missing and asks for confirmation first."
+          + " which writes may be missing and asks for confirmation first.",
+      "The command also reads the old files that the rebuild of a replica has set aside,"
+          + " including those in the folder kept. For a Raft shard, it uses them only as a last"
+          + " resort. For an eventual shard, old files could bring deleted keys back, so it takes"
+          + " only the writes that cannot have been deleted since. It takes all of them if the"
+          + " rebuild had not finished and no other replica is intact."
     })
 public final class RecoverCommand extends TerminalCommand implements Callable<Integer> {
   @Option(
