@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
       "Exits with 3 if the cluster has no majority.",
       "In JSON, memory and disk are objects with usedBytes, limitBytes, percent and state."
           + " The state is ok, low from 80 percent, or full. A node that keeps no index on the"
-          + " heap has no memory, and the table shows a hyphen.",
+          + " heap has no field for memory, and the table shows a hyphen.",
       "Warns 14 days before a certificate expires. This command and the alerts cover every"
           + " certificate in a node's TLS and JWKS files, even an unused CA, but not those of"
           + " clients or the JVM's trust store."

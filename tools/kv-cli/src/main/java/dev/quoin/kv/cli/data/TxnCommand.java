@@ -32,9 +32,9 @@ import picocli.CommandLine.Parameters;
       "{\"if\":[{\"key\":\"a\",\"absent\":true}],\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"1\"}}],",
       " \"else\":[{\"get\":{\"key\":\"a\"}}]}",
       "Prints the result as JSON. Exits with 1 if an \"if\" condition is not met.",
-      "Conditions and operations that name no keyspace use --keyspace.",
-      "It exits with 1 even if the else branch ran. Incrementing a non-integer also exits"
-          + " with 1, but changes nothing and prints no JSON."
+      "It does so even if the else branch ran. Incrementing a non-integer also exits with"
+          + " 1, but changes nothing and prints no JSON.",
+      "Conditions and operations that name no keyspace use --keyspace."
     })
 public final class TxnCommand extends StoreCommand {
   private static final Path STANDARD_INPUT = Path.of("-");

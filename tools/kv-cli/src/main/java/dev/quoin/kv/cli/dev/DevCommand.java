@@ -42,9 +42,9 @@ import picocli.CommandLine.Option;
       "Run a development cluster on localhost.",
       "Each node is a separate process, so you can kill one; the command to restart it is then"
           + " printed. Press Ctrl-C to stop the cluster cleanly.",
-      "Stop a node that you have restarted yourself. Your changes to the configuration"
-          + " files in --data persist. Always use a directory with the same --nodes, --engine,"
-          + " --port and --secure."
+      "If you restart a node in another terminal, stop it yourself afterwards. Your"
+          + " changes to the configuration files in --data persist. Always use a directory with"
+          + " the same --nodes, --engine, --port and --secure."
     })
 public final class DevCommand extends TerminalCommand implements Callable<Integer> {
   private static final int MAX_PORT = 65_535;
