@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Requires a test for each row of the limits page. */
+/** Requires a test for each limit on data and calls in the limits page. */
 final class LimitsPageTest {
   private static final Path ROOT = Path.of("../..");
 
@@ -46,7 +46,7 @@ final class LimitsPageTest {
               "Replicas per shard",
               "tools/kv-simulation RepairTest.deadNodeStaysInItsReplicaGroupsIfNoSpareNodeCanReplaceIt"),
           Map.entry(
-              "Lifetime of a [snapshot](../guides/modelling.md#consistent-reads)",
+              "Lifetime of a snapshot",
               "tools/kv-simulation SnapshotReadsTest.snapshotEndsAfterItsLifetime"),
           Map.entry(
               "Open snapshots", "tools/kv-simulation SnapshotReadsTest.numberOfSnapshotsIsLimited"),
@@ -66,7 +66,7 @@ final class LimitsPageTest {
               "Rows of a table, for a lookup in an index that is being built",
               "integrations/kv-records IndexChangeTest.lookupInALargeTableFailsUntilAnInterruptedBuildIsComplete"),
           Map.entry(
-              "[Notes](../guides/schema-changes.md#deploy-an-index) of an index, for a lookup",
+              "Notes of an index, for a lookup",
               "integrations/kv-records IndexChangeTest.lookupFailsWhileTheIndexIsFarBehind"),
           Map.entry("ID of a job", "integrations/kv-records WorkQueueTest.idAndDelayHaveAMaximum"),
           Map.entry(
@@ -166,8 +166,10 @@ final class LimitsPageTest {
         .sum();
   }
 
+  /** Returns the limits on data and calls, which precede the thresholds of memory and disk. */
   private static Stream<List<String>> rows() throws IOException {
     return Files.readAllLines(ROOT.resolve("docs/reference/limits.md")).stream()
+        .takeWhile(line -> !line.equals("## Memory"))
         .filter(line -> line.startsWith("| ") && !line.startsWith("| Item |"))
         .map(line -> Stream.of(line.substring(1).split("\\|")).map(String::strip).toList());
   }
