@@ -428,8 +428,10 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     call = null;
     CompletableFuture<?> synced = ended.hold();
     if (synced != null) {
-      if (replies.tryEndHold()) {
+      if (replies.isHeld() && replies.tryEndHold()) {
         replies.send(ctx);
+      }
+      if (!replies.isHeld()) {
         heldFrom = traffic();
       }
       replies.holdUntil(synced);
