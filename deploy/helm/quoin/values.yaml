@@ -24,7 +24,7 @@ engine: mmap
 clusterDomain: cluster.local
 
 # One volume per node. The class cannot change later. For a new size, see docs/guides/deploy.md.
-# It holds the data and the log; docs/guides/resources.md says how much to allow for each.
+# It holds the data and the log; docs/guides/storage.md says how much to allow for each.
 storage:
   size: 10Gi
   # Empty means the default storage class.

@@ -234,6 +234,10 @@ public interface Keyspace {
    * fails after earlier ones have deleted entries, the outcome is {@link Outcome#PARTIAL}; repeat
    * the call to delete the rest. The {@link #timeout} covers all steps, so use {@link #withTimeout}
    * for a large range.
+   *
+   * <p>If entries are appended meanwhile, give the range an end before repeating the call, or the
+   * loop may follow the writer forever. A large deletion is faster if the user may also read the
+   * range.
    */
   long deleteRange(KeyRange range);
 
@@ -277,7 +281,8 @@ public interface Keyspace {
   /**
    * Returns the number of entries in a range. Takes time proportional to that number, so use {@link
    * #withTimeout} for a large range, or count with a {@link ScanIterator}, whose timeout applies to
-   * each page.
+   * each page. If entries are appended meanwhile, give the iterator's range an end, or it may
+   * follow the writer forever.
    */
   long count(KeyRange range);
 

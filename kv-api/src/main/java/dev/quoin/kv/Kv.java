@@ -96,6 +96,10 @@ public interface Kv extends AutoCloseable {
    * excess under a tenth in a large keyspace. A Raft pool does not delay writes; its leader deletes
    * up to about 16,000 entries in two rounds of replication.
    *
+   * <p>Concurrent writes may count as equally old. An entry that is larger than the whole capacity
+   * goes before all others. If damage hides keys, an embedded store or a standalone node rejects
+   * puts to the keyspace with {@code DAMAGED} until you salvage it, drop it or remove its capacity.
+   *
    * @throws KvException with {@link ErrorCode#UNSUPPORTED} for a keyspace in an eventual pool, a
    *     read-only store, or a node or cluster that has not been upgraded; {@link
    *     ErrorCode#FORBIDDEN} without the admin permission on the keyspace; {@link

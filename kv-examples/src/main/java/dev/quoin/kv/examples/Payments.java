@@ -8,7 +8,7 @@ import dev.quoin.kv.records.Table;
 import dev.quoin.kv.records.WorkQueue;
 import java.util.Optional;
 
-/** The payment of the manual's page "Recipes". */
+/** The payment of the manual's page "Counters". */
 final class Payments {
   record Payment(long payer, long merchant, long cents) {}
 

@@ -16,7 +16,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The rate limiter and the idempotency keys of the manual's page "Recipes". */
+/** The rate limiter and the idempotency keys of the manual's page "Counters". */
 public final class Recipes {
   private Recipes() {}
 

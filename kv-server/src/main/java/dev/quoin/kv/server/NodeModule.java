@@ -31,6 +31,16 @@ import org.jspecify.annotations.Nullable;
  *   <li>This module binds defaults for the platform and the storage listener. If you install it
  *       yourself, replace them with an {@link OptionalBinder}.
  * </ul>
+ *
+ * <p>Options go to their module or builder, and not into a binding. The exception is {@code
+ * EmbeddedOptions}, whose binding {@code new EmbeddedKvModule()} uses. If you bind {@code
+ * MmapOptions} or {@code RetryOptions} and nothing injects them, Quoin warns that they have no
+ * effect. It also warns if you bind {@code NodeSettings} but pass none to the node. If those
+ * ignored settings enable security, the node refuses to start, because it would be open to
+ * everyone.
+ *
+ * <p>For scheduled backups, set {@code quoin.store.data} even if the engine's module names the
+ * directory, because the node uses that setting to check that the backups are stored outside it.
  */
 public final class NodeModule extends AbstractModule {
   /** Creates the module. */

@@ -116,6 +116,11 @@ public final class JsonCodec<T> implements Codec<T> {
    * the first value is checked if its type can lose nothing: a record without Jackson's annotations
    * that consists of scalars, collections and such records.
    *
+   * <p>A property is lost if a getter returns a field that Jackson cannot set, as with a field
+   * {@code isBlocked} that has a getter and no setter. Add the setter, or annotate the field with
+   * {@code JsonProperty("blocked")}. Computed getters, transient fields, and properties that are
+   * marked as ignored or read-only are accepted.
+   *
    * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if Jackson cannot serialize it or
    *     read it back, would lose a property that it cannot set, or would read it or a part of it as
    *     a superclass that lacks some of its fields

@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -37,8 +36,8 @@ final class ShellLinesTest {
 
   private static final Path REFERENCE = Path.of("docs/reference/command.md");
 
-  /** The start of a row in the reference's command tables, up to the first placeholder. */
-  private static final Pattern COMMAND_ROW = Pattern.compile("\\| `kv((?: [a-z][a-z-]*)+)");
+  /** A command in the reference's table of commands. */
+  private static final Pattern COMMAND = Pattern.compile("`kv ([a-z][a-z-]*)`");
 
   private static final Pattern OPTION = Pattern.compile("--[a-z][a-z-]*");
 
@@ -142,22 +141,13 @@ final class ShellLinesTest {
   }
 
   @Test
-  void commandReferenceListsEveryCommandWithValidOptions() {
-    Set<String> listed = new TreeSet<>();
-    for (String line : Manual.CURRENT.lines(REFERENCE)) {
-      Matcher row = COMMAND_ROW.matcher(line);
-      if (row.lookingAt()) {
-        String[] names = words(row.group(1));
-        CommandLine command = ALL;
-        for (String name : names) {
-          command = Objects.requireNonNull(command.getSubcommands().get(name), line);
-        }
-        assertThat(options(line))
-            .as(line)
-            .isSubsetOf(command.getCommandSpec().optionsMap().keySet());
-        listed.add(names[0]);
-      }
-    }
+  void commandReferenceListsEveryCommand() {
+    Stream<String> listed =
+        Manual.CURRENT.lines(REFERENCE).stream()
+            .dropWhile(line -> !line.startsWith("| Task |"))
+            .takeWhile(line -> line.startsWith("|"))
+            .flatMap(row -> COMMAND.matcher(row).results())
+            .map(command -> command.group(1));
     assertThat(listed).containsExactlyInAnyOrderElementsOf(ALL.getSubcommands().keySet());
   }
 

@@ -296,7 +296,9 @@ final class MixedClusterTest {
     }
   }
 
-  /** Restarts a node on the build that it does not run now, as docs/guides/upgrade.md describes. */
+  /**
+   * Restarts a node on the build that it does not run now, as docs/guides/maintenance.md describes.
+   */
   private void replaceNode(KvClient kv, UpgradeLoad load, int node) throws Exception {
     Node running = current.remove(node);
     if (running == null) {
