@@ -87,7 +87,7 @@ record StoreFactory(
     Closers closers = new Closers();
     closers.add(shared::close);
     try {
-      closers.add(observer.opened(shared.store().kv())::run);
+      closers.add(observer.opened(shared.store().kv()));
       if (serve.enabled()) {
         closers.add(ServingNode.serve(shared.store().kv(), data, serve));
       }

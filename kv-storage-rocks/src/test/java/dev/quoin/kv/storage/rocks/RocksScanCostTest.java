@@ -51,7 +51,8 @@ class RocksScanCostTest {
       steps.reset();
       try (Cursor cursor = engine.scan(table, ScanRange.all())) {
         cursor.expect(2);
-        assertThat(cursor.next() && cursor.next()).isTrue();
+        assertThat(cursor.next()).isTrue();
+        assertThat(cursor.next()).isTrue();
         assertThat(steps.getInternalDeleteSkippedCount()).isZero();
 
         int rest = 0;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
@@ -19,7 +20,7 @@ public final class FailureAssertions {
     assertThat(call).isCompletedExceptionally();
     Throwable thrown = catchThrowable(call::join);
     assertThat(thrown).hasCauseInstanceOf(KvException.class);
-    return (KvException) thrown.getCause();
+    return (KvException) Objects.requireNonNull(thrown.getCause());
   }
 
   public static void assertFailed(CompletableFuture<?> call, ErrorCode code) {
