@@ -129,7 +129,7 @@ final class Servers implements AutoCloseable {
     int connections = Math.max(DEFAULT_MAX_CONNECTIONS, options.idle + SPARE_CONNECTIONS);
     return """
     quoin {
-      store { engine = "%s", data = "%s", durability = buffered }
+      store { engine = "%s", data = "%s"}
       listeners {
         main { transport = netty, endpoint = "127.0.0.1:0", max-connections = %s }
         grpc { transport = grpc, endpoint = "127.0.0.1:0", max-connections = %s }

@@ -126,7 +126,7 @@ final class TransportComparison {
     Map<String, String> header = Machine.describe(directory);
     header.put(
         "data",
-        "%s keys of 16 bytes, values of %s bytes (random letters), random keys; durability BUFFERED"
+        "%s keys of 16 bytes, values of %s bytes (random letters), random keys; durability SYNC"
             .formatted(options.keys, options.valueBytes));
     header.put(
         "runs",

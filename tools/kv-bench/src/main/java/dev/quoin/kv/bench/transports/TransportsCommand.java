@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         """
 
         Each connection runs a closed loop: it sends --pipeline requests, and waits
-        for all responses before it sends more. Writes are BUFFERED.
+        for all responses before it sends more. The node syncs its writes.
 
         --overload runs an open loop with Poisson arrivals instead. Latency counts
         from the time at which a request was scheduled, so it includes the time in

@@ -21,7 +21,7 @@ import java.util.Map;
  * #inTransaction}, they form one implicit transaction.
  */
 final class Postgres implements AutoCloseable {
-  private static final String CHECK_VIOLATION = "23514";
+  private static final String INTEGRITY_VIOLATIONS = "23";
 
   private static final String DESCRIBE =
       """
@@ -107,12 +107,12 @@ final class Postgres implements AutoCloseable {
     }
   }
 
-  /** Returns false if the first statement changed no row, or any violated a check constraint. */
+  /** Returns false if the first statement changed no row, or any violated a constraint. */
   boolean write(int client, String sql, Object... values) throws IOException {
     try {
       return clients.get(client).bind(sql, values).executeUpdate() > 0;
     } catch (SQLException e) {
-      if (CHECK_VIOLATION.equals(e.getSQLState())) {
+      if (String.valueOf(e.getSQLState()).startsWith(INTEGRITY_VIOLATIONS)) {
         return false;
       }
       throw failure(e);

@@ -23,7 +23,7 @@ final class PostgresOrders implements Orders {
   private final Postgres postgres;
   private final String table;
   private final String insert;
-  private final String insertIfAbsent;
+
   private final String lookup;
   private final String lock;
   private final String updateAndCommit;
@@ -36,7 +36,7 @@ final class PostgresOrders implements Orders {
     this.table = "quoin_bench." + name;
     String select = "select customer, reference, revision, body from " + table;
     this.insert = "insert into " + table + " values (?, ?, ?, ?, ?)";
-    this.insertIfAbsent = insert + " on conflict (id) do nothing";
+
     this.lookup = select + " where customer = ? order by id desc limit " + ROWS_PER_LOOKUP;
     this.lock = select + " where id = ? for update";
     this.updateAndCommit = "update " + table + " set revision = ? where id = ?; commit";
@@ -49,20 +49,16 @@ final class PostgresOrders implements Orders {
     return new Order(row.getLong(1), row.getLong(2), row.getLong(3), Bytes.copyOf(row.getBytes(4)));
   }
 
-  private boolean write(int client, String sql, long key, Order order) throws IOException {
-    byte[] body = order.body().toByteArray();
-    return postgres.write(
-        client, sql, key, order.customer(), order.reference(), order.revision(), body);
-  }
-
   @Override
   public void insert(int client, long key, Order order) throws IOException {
-    write(client, insert, key, order);
-  }
-
-  /** Inserts an order unless its key exists, and returns whether it did. */
-  boolean insertIfAbsent(int client, long key, Order order) throws IOException {
-    return write(client, insertIfAbsent, key, order);
+    postgres.write(
+        client,
+        insert,
+        key,
+        order.customer(),
+        order.reference(),
+        order.revision(),
+        order.body().toByteArray());
   }
 
   @Override

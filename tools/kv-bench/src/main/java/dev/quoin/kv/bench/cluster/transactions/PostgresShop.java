@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /**
  * The shop of {@link Reservations} in PostgreSQL, where constraints refuse to take too much credit
- * or stock. A reservation has five statements, each in its own round trip.
+ * or stock. A reservation has four statements, which take one round trip.
  */
 final class PostgresShop implements Reservations.Shop {
   private static final String CREATE =
@@ -26,14 +26,16 @@ final class PostgresShop implements Reservations.Shop {
               Reservations.PRICE,
               Reservations.OPENING_AMOUNT);
 
-  private static final String READ_PRICE = "select price from quoin_bench.prices where id = ?";
-  private static final String ADD_TIMEOUT =
-      "insert into quoin_bench.timeouts values (?, now() + interval '%s seconds')"
+  /** Takes the stock last, so that its busy row stays locked as briefly as possible. */
+  private static final String RESERVE =
+      """
+      insert into quoin_bench.reserved_orders values (?, ?, ?, ?, ?);
+      insert into quoin_bench.timeouts values (?, now() + interval '%s seconds');
+      update quoin_bench.credit
+        set amount = amount - (select price from quoin_bench.prices where id = ?) where id = ?;
+      update quoin_bench.stock set amount = amount - 1 where id = ?
+      """
           .formatted(Reservations.TIMEOUT.toSeconds());
-  private static final String TAKE_CREDIT =
-      "update quoin_bench.credit set amount = amount - ? where id = ?";
-  private static final String TAKE_STOCK_AND_COMMIT =
-      "update quoin_bench.stock set amount = amount - 1 where id = ?; commit";
 
   private final Postgres postgres;
   private final PostgresOrders orders;
@@ -45,20 +47,21 @@ final class PostgresShop implements Reservations.Shop {
     postgres.execute(CREATE);
   }
 
-  /** Takes the stock last, so that its busy row never stays locked during a round trip. */
   @Override
   public boolean reserve(int client, long key, Order order, long product) throws IOException {
-    return postgres.inTransaction(
+    byte[] body = order.body().toByteArray();
+    return postgres.write(
         client,
-        () -> {
-          if (!orders.insertIfAbsent(client, key, order)) {
-            return false;
-          }
-          long price = postgres.number(client, READ_PRICE, product);
-          return postgres.write(client, ADD_TIMEOUT, key)
-              && postgres.write(client, TAKE_CREDIT, price, order.customer())
-              && postgres.write(client, TAKE_STOCK_AND_COMMIT, product);
-        });
+        RESERVE,
+        key,
+        order.customer(),
+        order.reference(),
+        order.revision(),
+        body,
+        key,
+        product,
+        order.customer(),
+        product);
   }
 
   @Override
