@@ -57,9 +57,12 @@ final class HashCursor {
 
   boolean isAt(Bytes field) {
     int from = UnsafeBytes.offset(field);
-    return field.length() == nameEnd - name
-        && Arrays.equals(
-            array, name, nameEnd, UnsafeBytes.array(field), from, from + field.length());
+    int to = from + field.length();
+    byte[] wanted = UnsafeBytes.array(field);
+    // The fields of a large hash tend to differ only at their ends.
+    return to - from == nameEnd - name
+        && (from == to || array[nameEnd - 1] == wanted[to - 1])
+        && Arrays.equals(array, name, nameEnd, wanted, from, to);
   }
 
   Bytes field() {
