@@ -70,28 +70,20 @@ class ManualTest {
   }
 
   @Test
-  void performancePageHasTheClusterTable() throws Exception {
+  void performancePageComparesAClusterWithEtcd() throws Exception {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(
-        List.of(
-            "load",
-            "store",
-            "ops/s",
-            "p50, ms",
-            "p95, ms",
-            "p99, ms",
-            "servers' CPU time per operation, µs"));
+    rows.add(List.of("load", "Quoin", "Quoin over gRPC", "etcd", "Quoin relative to etcd"));
     for (Result result : rounds("cluster.json").medians()) {
-      if (!result.get(Label.STORE).equals("floor")) {
+      String workload = result.get(Label.WORKLOAD);
+      // Every store keeps up with the offered load, whose result is the latency.
+      if (result.get(Label.STORE).equals("etcd") && !workload.equals("offered")) {
         rows.add(
             List.of(
                 result.get(Label.LOAD),
-                result.get(Label.STORE),
-                Numbers.count(result.get(Metric.RATE)),
-                Numbers.digits(result.get(Metric.P50) / 1e3),
-                Numbers.digits(result.get(Metric.P95) / 1e3),
-                Numbers.digits(result.get(Metric.P99) / 1e3),
-                Numbers.digits(result.get(Metric.SERVER_CPU))));
+                Numbers.count(rate(workload, "quoin")),
+                Numbers.count(rate(workload, "quoin-grpc")),
+                Numbers.count(rate(workload, "etcd")),
+                Numbers.ratio(rate(workload, "quoin") / rate(workload, "etcd"))));
       }
     }
     expectTable("cluster.json", rows);
@@ -101,27 +93,34 @@ class ManualTest {
   void performancePageComparesANodeWithRedis() throws Exception {
     Rounds rounds = rounds("redis.json");
     List<List<String>> rows = new ArrayList<>();
-    rows.add(
-        List.of("load", "server", "relative to Redis", "ops/s", "p50, ms", "p95, ms", "p99, ms"));
-    for (Result result : rounds.medians()) {
-      String operation = result.get(Label.OPERATION);
-      int pipeline = Integer.parseInt(result.get(Label.PIPELINE));
-      String protocol = result.get(Label.PROTOCOL);
-      Result redis =
-          rounds.median(
-              Map.of(
-                  Label.OPERATION, operation, Label.PIPELINE, pipeline, Label.PROTOCOL, "redis"));
-      rows.add(
-          List.of(
-              operation + ", pipeline of " + pipeline,
-              protocol.equals("redis") ? protocol : "quoin, " + protocol,
-              Numbers.ratio(result.get(Metric.RATE) / redis.get(Metric.RATE)),
-              Numbers.count(result.get(Metric.RATE)),
-              Numbers.digits(result.get(Metric.P50) / 1e3),
-              Numbers.digits(result.get(Metric.P95) / 1e3),
-              Numbers.digits(result.get(Metric.P99) / 1e3)));
+    rows.add(List.of("load", "Quoin, native", "Quoin, RESP", "Redis", "RESP relative to Redis"));
+    for (Result redis : rounds.medians()) {
+      if (redis.get(Label.PROTOCOL).equals("redis")) {
+        double resp = rateOver("resp", redis, rounds);
+        rows.add(
+            List.of(
+                redis.get(Label.OPERATION) + ", pipeline of " + redis.get(Label.PIPELINE),
+                Numbers.count(rateOver("native", redis, rounds)),
+                Numbers.count(resp),
+                Numbers.count(redis.get(Metric.RATE)),
+                Numbers.ratio(resp / redis.get(Metric.RATE))));
+      }
     }
     expectTable("redis.json", rows);
+  }
+
+  /** Returns the rate of the same load as {@code other} over another protocol. */
+  private static double rateOver(String protocol, Result other, Rounds rounds) {
+    return rounds
+        .median(
+            Map.of(
+                Label.OPERATION,
+                other.get(Label.OPERATION),
+                Label.PIPELINE,
+                other.get(Label.PIPELINE),
+                Label.PROTOCOL,
+                protocol))
+        .get(Metric.RATE);
   }
 
   @Test
@@ -131,30 +130,21 @@ class ManualTest {
   }
 
   @Test
-  void performancePageHasTransactionsTablesAndQueues() throws Exception {
-    Rounds rounds = rounds("transactions.json");
-    List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("load", "ops/s", "p50, ms", "p95, ms", "p99, ms"));
-    for (Result result : rounds.medians()) {
-      rows.add(
-          List.of(
-              result.get(Label.LOAD),
-              Numbers.count(result.get(Metric.RATE)),
-              Numbers.digits(result.get(Metric.P50) / 1e3),
-              Numbers.digits(result.get(Metric.P95) / 1e3),
-              Numbers.digits(result.get(Metric.P99) / 1e3)));
-    }
-    expectTable("transactions.json", rows);
-  }
-
-  @Test
   void performancePageHasTheRatiosToPostgres() throws Exception {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("load", "Quoin's rate relative to PostgreSQL's"));
+    rows.add(List.of("load", "Quoin", "PostgreSQL", "Quoin relative to PostgreSQL"));
     for (Versus load : Versus.values()) {
-      rows.add(List.of(load.title, Numbers.ratio(load.ratio())));
+      rows.add(
+          List.of(
+              load.title,
+              Numbers.count(Versus.rateOf(load.quoin)),
+              Numbers.count(Versus.rateOf(load.postgres)),
+              Numbers.ratio(load.ratio())));
     }
-    expectTable("the medians of transactions.json", rows);
+    rows.add(
+        List.of(
+            "add a job, and run it", Numbers.count(Versus.rateOf("workers run them")), "—", "—"));
+    expectTable("transactions.json", rows);
   }
 
   @Test
@@ -162,12 +152,7 @@ class ManualTest {
     assertThat(Files.readString(Path.of("../../README.md")).replaceAll("\\s+", " "))
         .contains(
             "about %s times as fast as in PostgreSQL".formatted(Versus.TRANSFER.win()),
-            "reservation runs at %s times its rate, inserts at %s, and updates that read the row at %s"
-                .formatted(Versus.RESERVATION.win(), Versus.INSERT.win(), Versus.UPDATE.win()),
-            "about %s times as fast at index lookups**, %s at counts, and %s at reservations"
-                .formatted(Versus.LOOKUP.loss(), Versus.COUNT.loss(), Versus.ONE_THREAD.loss()),
-            "%s times as fast if an update needs no read, and %s if Quoin's transfers use `get`"
-                .formatted(Versus.BLIND_UPDATE.loss(), Versus.READ_TRANSFER.loss()));
+            "about %s times as fast at index lookups".formatted(Versus.LOOKUP.loss()));
   }
 
   /** A load of Quoin and its counterpart in PostgreSQL, each named by the end of its label. */
@@ -239,14 +224,9 @@ class ManualTest {
   void readmeQuotesTheSavedResults() throws Exception {
     assertThat(Files.readString(Path.of("../../README.md")).replaceAll("\\s+", " "))
         .contains(
-            "about %s times the puts, %s times the overwrites and %s times the gets"
-                .formatted(
-                    timesRocks("put, random order"), timesRocks("overwrite"), timesRocks("get")),
-            "about %s times as fast as etcd".formatted(timesEtcd("threads")),
-            "roughly %s,000 writes per second"
-                .formatted(Math.round(rate("threads", "quoin") / 1000)),
-            "%s for one caller, and %s for 500 concurrent callers"
-                .formatted(timesEtcd("single"), timesEtcd("writes")));
+            "about %s times the puts and %s times the gets"
+                .formatted(timesRocks("put, random order"), timesRocks("get")),
+            "about %s times as fast as etcd".formatted(timesEtcd("threads")));
   }
 
   private static long timesRocks(String title) throws IOException {
