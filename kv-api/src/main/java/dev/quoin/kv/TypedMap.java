@@ -333,10 +333,12 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
         return keyspace.delete(cast(key));
       }
 
-      /** The inherited method would first count the whole keyspace. */
+      /** Like the inherited method, but without counting the whole keyspace, and in batches. */
       @Override
       public boolean removeAll(Collection<?> keys) {
-        return removeKeys(keys);
+        List<K> first = stream().limit(keys.size() + 1L).toList();
+        return removeKeys(
+            first.size() > keys.size() ? keys : first.stream().filter(keys::contains).toList());
       }
     };
   }

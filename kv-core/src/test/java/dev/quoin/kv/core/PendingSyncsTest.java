@@ -264,5 +264,7 @@ class PendingSyncsTest {
 
     assertThat(syncs).hasValue(4);
     assertThat(view).containsOnlyKeys("key0");
+    assertThat(view.keySet().removeAll(List.<Object>of("", 5, "key0"))).isTrue();
+    assertThat(view).isEmpty();
   }
 }
