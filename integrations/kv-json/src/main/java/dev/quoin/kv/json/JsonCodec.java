@@ -113,8 +113,8 @@ public final class JsonCodec<T> implements Codec<T> {
 
   /**
    * Serializes a value to JSON, and checks that it can be read back. With the default mapper, only
-   * the first value is checked if its type can lose nothing: a record without Jackson's annotations
-   * that consists of scalars, collections and such records.
+   * the first value is parsed for that if its type can lose nothing: a record without Jackson's
+   * annotations that consists of scalars, collections and such records.
    *
    * <p>A property is lost if a getter returns a field that Jackson cannot set, as with a field
    * {@code isBlocked} that has a getter and no setter. Add the setter, or annotate the field with
@@ -128,7 +128,7 @@ public final class JsonCodec<T> implements Codec<T> {
   @Override
   public Bytes encode(T value) {
     Bytes json = write(value);
-    if (isReadable && json.length() <= maxLosslessBytes) {
+    if (isReadable && json.length() <= maxLosslessBytes && LosslessTypes.isReadable(value)) {
       return json;
     }
     try {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JavaType;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -13,13 +14,17 @@ import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes the types whose values the default mapper always reads back whole: scalars, and lists,
@@ -55,7 +60,69 @@ final class LosslessTypes {
         }
       };
 
+  /** The accessors of a record, and its canonical constructor. */
+  private record Shape(List<Method> accessors, Constructor<?> constructor) {}
+
+  private static final ClassValue<Optional<Shape>> SHAPES =
+      new ClassValue<>() {
+        @Override
+        protected Optional<Shape> computeValue(Class<?> type) {
+          List<Method> accessors =
+              Stream.of(type.getRecordComponents()).map(RecordComponent::getAccessor).toList();
+          Class<?>[] parameters =
+              accessors.stream().map(Method::getReturnType).toArray(Class[]::new);
+          return Stream.of(type.getDeclaredConstructors())
+              .filter(it -> Arrays.equals(it.getParameterTypes(), parameters))
+              .filter(
+                  it ->
+                      it.trySetAccessible()
+                          && accessors.stream().allMatch(Method::trySetAccessible))
+              .findFirst()
+              .map(it -> new Shape(accessors, it));
+        }
+      };
+
   private LosslessTypes() {}
+
+  /**
+   * Returns whether a value of such a type is certain to be read. A record's constructor may reject
+   * what its accessors return, and Jackson rejects a name with half of a surrogate pair.
+   */
+  static boolean isReadable(@Nullable Object value) {
+    if (value instanceof Record) {
+      return SHAPES.get(value.getClass()).filter(shape -> canRebuild(value, shape)).isPresent();
+    } else if (value instanceof Collection<?> elements) {
+      for (Object element : elements) {
+        if (!isReadable(element)) {
+          return false;
+        }
+      }
+    } else if (value instanceof Map<?, ?> map) {
+      for (Object key : map.keySet()) {
+        if (String.valueOf(key).chars().anyMatch(unit -> Character.isSurrogate((char) unit))) {
+          return false;
+        }
+      }
+      return isReadable(map.values());
+    }
+    return true;
+  }
+
+  private static boolean canRebuild(Object value, Shape shape) {
+    Object[] components = new Object[shape.accessors().size()];
+    try {
+      for (int i = 0; i < components.length; i++) {
+        components[i] = shape.accessors().get(i).invoke(value);
+        if (!isReadable(components[i])) {
+          return false;
+        }
+      }
+      var unused = shape.constructor().newInstance(components);
+      return true;
+    } catch (ReflectiveOperationException rejected) {
+      return false;
+    }
+  }
 
   /**
    * Returns the length up to which the JSON of a type is certain to be read back, or {@link #NONE}.

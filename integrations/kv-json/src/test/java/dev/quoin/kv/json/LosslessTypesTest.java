@@ -9,22 +9,25 @@ import dev.quoin.kv.Bytes;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class LosslessTypesTest {
-  private static final AtomicInteger CREATED = new AtomicInteger();
 
   enum Size {
     SMALL,
     LARGE
   }
 
-  record Line(String sku, int count, Size size, double weight, Instant at, LocalDate day) {
-    Line {
-      CREATED.incrementAndGet();
+  record Line(String sku, int count, Size size, double weight, Instant at, LocalDate day) {}
+
+  record Team(List<String> members) {
+    Team {
+      if (members.isEmpty()) {
+        throw new IllegalArgumentException("a team needs a member");
+      }
     }
   }
 
@@ -60,9 +63,11 @@ class LosslessTypesTest {
             new Line("\0\"", Integer.MIN_VALUE, Size.LARGE, Double.NaN, Instant.MAX, LocalDate.MAX),
             new Line("", 0, Size.SMALL, Double.NEGATIVE_INFINITY, Instant.MIN, LocalDate.MIN))) {
       Order order = order(line, "", new BigDecimal("1.50E+900"));
-      int before = CREATED.get();
+
       Bytes json = codec.encode(order);
-      assertThat(CREATED).hasValue(before);
+      assertThat(LosslessTypes.isReadable(order)).isTrue();
+      assertThat(json.length())
+          .isLessThan(LosslessTypes.maxBytes(new ObjectMapper().constructType(Order.class)));
       assertThat(codec.decode(json)).isEqualTo(order);
     }
   }
@@ -79,9 +84,21 @@ class LosslessTypesTest {
         .hasMessageContaining("could not be read back");
     assertThatThrownBy(() -> orders.encode(order(line, "n".repeat(60_000), BigDecimal.ONE)))
         .hasMessageContaining("could not be read back");
+    assertThatThrownBy(
+            () -> orders.encode(order(line, "\uD83D\uDE00".substring(0, 1), BigDecimal.ONE)))
+        .hasMessageContaining("could not be read back");
     assertThatThrownBy(() -> zoos.encode(new Zoo(List.of(new Dog()))))
         .hasMessageContaining("breed");
     assertThat(LosslessTypes.maxBytes(new ObjectMapper().constructType(Hidden.class)))
         .isEqualTo(LosslessTypes.NONE);
+  }
+
+  @Test
+  void recordThatItsConstructorWouldRejectIsRefused() {
+    JsonCodec<Team> teams = JsonCodec.of(Team.class);
+    Team team = new Team(new ArrayList<>(List.of("ann")));
+    var unused = teams.encode(team);
+    team.members().clear();
+    assertThatThrownBy(() -> teams.encode(team)).hasMessageContaining("a team needs a member");
   }
 }
