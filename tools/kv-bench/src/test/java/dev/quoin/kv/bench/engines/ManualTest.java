@@ -117,7 +117,7 @@ class ManualTest {
                 Label.OPERATION,
                 other.get(Label.OPERATION),
                 Label.PIPELINE,
-                other.get(Label.PIPELINE),
+                Integer.parseInt(other.get(Label.PIPELINE)),
                 Label.PROTOCOL,
                 protocol))
         .get(Metric.RATE);
