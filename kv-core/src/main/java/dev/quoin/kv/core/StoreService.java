@@ -11,6 +11,7 @@ import dev.quoin.kv.core.session.Receipt;
 import dev.quoin.kv.core.session.SessionListener;
 import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.core.session.SessionTable;
+import dev.quoin.kv.spi.internal.Internal;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -284,6 +285,7 @@ public final class StoreService implements AutoCloseable {
   }
 
   /** Returns whether a request is a short write that needs a sync, and may use {@link #begin}. */
+  @Internal
   public boolean canBegin(Request request) {
     return store.syncs.canDefer()
         && request.isWrite()
@@ -300,6 +302,7 @@ public final class StoreService implements AutoCloseable {
    * Executes a write for which {@link #canBegin} holds, or the parts of a {@link Request.Many},
    * without waiting for the disk.
    */
+  @Internal
   public PendingWrites begin(RequestContext context, Request request) {
     return request instanceof Request.Many many
         ? beginAll(contexts(context, many), many.requests())
@@ -322,6 +325,7 @@ public final class StoreService implements AutoCloseable {
    * Like {@link #executeAll}, but leaves the wait for the disk to its result, as {@link #begin}
    * does.
    */
+  @Internal
   public PendingWrites beginAll(List<RequestContext> contexts, List<Request> requests) {
     store.checkOpen();
     List<Response> responses = new ArrayList<>(requests.size());
