@@ -193,7 +193,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
   }
 
   /** Deletes keys, of which only those up to the first that exists need a read. */
-  private boolean removeKeys(Collection<?> keys) {
+  private boolean removeKeys(Iterable<?> keys) {
     boolean isChanged = false;
     List<Bytes> pending = new ArrayList<>();
     for (Object key : keys) {
@@ -339,6 +339,18 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
         List<K> first = stream().limit(keys.size() + 1L).toList();
         return removeKeys(
             first.size() > keys.size() ? keys : first.stream().filter(keys::contains).toList());
+      }
+
+      @Override
+      public boolean removeIf(Predicate<? super K> filter) {
+        Iterable<K> matching = keyspace.keys(FULL_PAGES).filter(filter)::iterator;
+        return removeKeys(matching);
+      }
+
+      @Override
+      public boolean retainAll(Collection<?> keys) {
+        Objects.requireNonNull(keys, "keys");
+        return removeIf(key -> !keys.contains(key));
       }
     };
   }

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -266,5 +267,21 @@ class PendingSyncsTest {
     assertThat(view).containsOnlyKeys("key0");
     assertThat(view.keySet().removeAll(List.<Object>of("", 5, "key0"))).isTrue();
     assertThat(view).isEmpty();
+  }
+
+  @Test
+  void removeIfAndRetainAllOfAMapViewSyncOnceForManyKeys() {
+    Map<Long, String> view = kv.keyspace("map").typed(Codec.int64(), Codec.utf8()).asMap();
+    view.putAll(
+        LongStream.range(0, 1_000).boxed().collect(Collectors.toMap(key -> key, key -> "value")));
+    syncs.set(0);
+
+    assertThat(view.keySet().removeIf(key -> key < 0)).isFalse();
+    assertThat(view.keySet().removeIf(key -> key % 2 == 1)).isTrue();
+    assertThat(view).hasSize(500);
+    assertThat(view.keySet().retainAll(List.of(2L, 3L))).isTrue();
+
+    assertThat(syncs).hasValue(4);
+    assertThat(view).containsOnlyKeys(2L);
   }
 }
