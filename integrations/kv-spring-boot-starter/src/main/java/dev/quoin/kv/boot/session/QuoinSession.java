@@ -80,6 +80,11 @@ public final class QuoinSession implements Session {
     return storedId;
   }
 
+  /** Returns whether the session is stored, and this view has changed at most its access time. */
+  synchronized boolean isOnlyAccessed() {
+    return id.equals(storedId) && changed.isEmpty() && !isMaxInactiveChanged;
+  }
+
   /**
    * Returns a function that applies this view's changes to the stored session, or to null for a new
    * one.

@@ -2,12 +2,14 @@ package dev.quoin.kv.boot.session;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Codec;
+import dev.quoin.kv.Entry;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.Transaction;
+import dev.quoin.kv.internal.call.Upkeep;
 import dev.quoin.kv.opener.serialization.ObjectKeys;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -84,6 +86,9 @@ public final class QuoinSessionRepository
       String id = session.getId();
       String storedId = session.storedId();
       Function<@Nullable StoredSession, StoredSession> changes = session.changes();
+      if (session.isOnlyAccessed() && tryRenew(session, changes)) {
+        return;
+      }
       kv.transact(
               tx -> {
                 StoredSession before = storedId == null ? null : read(tx, storedId);
@@ -93,6 +98,41 @@ public final class QuoinSessionRepository
               })
           .ifPresent(session::saved);
     }
+  }
+
+  /**
+   * Stores the time of an access, unless that needs a transaction. A request that only reads should
+   * not wait for the disk. If the write is lost, the session only expires sooner.
+   */
+  private boolean tryRenew(
+      QuoinSession session, Function<@Nullable StoredSession, StoredSession> changes) {
+    Bytes key = sessionKey(session.getId());
+    Entry entry = keyspace.get(key).orElse(null);
+    if (entry == null) {
+      return false;
+    }
+    StoredSession before = StoredSession.decode(entry.value());
+    StoredSession after = changes.apply(before);
+    long now = clock.wallMillis();
+    long end = end(after, now);
+    boolean isStored =
+        after.equals(before)
+            || (!outlivesIndex(after, end)
+                && Upkeep.of(keyspace)
+                    .compareAndSet(key, entry.version(), after.encode(), expiry(now, end))
+                    .isPresent());
+    if (isStored) {
+      session.saved(after);
+    }
+    return isStored;
+  }
+
+  private static long end(StoredSession session, long now) {
+    return session.maxInactiveMillis() < 0 ? Long.MAX_VALUE : now + session.maxInactiveMillis();
+  }
+
+  private static boolean outlivesIndex(StoredSession session, long end) {
+    return session.principal() != null && session.indexedUntilMillis() < end;
   }
 
   private @Nullable StoredSession read(Transaction tx, String id) {
@@ -116,11 +156,10 @@ public final class QuoinSessionRepository
     }
     // The store's clock measures the times to live, so that it need not agree with this one.
     long now = clock.wallMillis();
-    boolean expires = after.maxInactiveMillis() >= 0;
-    long end = expires ? now + after.maxInactiveMillis() : Long.MAX_VALUE;
+    long end = end(after, now);
     String principal = after.principal();
-    if (principal != null && after.indexedUntilMillis() < end) {
-      after = after.indexedUntil(expires ? end + INDEX_SLACK_MILLIS : end);
+    if (principal != null && outlivesIndex(after, end)) {
+      after = after.indexedUntil(end == Long.MAX_VALUE ? end : end + INDEX_SLACK_MILLIS);
       tx.put(
           keyspace.name(),
           indexKey(principal, id),

@@ -6,19 +6,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.opener.serialization.SerializationCodec;
+import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
+import dev.quoin.kv.storage.mmap.MmapEngine;
+import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.testkit.TestKv;
 import java.io.Serializable;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.web.context.request.DestructionCallbackBindingListener;
@@ -33,14 +41,17 @@ final class QuoinSessionRepositoryTest {
 
   @BeforeEach
   void open() {
-    sessions =
-        new QuoinSessionRepository(
-            kv,
-            "sessions",
-            SerializationCodec.of(
-                getClass().getClassLoader(), List.of(User.class.getName()), "setting"),
-            Duration.ofMinutes(30),
-            UuidSessionIdGenerator.getInstance());
+    sessions = repository(kv);
+  }
+
+  private QuoinSessionRepository repository(Kv store) {
+    return new QuoinSessionRepository(
+        store,
+        "sessions",
+        SerializationCodec.of(
+            getClass().getClassLoader(), List.of(User.class.getName()), "setting"),
+        Duration.ofMinutes(30),
+        UuidSessionIdGenerator.getInstance());
   }
 
   private QuoinSession saved(String name, Object value) {
@@ -71,6 +82,42 @@ final class QuoinSessionRepositoryTest {
     assertThat(merged.getAttributeNames()).hasSize(8).doesNotContain("old");
     assertThat(merged.<Integer>getAttribute("a7")).isEqualTo(7);
     assertThat(merged.getMaxInactiveInterval()).isNegative();
+  }
+
+  @Test
+  void requestThatOnlyReadsItsSessionNeedsNoSync(@TempDir Path directory) {
+    AtomicInteger syncs = new AtomicInteger();
+    try (Kv durable =
+        EmbeddedKv.open(
+            new ForwardingStorageEngine(MmapEngine.open(MmapOptions.at(directory))) {
+              @Override
+              public void sync() {
+                syncs.incrementAndGet();
+                super.sync();
+              }
+            })) {
+      sessions = repository(durable);
+      String id = saved(PRINCIPAL, "alice").getId();
+      QuoinSession reader = sessions.findById(id);
+      QuoinSession writer = sessions.findById(id);
+      writer.setAttribute("cart", 1);
+      sessions.save(writer);
+      assertThat(syncs.getAndSet(0)).isPositive();
+
+      Instant accessed = reader.getLastAccessedTime().plusSeconds(1);
+      reader.setLastAccessedTime(accessed);
+      sessions.save(reader);
+      sessions.save(reader);
+
+      assertThat(syncs).hasValue(0);
+      assertThat(sessions.findById(id).getLastAccessedTime()).isEqualTo(accessed);
+      assertThat(sessions.findById(id).<Integer>getAttribute("cart")).isEqualTo(1);
+
+      sessions.deleteById(id);
+      reader.setLastAccessedTime(accessed.plusSeconds(1));
+      sessions.save(reader);
+      assertThat(sessions.findById(id)).isNull();
+    }
   }
 
   @Test
