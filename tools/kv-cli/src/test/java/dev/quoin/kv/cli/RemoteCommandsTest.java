@@ -25,6 +25,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares commands on a node, over each transport, with the same commands on a local store. */
 @Tag("integration")
@@ -85,6 +87,39 @@ class RemoteCommandsTest {
         NettyTransport.server().listen(ListenOptions.at(Endpoint.parse("127.0.0.1:0")), busy)) {
       assertThat(kv.succeed("dump", "--format", "tsv", "--endpoints", node.endpoint()).out())
           .isEqualTo("a\t1\n");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"HISTORY_GONE", "UNAVAILABLE"})
+  void dumpToAFileStartsAgainWhenItsSnapshotIsLost(ErrorCode loss) {
+    AtomicInteger snapshots = new AtomicInteger();
+    AtomicInteger scans = new AtomicInteger();
+    RequestHandler stopping =
+        (context, request, responder) -> {
+          if (request instanceof Request.OpenSnapshot) {
+            snapshots.incrementAndGet();
+            scans.set(0);
+            responder.answer(new Response.SnapshotOpened(Bytes.utf8("snapshot")), true);
+          } else if (!(request instanceof Request.ReadSnapshot)) {
+            responder.answer(Response.Done.INSTANCE, true);
+          } else if (snapshots.get() != 2 && scans.incrementAndGet() > 2) {
+            responder.fail(KvException.notApplied(loss, "the node has stopped"));
+          } else {
+            Bytes value = Bytes.utf8("instant " + snapshots);
+            Entry entry = new Entry(Bytes.utf8("a"), value, new Version(1, 0));
+            responder.answer(new Response.Page(List.of(entry), snapshots.get() != 2), true);
+          }
+        };
+    Path file = directory.resolve("dump.tsv");
+    try (var node =
+        NettyTransport.server().listen(ListenOptions.at(Endpoint.parse("127.0.0.1:0")), stopping)) {
+      Object[] options = {"--format", "tsv", "--timeout", "2s", "--endpoints", node.endpoint()};
+      assertThat(kv.succeed("dump", file, options).err()).contains("starts again");
+      assertThat(file).content().isEqualTo("a\tinstant 2\n");
+
+      assertThat(kv.run("dump", options).err()).contains("--no-snapshot");
+      assertThat(snapshots).hasValue(3);
     }
   }
 

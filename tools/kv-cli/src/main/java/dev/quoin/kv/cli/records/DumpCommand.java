@@ -19,6 +19,8 @@ import dev.quoin.kv.internal.call.RemoteKeyspace;
 import dev.quoin.kv.internal.call.SnapshotView;
 import dev.quoin.kv.internal.status.StatusFacts;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -55,6 +57,12 @@ public final class DumpCommand extends KeyCommand {
   private static final Set<ErrorCode> SNAPSHOT_FAILURES =
       Set.of(
           ErrorCode.HISTORY_GONE, ErrorCode.NO_SPACE, ErrorCode.OVERLOADED, ErrorCode.UNSUPPORTED);
+
+  /** What the read of an open snapshot can fail with when the node that holds it stops. */
+  private static final Set<ErrorCode> SNAPSHOT_LOSSES =
+      Set.of(ErrorCode.HISTORY_GONE, ErrorCode.UNAVAILABLE, ErrorCode.DEADLINE_EXCEEDED);
+
+  private static final int MAX_ATTEMPTS = 3;
   private static final int OUT_BUFFER_BYTES = 1 << 18;
 
   @Parameters(
@@ -88,6 +96,7 @@ public final class DumpCommand extends KeyCommand {
   @Mixin RangeOptions keys = new RangeOptions();
 
   private KeyRange range = KeyRange.all();
+  private boolean isSnapshotLost;
 
   DumpCommand(Terminal terminal) {
     super(terminal);
@@ -141,19 +150,47 @@ public final class DumpCommand extends KeyCommand {
       progress.end(records);
       return;
     }
+    progress.end(replace(target, out -> copy(opened, keyspace, out, chosen, progress)));
+  }
+
+  /** Writes a whole dump, and returns the number of its records. */
+  private interface Export {
+    long writeTo(OutputStream out) throws IOException;
+  }
+
+  /** A snapshot ends with the node that holds it. Unlike a pipe, a file can then be begun again. */
+  private long replace(Path target, Export export) throws IOException {
+    Clock clock = Platform.system().clock();
+    long start = clock.nanos();
+    for (int attempt = 1; ; attempt++) {
+      isSnapshotLost = false;
+      try {
+        return replaceOnce(target, export);
+      } catch (FailureReport.WithAdvice e) {
+        if (!isSnapshotLost
+            || attempt == MAX_ATTEMPTS
+            || clock.nanos() - start >= SNAPSHOT_LIFETIME.toNanos()) {
+          throw e;
+        }
+        terminal().err().println("warning: the snapshot was lost, so the dump starts again");
+      }
+    }
+  }
+
+  private static long replaceOnce(Path target, Export export) throws IOException {
     Path partial = target.resolveSibling(target.getFileName() + ".partial");
     try {
       long records;
       try (FileChannel channel = Replacement.create(partial, target);
           OutputStream out =
               new BufferedOutputStream(Channels.newOutputStream(channel), OUT_BUFFER_BYTES)) {
-        records = copy(opened, keyspace, out, chosen, progress);
+        records = export.writeTo(out);
 
         out.flush();
         channel.force(true);
       }
       Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
-      progress.end(records);
+      return records;
     } finally {
       Files.deleteIfExists(partial);
     }
@@ -197,6 +234,9 @@ public final class DumpCommand extends KeyCommand {
                   return copy(reader(remote, ((SnapshotView) view)::inView), out, chosen, progress);
                 } catch (IOException e) {
                   throw new UncheckedIOException(e);
+                } catch (KvException e) {
+                  isSnapshotLost = SNAPSHOT_LOSSES.contains(e.code());
+                  throw e;
                 }
               });
     } catch (UncheckedIOException e) {
@@ -205,7 +245,7 @@ public final class DumpCommand extends KeyCommand {
       if (!snapshot && e.isUnsupportedOperation() && isEventual((KvClient) opened.kv())) {
         return copy(reader(remote, read -> read), out, chosen, progress);
       }
-      throw SNAPSHOT_FAILURES.contains(e.code())
+      throw isSnapshotLost || SNAPSHOT_FAILURES.contains(e.code())
           ? new FailureReport.WithAdvice(
               e, "pass --no-snapshot if the entries need not be those of one instant")
           : e;
