@@ -70,6 +70,11 @@ abstract sealed class AsyncCall<T> permits AsyncRead, AsyncWrite {
   /** Takes the result of the operation, and ends the call now or later. */
   abstract void succeeded(Runnable completion, long resultBytes);
 
+  /** Takes the failure of the operation, and ends the call now or later. */
+  void refused(Throwable failure) {
+    fail(failure);
+  }
+
   /** Queues the completion of the future, and gives up any room that the call has reserved. */
   abstract void queue(Runnable completion, long resultBytes);
 
@@ -84,7 +89,7 @@ abstract sealed class AsyncCall<T> permits AsyncRead, AsyncWrite {
       Duration remaining = Duration.ofNanos(Math.max(1, deadline.remainingNanos()));
       result = operation.apply(keyspace.withTimeout(remaining));
     } catch (RuntimeException | Error e) {
-      fail(e);
+      refused(e);
       return;
     }
     succeeded(() -> future.complete(result), heapBytes(result));

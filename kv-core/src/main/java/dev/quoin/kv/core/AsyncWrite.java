@@ -10,14 +10,24 @@ import org.jspecify.annotations.Nullable;
 final class AsyncWrite<T> extends AsyncCall<T> {
   private final WriteResults.@Nullable WriteRoom room;
 
+  /** Whether it waits for the disk without a thread, so that a burst of calls shares few syncs. */
+  private final boolean defersSync;
+
   AsyncWrite(
       EmbeddedStore store,
       EmbeddedKeyspace keyspace,
       long bytes,
       List<Bytes> values,
       boolean returnsValues,
+      boolean defersSync,
       Function<EmbeddedKeyspace, T> operation) {
-    super(store, keyspace, bytes, values, operation);
+    super(
+        store,
+        keyspace,
+        bytes,
+        values,
+        defersSync ? operation.compose(EmbeddedKeyspace::syncedByCaller) : operation);
+    this.defersSync = defersSync;
     this.room = returnsValues ? store.accepted.writeResults().newRoom() : null;
   }
 
@@ -37,7 +47,40 @@ final class AsyncWrite<T> extends AsyncCall<T> {
 
   @Override
   void succeeded(Runnable completion, long resultBytes) {
-    end(completion, resultBytes);
+    if (!defersSync) {
+      end(completion, resultBytes);
+      return;
+    }
+    long ticket = store.syncs.last();
+    store.asyncSyncs.add(
+        () -> {
+          try {
+            store.syncs.await(ticket);
+          } catch (RuntimeException | Error e) {
+            fail(e);
+            return;
+          }
+          end(completion, resultBytes);
+        });
+  }
+
+  /** A refusal, such as a failed condition, may depend on a write that is not durable yet. */
+  @Override
+  void refused(Throwable failure) {
+    if (!defersSync) {
+      fail(failure);
+      return;
+    }
+    long ticket = store.syncs.last();
+    store.asyncSyncs.add(
+        () -> {
+          try {
+            store.syncs.await(ticket);
+          } catch (RuntimeException | Error e) {
+            failure.addSuppressed(e);
+          }
+          fail(failure);
+        });
   }
 
   @Override

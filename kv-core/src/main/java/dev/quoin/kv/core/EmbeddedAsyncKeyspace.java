@@ -120,10 +120,16 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
     return write(bytes(key), List.of(), false, keyspace -> keyspace.delete(key, options));
   }
 
+  /** It may take many commits, so it waits for the disk after each of them itself. */
   @Override
   public CompletableFuture<Long> deleteRange(KeyRange range) {
-    return write(
-        AcceptedCalls.CALL_BYTES, List.of(), false, keyspace -> keyspace.deleteRange(range));
+    EscapedWrites.checkWrite(name());
+    Function<EmbeddedKeyspace, Long> operation = keyspace -> keyspace.deleteRange(range);
+    return isBackground
+        ? inBackground(operation)
+        : new AsyncWrite<>(
+                store, blocking, AcceptedCalls.CALL_BYTES, List.of(), false, false, operation)
+            .start();
   }
 
   @Override
@@ -176,7 +182,9 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
     EscapedWrites.checkWrite(name());
     return isBackground
         ? inBackground(operation)
-        : new AsyncWrite<>(store, blocking, bytes, values, returnsValues, operation).start();
+        : new AsyncWrite<>(
+                store, blocking, bytes, values, returnsValues, store.syncs.canDefer(), operation)
+            .start();
   }
 
   private <T> CompletableFuture<T> read(long bytes, Function<EmbeddedKeyspace, T> operation) {

@@ -102,6 +102,11 @@ final class EmbeddedKeyspace
     return new EmbeddedKeyspace(store, name, other);
   }
 
+  /** Returns a view whose writes return before they are durable, because its caller syncs. */
+  EmbeddedKeyspace syncedByCaller() {
+    return new EmbeddedKeyspace(store, name, timeout, Commit.Wait.IN_CALLER);
+  }
+
   @Override
   public AsyncKeyspace async() {
     return new EmbeddedAsyncKeyspace(store, this, false);

@@ -35,6 +35,7 @@ final class EmbeddedStore {
   final RevisionSource revisions;
   final StripedLocks locks;
   final PendingSyncs syncs;
+  final SyncQueue asyncSyncs;
   final ExpiryOrder expiryOrder;
   final Expiries expiries;
   final Evictions evictions;
@@ -82,6 +83,7 @@ final class EmbeddedStore {
         new KeyspaceDirectory(this.engine, meta, options.valueLimitBytes(), options.route(), clock);
     this.revisions = new RevisionSource(this.engine, meta, options.platform());
     this.syncs = new PendingSyncs(this);
+    this.asyncSyncs = new SyncQueue(options.platform().scheduler());
     this.feed = new WriteFeed(options.platform(), locks, revisions, syncs);
     this.expiryOrder = new ExpiryOrder(locks, revisions.time());
     this.expiries = new Expiries(this);

@@ -125,6 +125,12 @@ class PendingSyncsTest {
         store ->
             assertThatThrownBy(() -> store.kv.keyspace(NAME).increment(KEY, 1))
                 .isInstanceOf(KvException.class)),
+    ASYNCHRONOUS_FAILED_CONDITION(
+        store -> store.kv.keyspace(NAME).async().putIfAbsent(KEY, VALUE).join()),
+    ASYNCHRONOUS_REFUSAL(
+        store ->
+            assertThatThrownBy(() -> store.kv.keyspace(NAME).async().increment(KEY, 1).join())
+                .hasCauseInstanceOf(KvException.class)),
     TRANSACTION_WITH_ONE_READ(store -> store.kv.transact(tx -> tx.get(NAME, KEY))),
     TRANSACTION_WITH_TWO_READS(
         store -> store.kv.transact(tx -> tx.getAll(NAME, List.of(KEY, OTHER)))),
@@ -239,6 +245,31 @@ class PendingSyncsTest {
         .isZero();
 
     assertThat(kv.keyspaces()).doesNotContain("absent");
+  }
+
+  @Test
+  void burstOfAsynchronousWritesSharesASync() throws Exception {
+    disk = new CountDownLatch(1);
+    for (int i = 0; i < 1_000; i++) {
+      calls.add(keyspace.async().put(utf8("key" + i), VALUE));
+    }
+    Awaits.until(() -> keyspace.count(KeyRange.prefix(utf8("key"))) == 1_000);
+    assertThat(calls).noneMatch(CompletableFuture::isDone);
+
+    finishSyncs();
+
+    // Each thread's last write may have been visible before it had its ticket.
+    assertThat(syncs.get()).isBetween(1, 2 + EmbeddedOptions.defaults().asyncParallelism());
+  }
+
+  @Test
+  void asynchronousWriteIsInDoubtIfItsSyncFails() {
+    syncFails = true;
+
+    assertThatThrownBy(() -> keyspace.async().put(KEY, VALUE).join())
+        .cause()
+        .isInstanceOfSatisfying(
+            KvException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.IN_DOUBT));
   }
 
   @Test

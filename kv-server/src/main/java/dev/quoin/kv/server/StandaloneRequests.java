@@ -7,6 +7,7 @@ import dev.quoin.kv.core.PendingWrites;
 import dev.quoin.kv.core.RequestService;
 import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.StoreService;
+import dev.quoin.kv.core.SyncQueue;
 import dev.quoin.kv.internal.concurrent.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;

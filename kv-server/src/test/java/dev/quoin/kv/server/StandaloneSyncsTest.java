@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The writes of a standalone node share syncs without a thread for each. */
-class SyncQueueTest {
+class StandaloneSyncsTest {
   private static final int WRITES = 500;
 
   private final AtomicInteger syncs = new AtomicInteger();
