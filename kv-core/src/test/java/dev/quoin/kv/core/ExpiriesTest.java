@@ -1,4 +1,5 @@
 package dev.quoin.kv.core;
+import dev.quoin.kv.spi.storage.Durability;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -49,7 +50,9 @@ class ExpiriesTest {
 
   private EmbeddedKv open(VirtualTime scheduler) {
     Platform platform = Platform.system().withClock(time).withScheduler(scheduler);
-    return EmbeddedKv.open(engine, EmbeddedOptions.defaults().keepEngineOpen().platform(platform));
+    // These tests write hundreds of thousands of single entries, and none cuts the power.
+    EmbeddedOptions options = EmbeddedOptions.defaults().durability(Durability.BUFFERED);
+    return EmbeddedKv.open(engine, options.keepEngineOpen().platform(platform));
   }
 
   @AfterEach
