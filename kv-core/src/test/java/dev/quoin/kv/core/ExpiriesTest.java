@@ -1,5 +1,4 @@
 package dev.quoin.kv.core;
-import dev.quoin.kv.spi.storage.Durability;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +12,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.tck.internal.Stores;
 import dev.quoin.kv.tck.reference.VirtualTime;
