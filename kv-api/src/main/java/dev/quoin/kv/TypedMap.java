@@ -193,10 +193,11 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
   }
 
   /** Deletes keys, of which only those up to the first that exists need a read. */
-  private boolean removeKeys(Iterable<?> keys) {
+  private boolean removeKeys(Iterator<?> keys) {
     boolean isChanged = false;
     List<Bytes> pending = new ArrayList<>();
-    for (Object key : keys) {
+    while (keys.hasNext()) {
+      Object key = keys.next();
       if (key != null && (isChanged || containsKey(key))) {
         isChanged = true;
         pending.add(keyspace.codecs().key(cast(key)));
@@ -338,13 +339,14 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
       public boolean removeAll(Collection<?> keys) {
         List<K> first = stream().limit(keys.size() + 1L).toList();
         return removeKeys(
-            first.size() > keys.size() ? keys : first.stream().filter(keys::contains).toList());
+            first.size() > keys.size()
+                ? keys.iterator()
+                : first.stream().filter(keys::contains).iterator());
       }
 
       @Override
       public boolean removeIf(Predicate<? super K> filter) {
-        Iterable<K> matching = keyspace.keys(FULL_PAGES).filter(filter)::iterator;
-        return removeKeys(matching);
+        return removeKeys(keyspace.keys(FULL_PAGES).filter(filter).iterator());
       }
 
       @Override
