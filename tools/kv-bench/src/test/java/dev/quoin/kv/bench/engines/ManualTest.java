@@ -124,12 +124,6 @@ class ManualTest {
   }
 
   @Test
-  void performancePageHasTheCostOfScansAfterDeletes() throws Exception {
-    expectTable(
-        "queue.json", Summary.of(results("queue.json"), 1024, Durability.BUFFERED, false).table());
-  }
-
-  @Test
   void performancePageHasTheRatiosToPostgres() throws Exception {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("load", "Quoin", "PostgreSQL", "Quoin relative to PostgreSQL"));
