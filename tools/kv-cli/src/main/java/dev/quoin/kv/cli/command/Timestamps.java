@@ -8,7 +8,7 @@ import java.util.Locale;
 
 /** Parses timestamps as people and databases write them. */
 public final class Timestamps {
-  private static final DateTimeFormatter FORMAT =
+  private static final DateTimeFormatter SPACED =
       new DateTimeFormatterBuilder()
           .parseCaseInsensitive()
           .append(DateTimeFormatter.ISO_LOCAL_DATE)
@@ -24,6 +24,13 @@ public final class Timestamps {
           .optionalStart()
           .appendOffset("+HH", "GMT")
           .optionalEnd()
+          .toFormatter(Locale.ROOT);
+
+  /** Only the format of instants knows 24:00:00 and leap seconds. */
+  private static final DateTimeFormatter FORMAT =
+      new DateTimeFormatterBuilder()
+          .appendOptional(DateTimeFormatter.ISO_INSTANT)
+          .appendOptional(SPACED)
           .toFormatter(Locale.ROOT)
           .withResolverStyle(ResolverStyle.STRICT);
 
