@@ -32,8 +32,12 @@ final class JsonRecords {
 
   private static final JsonFactory FACTORY = new JsonFactory();
 
-  /** Finds names such as ttl, PTTL, ttlSeconds, Expiry and expires_at. */
-  private static final Pattern EXPIRY_NAME = Pattern.compile("(?i)(^|[ _-])(p?ttl|expir)");
+  /**
+   * Finds names such as ttl, PTTL, ttlSeconds, Expiry and expires_at, but not card_expiry or
+   * expired.
+   */
+  private static final Pattern EXPIRY_NAME =
+      Pattern.compile("(?i)(^|[ _-])(p?ttl|expires)|^[ _-]?expir(?!ed)");
 
   /** How exports say that an entry does not expire. */
   private static final Set<String> NO_EXPIRY = Set.of("", "null", "false", "0", "-1");

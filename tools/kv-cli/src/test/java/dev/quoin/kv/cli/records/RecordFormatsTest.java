@@ -267,4 +267,17 @@ class RecordFormatsTest {
     assertThat(read("a,'=1".getBytes(UTF_8), RecordFormat.CSV))
         .containsExactly(new FileRecord(utf8("a"), utf8("'=1")));
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "JSON|{\"key\":\"a\",\"value\":\"1\",\"expired\":true}",
+        "CSV|'key,value,card_expiry\na,1,12/30'"
+      })
+  void fieldThatIsNotTheExpiryOfItsEntryIsIgnored(RecordFormat format, String text)
+      throws IOException {
+    assertThat(read(text.getBytes(UTF_8), format))
+        .containsExactly(new FileRecord(utf8("a"), utf8("1")));
+  }
 }
