@@ -6,4 +6,5 @@ module dev.quoin.kv.api {
   requires static transitive org.jspecify;
 
   exports dev.quoin.kv;
+  exports dev.quoin.kv.api.internal;
 }

@@ -322,11 +322,12 @@ public final class TypedKeyspace<K, V> {
    *   <li>{@code put}, {@code remove}, {@code replace}, {@code compute}, {@code merge} and similar:
    *       one read and one write per attempt. If you do not need the previous value, {@link
    *       #put(Object, Object)} and {@link #delete(Object)} on this keyspace need only the write.
-   *   <li>{@code putAll}, and {@code removeAll}, {@code removeIf} and {@code retainAll} of {@code
-   *       keySet()}: one batch for up to 256 entries, or one write per entry if their keys have
-   *       different routes. It is not atomic.
-   *   <li>{@code replaceAll}, and removals through {@code values()} or {@code entrySet()}: one
-   *       write per entry, because each applies only if its entry is unchanged.
+   *   <li>{@code putAll}, and {@code removeAll} and {@code retainAll} of {@code keySet()}: one
+   *       batch for up to 256 entries, or one write per entry if their keys have different routes.
+   *       It is not atomic.
+   *   <li>{@code replaceAll}, {@code removeIf}, and other removals through {@code values()} or
+   *       {@code entrySet()}: one write per entry. An embedded store waits for the disk only at the
+   *       end of the call, unless its engine is LMDB.
    *   <li>{@code size}, {@code containsValue}, {@code equals} and {@code hashCode}: a scan of the
    *       whole keyspace. Iterators fetch pages of {@link Scan#DEFAULT_PAGE_BYTES} lazily, and each
    *       page shows one instant. {@code iterator().next()} without {@code hasNext} begins with a

@@ -1,9 +1,9 @@
 package dev.quoin.kv;
 
+import dev.quoin.kv.api.internal.BulkWrites;
 import java.time.Duration;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
-import java.util.AbstractSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -13,11 +13,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
   private static final int BATCH_ENTRIES = 256;
   private static final int BATCH_BYTES = 1 << 20;
-  private static final Scan FULL_PAGES = Scan.all().pageBytes(Scan.DEFAULT_PAGE_BYTES);
 
   private final TypedKeyspace<K, V> keyspace;
   private final Expiry expiry;
@@ -269,11 +267,36 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
   @Override
   public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
     Objects.requireNonNull(function, "function");
-    keySet()
-        .forEach(
-            key ->
-                computeIfPresent(
-                    key, (k, before) -> Objects.requireNonNull(function.apply(k, before))));
+    BiFunction<K, V, V> checked =
+        (key, before) -> Objects.requireNonNull(function.apply(key, before));
+    var unused =
+        changeEach(
+            keyspace.keys(ScannedSet.FULL_PAGES),
+            (map, key) -> map.computeIfPresent(key, checked) != null);
+  }
+
+  /**
+   * Makes a change for each item, and returns whether any has had an effect. The application's
+   * function may look at the map, so each change is applied at once, and only the sync is shared.
+   */
+  private <T> boolean changeEach(Stream<T> items, BiPredicate<TypedMap<K, V>, T> change) {
+    return BulkWrites.run(
+        keyspace.keyspace(),
+        view -> {
+          TypedMap<K, V> map = new TypedMap<>(new TypedKeyspace<>(view, keyspace.codecs()), expiry);
+          boolean isChanged = false;
+          for (Iterator<T> each = items.iterator(); each.hasNext(); ) {
+            isChanged |= change.test(map, each.next());
+          }
+          return isChanged;
+        });
+  }
+
+  private boolean removeEntries(Predicate<Map.Entry<K, V>> filter) {
+    return changeEach(
+        keyspace.stream(ScannedSet.FULL_PAGES),
+        (map, found) ->
+            filter.test(Map.entry(found.key(), found.value())) && map.removeUnchanged(found));
   }
 
   @Override
@@ -323,7 +346,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
   @Override
   public Set<K> keySet() {
-    return new View<K, K>(keyspace::keys, key -> key, keyspace::delete) {
+    return new ScannedSet<K, K>(this, keyspace::keys, key -> key, keyspace::delete) {
       @Override
       public boolean contains(Object key) {
         return containsKey(key);
@@ -346,21 +369,28 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
       @Override
       public boolean removeIf(Predicate<? super K> filter) {
-        return removeKeys(keyspace.keys(FULL_PAGES).filter(filter).iterator());
+        Objects.requireNonNull(filter, "filter");
+        return changeEach(
+            keyspace.keys(ScannedSet.FULL_PAGES),
+            (map, key) -> filter.test(key) && map.keyspace.delete(key));
       }
 
       @Override
       public boolean retainAll(Collection<?> keys) {
         Objects.requireNonNull(keys, "keys");
-        return removeIf(key -> !keys.contains(key));
+        return removeKeys(
+            keyspace.keys(ScannedSet.FULL_PAGES).filter(key -> !keys.contains(key)).iterator());
       }
     };
   }
 
   @Override
   public Set<Map.Entry<K, V>> entrySet() {
-    return new View<TypedEntry<K, V>, Map.Entry<K, V>>(
-        keyspace::stream, found -> Map.entry(found.key(), found.value()), this::removeUnchanged) {
+    return new ScannedSet<TypedEntry<K, V>, Map.Entry<K, V>>(
+        this,
+        keyspace::stream,
+        found -> Map.entry(found.key(), found.value()),
+        this::removeUnchanged) {
       @Override
       public boolean contains(Object object) {
         return object instanceof Map.Entry<?, ?> entry
@@ -371,6 +401,24 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
       public boolean remove(Object object) {
         return object instanceof Map.Entry<?, ?> entry
             && TypedMap.this.remove(entry.getKey(), entry.getValue());
+      }
+
+      @Override
+      public boolean removeIf(Predicate<? super Map.Entry<K, V>> filter) {
+        return removeEntries(filter::test);
+      }
+
+      /** Like the inherited method, this loops over the smaller of the two collections. */
+      @Override
+      public boolean removeAll(Collection<?> entries) {
+        return keyspace.keys(Scan.all().limit(entries.size() + 1L)).count() > entries.size()
+            ? changeEach(entries.stream(), (map, entry) -> map.entrySet().remove(entry))
+            : removeEntries(entries::contains);
+      }
+
+      @Override
+      public boolean retainAll(Collection<?> entries) {
+        return removeEntries(Predicate.not(entries::contains));
       }
     };
   }
@@ -386,12 +434,33 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
       @Override
       public Spliterator<V> spliterator() {
-        return splittable(keyspace.stream().map(TypedEntry::value), 0);
+        return ScannedSet.splittable(keyspace.stream().map(TypedEntry::value), 0);
       }
 
       @Override
       public int size() {
         return TypedMap.this.size();
+      }
+
+      @Override
+      public boolean removeIf(Predicate<? super V> filter) {
+        Objects.requireNonNull(filter, "filter");
+        return removeEntries(entry -> filter.test(entry.getValue()));
+      }
+
+      @Override
+      public boolean removeAll(Collection<?> others) {
+        return removeIf(others::contains);
+      }
+
+      @Override
+      public boolean retainAll(Collection<?> others) {
+        return removeIf(Predicate.not(others::contains));
+      }
+
+      @Override
+      public void clear() {
+        TypedMap.this.clear();
       }
     };
   }
@@ -400,96 +469,5 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
   @Override
   public String toString() {
     return keyspace + ".asMap()";
-  }
-
-  /** Returns the elements of a scan with the characteristics of a concurrent collection. */
-  private static <T> Spliterator<T> splittable(Stream<T> scan, int characteristics) {
-    Spliterator<T> elements = scan.spliterator();
-    return new Spliterators.AbstractSpliterator<>(
-        Long.MAX_VALUE, characteristics | Spliterator.NONNULL | Spliterator.CONCURRENT) {
-      @Override
-      public boolean tryAdvance(Consumer<? super T> action) {
-        return elements.tryAdvance(action);
-      }
-
-      @Override
-      public void forEachRemaining(Consumer<? super T> action) {
-        elements.forEachRemaining(action);
-      }
-    };
-  }
-
-  /** A set view of the map that reads elements of type {@code S} and exposes them as {@code T}. */
-  private abstract class View<S, T> extends AbstractSet<T> {
-    private final Function<Scan, Stream<S>> source;
-    private final Function<S, T> mapper;
-    private final Consumer<S> remover;
-
-    View(Function<Scan, Stream<S>> source, Function<S, T> mapper, Consumer<S> remover) {
-      this.source = source;
-      this.mapper = mapper;
-      this.remover = remover;
-    }
-
-    /**
-     * A loop first asks whether there is an element. It begins with a full page, so that it sees
-     * one instant of a small map. A caller that just takes an element begins with a small page.
-     */
-    @Override
-    public Iterator<T> iterator() {
-      return new Iterator<>() {
-        private @Nullable Iterator<S> all;
-        private @Nullable S last;
-
-        private Iterator<S> elements(Scan first) {
-          if (all == null) {
-            all = source.apply(first).iterator();
-          }
-          return all;
-        }
-
-        @Override
-        public boolean hasNext() {
-          return elements(FULL_PAGES).hasNext();
-        }
-
-        @Override
-        public T next() {
-          S next = elements(Scan.all()).next();
-          last = next;
-          return mapper.apply(next);
-        }
-
-        @Override
-        public void remove() {
-          if (last == null) {
-            throw new IllegalStateException("next() must be called before each remove()");
-          }
-          remover.accept(last);
-          last = null;
-        }
-      };
-    }
-
-    /** Begins with a small page only if the stream may end early. Its size is unknown. */
-    @Override
-    public Spliterator<T> spliterator() {
-      return splittable(source.apply(Scan.all()).map(mapper), Spliterator.DISTINCT);
-    }
-
-    @Override
-    public int size() {
-      return TypedMap.this.size();
-    }
-
-    @Override
-    public boolean isEmpty() {
-      return TypedMap.this.isEmpty();
-    }
-
-    @Override
-    public void clear() {
-      TypedMap.this.clear();
-    }
   }
 }

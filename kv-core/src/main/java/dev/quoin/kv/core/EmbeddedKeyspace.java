@@ -18,6 +18,7 @@ import dev.quoin.kv.Usage;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
+import dev.quoin.kv.api.internal.BulkWrites;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.internal.call.BackgroundCalls;
 import dev.quoin.kv.internal.call.Edits;
@@ -40,6 +41,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +51,12 @@ import org.jspecify.annotations.Nullable;
  * cannot be aborted, so they do not read the clock.
  */
 final class EmbeddedKeyspace
-    implements Edits.Blocking, StoreMember, PlatformKeyspace, BackgroundCalls, Upkeep {
+    implements Edits.Blocking,
+        StoreMember,
+        PlatformKeyspace,
+        BackgroundCalls,
+        Upkeep,
+        BulkWrites<Keyspace> {
   private final EmbeddedStore store;
   private final String name;
   private final Duration timeout;
@@ -57,11 +64,19 @@ final class EmbeddedKeyspace
   private final KeyspaceReads reads;
   private final KeyspaceWrites writes;
 
+  /** Null unless this is the view of a bulk call. */
+  private final @Nullable DeferredSync bulk;
+
   EmbeddedKeyspace(EmbeddedStore store, String name, Duration timeout) {
-    this(store, name, timeout, Commit.Wait.HERE);
+    this(store, name, timeout, Commit.Wait.HERE, null);
   }
 
-  private EmbeddedKeyspace(EmbeddedStore store, String name, Duration timeout, Commit.Wait wait) {
+  private EmbeddedKeyspace(
+      EmbeddedStore store,
+      String name,
+      Duration timeout,
+      Commit.Wait wait,
+      @Nullable DeferredSync bulk) {
     Arguments.checkTimeout(timeout);
     this.store = store;
     this.name = name;
@@ -69,6 +84,7 @@ final class EmbeddedKeyspace
     this.timeoutNanos = Arguments.nanos(timeout);
     this.reads = new KeyspaceReads(store, name);
     this.writes = new KeyspaceWrites(store, name, wait);
+    this.bulk = bulk;
   }
 
   @Override
@@ -104,7 +120,17 @@ final class EmbeddedKeyspace
 
   /** Returns a view whose writes return before they are durable, because its caller syncs. */
   EmbeddedKeyspace syncedByCaller() {
-    return new EmbeddedKeyspace(store, name, timeout, Commit.Wait.IN_CALLER);
+    return new EmbeddedKeyspace(store, name, timeout, Commit.Wait.IN_CALLER, null);
+  }
+
+  @Override
+  public <T> T inBulk(Function<Keyspace, T> call) {
+    if (!store.syncs.canDefer()) {
+      return call.apply(this);
+    }
+    try (DeferredSync sync = new DeferredSync(store)) {
+      return call.apply(new EmbeddedKeyspace(store, name, timeout, Commit.Wait.IN_CALLER, sync));
+    }
   }
 
   @Override
@@ -114,7 +140,7 @@ final class EmbeddedKeyspace
 
   @Override
   public Keyspace unsynced() {
-    return new EmbeddedKeyspace(store, name, timeout, Commit.Wait.NEVER);
+    return new EmbeddedKeyspace(store, name, timeout, Commit.Wait.NEVER, null);
   }
 
   @Override
@@ -153,7 +179,7 @@ final class EmbeddedKeyspace
 
   @Override
   public Version put(Bytes key, Bytes value, PutOptions options) {
-    if (PutOptions.ALWAYS.equals(options)) {
+    if (PutOptions.ALWAYS.equals(options) && bulk == null) {
       EscapedWrites.checkWrite(name);
       long began = store.meters.begin();
       try {
@@ -258,6 +284,10 @@ final class EmbeddedKeyspace
       return store.meters.end(verb, began, writes.execute(write, null, deadline()));
     } catch (KvException e) {
       throw store.meters.fail(verb, began, e);
+    } finally {
+      if (bulk != null) {
+        bulk.add(write);
+      }
     }
   }
 

@@ -84,6 +84,10 @@ final class WriteFeed {
     return group;
   }
 
+  boolean isEnabled() {
+    return isEnabled;
+  }
+
   boolean keepsPrevious() {
     return history.keepsPrevious();
   }

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -300,19 +301,117 @@ class PendingSyncsTest {
     assertThat(view).isEmpty();
   }
 
-  @Test
-  void removeIfAndRetainAllOfAMapViewSyncOnceForManyKeys() {
-    Map<Long, String> view = kv.keyspace("map").typed(Codec.int64(), Codec.utf8()).asMap();
-    view.putAll(
-        LongStream.range(0, 1_000).boxed().collect(Collectors.toMap(key -> key, key -> "value")));
+  /** Returns a map view in which each number below 1,000 is its own value. */
+  private Map<Long, Long> numbers() {
+    Map<Long, Long> view = kv.keyspace("map").typed(Codec.orderedInt64(), Codec.int64()).asMap();
+    view.putAll(numbers(0, 1_000));
     syncs.set(0);
+    return view;
+  }
 
-    assertThat(view.keySet().removeIf(key -> key < 0)).isFalse();
-    assertThat(view.keySet().removeIf(key -> key % 2 == 1)).isTrue();
-    assertThat(view).hasSize(500);
-    assertThat(view.keySet().retainAll(List.of(2L, 3L))).isTrue();
+  private static Map<Long, Long> numbers(long from, long to) {
+    return LongStream.range(from, to).boxed().collect(Collectors.toMap(key -> key, key -> key));
+  }
 
-    assertThat(syncs).hasValue(4);
-    assertThat(view).containsOnlyKeys(2L);
+  /** Calls that leave the first 500 entries of {@link #numbers()}. */
+  enum Removal {
+    KEYS_IF(map -> map.keySet().removeIf(key -> key >= 500)),
+    KEYS_RETAINED(map -> map.keySet().retainAll(numbers(0, 500).keySet())),
+    VALUES_IF(map -> map.values().removeIf(value -> value >= 500)),
+    VALUES(map -> map.values().removeAll(numbers(500, 1_000).keySet())),
+    VALUES_RETAINED(map -> map.values().retainAll(numbers(0, 500).keySet())),
+    ENTRIES_IF(map -> map.entrySet().removeIf(entry -> entry.getValue() >= 500)),
+    FEWER_ENTRIES(map -> map.entrySet().removeAll(numbers(500, 1_000).entrySet())),
+    MORE_ENTRIES(map -> map.entrySet().removeAll(numbers(500, 2_000).entrySet())),
+    ENTRIES_RETAINED(map -> map.entrySet().retainAll(numbers(0, 500).entrySet()));
+
+    @SuppressWarnings("ImmutableEnumChecker") // The lambdas have no state.
+    private final Predicate<Map<Long, Long>> call;
+
+    Removal(Predicate<Map<Long, Long>> call) {
+      this.call = call;
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void removalOfAMapViewSyncsOnceForManyEntries(Removal removal) {
+    Map<Long, Long> view = numbers();
+
+    assertThat(removal.call.test(view)).isTrue();
+    assertThat(removal.call.test(view)).isFalse();
+
+    assertThat(syncs.get()).isBetween(1, 2);
+    assertThat(view).isEqualTo(numbers(0, 500));
+  }
+
+  @Test
+  void filterOfAMapViewSeesItsEarlierRemovals() {
+    Map<Long, Long> view = numbers();
+
+    view.keySet().removeIf(key -> view.size() > 900);
+
+    assertThat(view).isEqualTo(numbers(100, 1_000));
+  }
+
+  @Test
+  void replaceAllWaitsForOneSyncAtItsEnd() throws Exception {
+    Map<Long, Long> view = numbers();
+
+    startUntilSync(() -> view.replaceAll((key, value) -> -1L));
+
+    assertThat(view.values()).hasSize(1_000).containsOnly(-1L);
+    finishSyncs();
+    assertThat(syncs).hasValue(1);
+  }
+
+  @Test
+  void replaceAllWhoseFunctionFailsSyncsItsEarlierWrites() {
+    Map<Long, Long> view = numbers();
+
+    assertThatThrownBy(() -> view.replaceAll((key, value) -> 1 / (value - 10)))
+        .isInstanceOf(ArithmeticException.class);
+
+    assertThat(syncs).hasValue(1);
+    assertThat(view).containsEntry(9L, -1L).containsEntry(11L, 11L);
+  }
+
+  @Test
+  void replaceAllIsInDoubtIfItsSyncFailsAndNoWatchSeesIt() {
+    Map<Long, Long> view = numbers();
+    try (Watch watch = kv.keyspace("map").watch(KeyRange.all())) {
+      syncFails = true;
+
+      assertThatThrownBy(() -> view.replaceAll((key, value) -> -1L))
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.IN_DOUBT));
+
+      assertThat(watch.next(Duration.ZERO)).isEmpty();
+    }
+  }
+
+  @Test
+  void watchDoesNotWaitForTheEndOfReplaceAll() {
+    Map<Long, Long> view = numbers();
+    try (Watch watch = kv.keyspace("map").watch(KeyRange.all())) {
+      view.replaceAll(
+          (key, value) -> {
+            if (key == 1) {
+              assertThat(watch.next(Duration.ofSeconds(30))).isPresent();
+            }
+            return -1L;
+          });
+    }
+  }
+
+  @Test
+  void replaceAllKeepsFewChangesWaitingForASlowDisk() throws Exception {
+    Map<Long, Long> view = numbers();
+    kv.keyspace("map").watch(KeyRange.all()).close();
+
+    startUntilSync(() -> view.replaceAll((key, value) -> -1L));
+    Awaits.until("the caller joins the sync in the background", () -> syncs.get() == 2);
+
+    assertThat(view.values()).filteredOn(value -> value < 0).hasSize(256);
   }
 }

@@ -22,7 +22,11 @@ final class Modules {
 
   static {
     ALL.put(
-        "kv-api", new Module("kv-api", List.of("dev.quoin.kv", "dev.quoin.kv.tuple"), List.of()));
+        "kv-api",
+        new Module(
+            "kv-api",
+            List.of("dev.quoin.kv", "dev.quoin.kv.api.internal", "dev.quoin.kv.tuple"),
+            List.of()));
     module("kv-spi", "dev.quoin.kv.spi..", "kv-api");
     module("kv-internal", "dev.quoin.kv.internal..", "kv-spi");
     module("kv-json", "dev.quoin.kv.json..", "kv-api");

@@ -116,11 +116,16 @@ final class Rules {
     return classes()
         .that()
         .resideInAnyPackage(
-            "dev.quoin.kv", "dev.quoin.kv.tuple", "dev.quoin.kv.spi..", "dev.quoin.kv.internal..")
+            "dev.quoin.kv",
+            "dev.quoin.kv.api.internal",
+            "dev.quoin.kv.tuple",
+            "dev.quoin.kv.spi..",
+            "dev.quoin.kv.internal..")
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage(
             "dev.quoin.kv",
+            "dev.quoin.kv.api.internal",
             "dev.quoin.kv.tuple",
             "dev.quoin.kv.spi..",
             "dev.quoin.kv.internal..",
