@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.integration.CacheWriter;
@@ -66,7 +67,7 @@ final class BulkMutations<K, V> {
 
   /**
    * Runs an operation that calls no writer for each item. One write at a time would wait for a
-   * request and a sync each, so several share a transaction, unless listeners must be told of each.
+   * request and a sync each, so several share a transaction.
    *
    * @param isBlind whether nothing depends on the state of the keys, so that they need not be read
    */
@@ -106,11 +107,29 @@ final class BulkMutations<K, V> {
       Function<T, K> keyOf,
       boolean isBlind,
       BiConsumer<T, Mutation<K, V>> operation) {
-    if (!listeners.isEmpty()) {
-      return false;
-    }
-    long start = statistics.start();
     List<List<Bytes>> ids = items.stream().map(keyOf).map(entries::ids).toList();
+    if (listeners.isEmpty()) {
+      return tryWrite(items, keyOf, ids, isBlind, operation, entries::tryWriteAll);
+    }
+    // An event needs the previous value, and the lock keeps the events of a key in order.
+    return locks.with(
+        ids.stream().flatMap(List::stream).toList(),
+        () -> tryWrite(items, keyOf, ids, false, operation, this::tryWriteAnnounced));
+  }
+
+  private boolean tryWriteAnnounced(List<StoredEntries.Write> writes) {
+    List<OrderedEvents.OwnWrite> events = listeners.tryAnnounceAll(writes);
+    return events != null && mutations.writeAnnounced(events, () -> entries.tryWriteAll(writes));
+  }
+
+  private <T> boolean tryWrite(
+      List<T> items,
+      Function<T, K> keyOf,
+      List<List<Bytes>> ids,
+      boolean isBlind,
+      BiConsumer<T, Mutation<K, V>> operation,
+      Predicate<List<StoredEntries.Write>> writer) {
+    long start = statistics.start();
     boolean skipsRead = isBlind && ids.stream().allMatch(each -> each.size() == 1);
     List<StoredEntries.Found<V>> found;
     try {
@@ -144,7 +163,7 @@ final class BulkMutations<K, V> {
         changed.add(mutation.action());
       }
     }
-    if (!writes.isEmpty() && !entries.tryWriteAll(writes)) {
+    if (!writes.isEmpty() && !writer.test(writes)) {
       return false;
     }
     // The first change carries the time of all, so that the averages stay right.

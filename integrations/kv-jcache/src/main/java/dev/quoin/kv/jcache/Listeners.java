@@ -6,7 +6,10 @@ import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -93,9 +96,20 @@ final class Listeners<K, V> implements AutoCloseable {
   OrderedEvents.@Nullable OwnWrite announce(
       Bytes id, @Nullable Bytes before, StoredEntries.Stored after) {
     Notification event = written(id, before, after);
-    return event.synchronous().isEmpty() && event.asynchronous().isEmpty()
-        ? null
-        : events.announce(after.sequence(), event);
+    return event.isEmpty() ? null : events.announce(after.sequence(), event);
+  }
+
+  /** Announces the writes of one transaction, or returns null if their events do not fit now. */
+  @Nullable List<OrderedEvents.OwnWrite> tryAnnounceAll(List<StoredEntries.Write> writes) {
+    Map<Long, Notification> all = new LinkedHashMap<>();
+    for (StoredEntries.Write write : writes) {
+      Bytes before = Objects.requireNonNull(write.expected()).value();
+      Notification event = written(write.id(), before, write.next());
+      if (!event.isEmpty()) {
+        all.put(write.next().sequence(), event);
+      }
+    }
+    return events.tryAnnounceAll(all);
   }
 
   private Notification written(Bytes id, @Nullable Bytes before, StoredEntries.Stored after) {

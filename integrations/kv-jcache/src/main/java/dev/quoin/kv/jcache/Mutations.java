@@ -2,8 +2,10 @@ package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
+import dev.quoin.kv.Keyspace;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,12 @@ final class Mutations<K, V> {
 
   /** Runs an operation. It runs again after a conflict, unless the writer has been called. */
   <T extends @Nullable Object> T run(K key, Mode mode, Function<Mutation<K, V>, T> operation) {
+    return run(entries.keyspace(), key, mode, operation);
+  }
+
+  /** Runs an operation that writes through a {@linkplain StoredEntries#inBulk view}. */
+  <T extends @Nullable Object> T run(
+      Keyspace target, K key, Mode mode, Function<Mutation<K, V>, T> operation) {
     List<Bytes> ids = entries.ids(key);
     long start = statistics.start();
     return locks.with(
@@ -58,7 +66,7 @@ final class Mutations<K, V> {
             StoredEntries.Found<V> found = entries.read(ids);
             Mutation<K, V> mutation = new Mutation<>(key, found, entries, integration::readThrough);
             T result = operation.apply(mutation);
-            if (commit(ids, found, mutation, mode, start, onConflict)) {
+            if (commit(target, ids, found, mutation, mode, start, onConflict)) {
               return result;
             }
           }
@@ -67,6 +75,7 @@ final class Mutations<K, V> {
 
   /** Returns false if the key has changed and nothing was done. */
   private boolean commit(
+      Keyspace target,
       List<Bytes> ids,
       StoredEntries.Found<V> found,
       Mutation<K, V> mutation,
@@ -92,7 +101,7 @@ final class Mutations<K, V> {
     try {
       // An outdated value counts as none here, but a process with the earlier class still reads it.
       while ((changes(before, value, expiry) || before.isOutdated())
-          && !write(before, entries.next(key, value), expiry)) {
+          && !write(target, before, entries.next(key, value), expiry)) {
         onConflict.run();
         before = entries.read(ids);
         // A change of only the expiry is no conflict. Nor is any change after a write-through,
@@ -123,29 +132,37 @@ final class Mutations<K, V> {
     }
   }
 
-  /** Makes a conditional write. Its synchronous listeners run once the key is unlocked. */
-  private boolean write(StoredEntries.Found<V> before, StoredEntries.Stored next, Expiry expiry) {
+  /** Makes a conditional write. */
+  private boolean write(
+      Keyspace target, StoredEntries.Found<V> before, StoredEntries.Stored next, Expiry expiry) {
     OrderedEvents.OwnWrite event =
         changes(before, next.value(), expiry)
             ? listeners.announce(before.id(), before.value(), next)
             : null;
-    if (event == null) {
-      return entries.write(before, next, expiry);
-    }
-    boolean isWritten;
+    return writeAnnounced(
+        event == null ? List.of() : List.of(event),
+        () -> entries.write(target, before, next, expiry));
+  }
+
+  /**
+   * Makes a conditional write of locked keys, and reports its outcome to their events. The
+   * synchronous listeners run once the keys are unlocked.
+   */
+  boolean writeAnnounced(List<OrderedEvents.OwnWrite> events, BooleanSupplier write) {
+    boolean isWritten = false;
     try {
-      isWritten = entries.write(before, next, expiry);
-    } catch (RuntimeException | Error e) {
-      event.cancel();
-      throw e;
+      isWritten = write.getAsBoolean();
+      return isWritten;
+    } finally {
+      for (OrderedEvents.OwnWrite event : events) {
+        if (isWritten) {
+          event.succeeded();
+          locks.afterUnlock(event.id(), event::await);
+        } else {
+          event.cancel();
+        }
+      }
     }
-    if (isWritten) {
-      event.succeeded();
-      locks.afterUnlock(before.id(), event::await);
-    } else {
-      event.cancel();
-    }
-    return isWritten;
   }
 
   /** Deletes an entry that is older than what the writer has written, if the store allows it. */

@@ -18,4 +18,8 @@ record Notification(
   Notification withoutAsynchronous() {
     return new Notification(id, bytes, synchronous, List.of());
   }
+
+  boolean isEmpty() {
+    return synchronous.isEmpty() && asynchronous.isEmpty();
+  }
 }

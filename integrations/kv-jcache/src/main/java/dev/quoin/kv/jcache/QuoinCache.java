@@ -1,6 +1,7 @@
 package dev.quoin.kv.jcache;
 
 import dev.quoin.kv.Expiry;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.jcache.Mutations.Mode;
@@ -396,7 +397,13 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   @Override
   public <T> T invoke(K key, EntryProcessor<K, V, T> processor, Object... arguments) {
     check(key, processor);
+    return process(entries.keyspace(), key, processor, arguments);
+  }
+
+  private <T> T process(
+      Keyspace target, K key, EntryProcessor<K, V, T> processor, Object[] arguments) {
     return mutations.run(
+        target,
         key,
         Mode.READING,
         entry -> {
@@ -416,10 +423,17 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   public <T> Map<K, EntryProcessorResult<T>> invokeAll(
       Set<? extends K> keys, EntryProcessor<K, V, T> processor, Object... arguments) {
     check(processor);
+    List<K> checked = checkKeys(keys);
+    return entries.inBulk(view -> processAll(view, checked, processor, arguments));
+  }
+
+  private <T> Map<K, EntryProcessorResult<T>> processAll(
+      Keyspace target, List<K> keys, EntryProcessor<K, V, T> processor, Object[] arguments) {
     Map<K, EntryProcessorResult<T>> results = new HashMap<>();
-    for (K key : checkKeys(keys)) {
+    for (K key : keys) {
       try {
-        T result = invoke(key, processor, arguments);
+        check();
+        T result = process(target, key, processor, arguments);
         if (result != null) {
           results.put(key, () -> result);
         }

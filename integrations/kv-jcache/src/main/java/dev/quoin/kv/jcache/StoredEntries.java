@@ -14,6 +14,7 @@ import dev.quoin.kv.ScanIterator;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
+import dev.quoin.kv.api.internal.BulkWrites;
 import dev.quoin.kv.internal.call.Edits;
 import dev.quoin.kv.internal.call.PlatformKeyspace;
 import dev.quoin.kv.internal.call.Upkeep;
@@ -336,13 +337,23 @@ final class StoredEntries<K, V> {
     call(() -> keyspace.put(id, stored, PutOptions.ALWAYS.expires(expiry)));
   }
 
+  Keyspace keyspace() {
+    return keyspace;
+  }
+
+  /** Runs a call on a view of the keyspace, whose writes may wait for the disk only at its end. */
+  <T> T inBulk(Function<Keyspace, T> writes) {
+    return call(() -> BulkWrites.run(keyspace, writes));
+  }
+
   /**
    * Writes a value or a tombstone.
    *
+   * @param target {@link #keyspace}, or the view that {@link #inBulk} passes
    * @param expected the state that the key must still have
    * @return false if the key has changed
    */
-  boolean write(Found<V> expected, Stored next, Expiry expiry) {
+  boolean write(Keyspace target, Found<V> expected, Stored next, Expiry expiry) {
     Bytes stored = next.encode();
     Expiry effective = next.value() == null ? TOMBSTONE_EXPIRY : expiry;
     expected.hidden().forEach(this::delete);
@@ -350,8 +361,8 @@ final class StoredEntries<K, V> {
     Version version = expected.version();
     return call(() ->
             version == null
-                ? keyspace.putIfAbsent(id, stored, effective)
-                : keyspace.compareAndSet(id, version, stored, effective))
+                ? target.putIfAbsent(id, stored, effective)
+                : target.compareAndSet(id, version, stored, effective))
         .isPresent();
   }
 

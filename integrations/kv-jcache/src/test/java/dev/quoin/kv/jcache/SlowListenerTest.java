@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -95,6 +96,23 @@ final class SlowListenerTest {
     release.complete(true);
     all.join();
     assertThat(seen).isEqualTo(IntStream.range(0, 100).boxed().toList());
+  }
+
+  @Test
+  void bulkCallWhoseEventsExceedTheQueueLosesNone() throws Exception {
+    List<Integer> seen = new CopyOnWriteArrayList<>();
+    CacheEntryCreatedListener<Integer, byte[]> listener =
+        events -> events.forEach(event -> seen.add(event.getKey()));
+    Cache<Integer, byte[]> cache = cache(new MutableConfiguration<>());
+    cache.registerCacheEntryListener(
+        new MutableCacheEntryListenerConfiguration<>(() -> listener, null, false, false));
+    Map<Integer, byte[]> entries = new TreeMap<>();
+    IntStream.range(0, 100).forEach(key -> entries.put(key, new byte[EVENT_BYTES]));
+
+    cache.putAll(entries);
+
+    Awaits.until(() -> seen.size() >= 100);
+    assertThat(seen).containsExactlyElementsOf(entries.keySet());
   }
 
   @Test
