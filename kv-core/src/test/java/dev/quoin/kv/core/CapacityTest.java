@@ -20,6 +20,7 @@ import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.tck.internal.Stores;
@@ -65,7 +66,9 @@ class CapacityTest {
   /** Opens a store. If the last one was not closed, it is abandoned like a killed process. */
   private void open() {
     time = new VirtualTime(1);
-    kv = EmbeddedKv.open(engine, EmbeddedOptions.defaults().keepEngineOpen().platform(platform()));
+    // These tests write tens of thousands of single entries, and none cuts the power.
+    EmbeddedOptions options = EmbeddedOptions.defaults().durability(Durability.BUFFERED);
+    kv = EmbeddedKv.open(engine, options.keepEngineOpen().platform(platform()));
     cache = kv.keyspace("k");
   }
 

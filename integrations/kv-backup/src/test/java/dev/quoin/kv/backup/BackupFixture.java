@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Codec;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
@@ -120,9 +122,11 @@ abstract class BackupFixture {
   }
 
   void fill(Keyspace keyspace, int count) {
+    Map<Bytes, Bytes> entries = new TreeMap<>();
     for (int i = 0; i < count; i++) {
-      keyspace.put(key(i), Bytes.copyOf(new byte[256]));
+      entries.put(key(i), Bytes.copyOf(new byte[256]));
     }
+    keyspace.typed(Codec.bytes(), Codec.bytes()).asMap(Expiry.NEVER).putAll(entries);
   }
 
   static Bytes key(int number) {

@@ -600,7 +600,7 @@ final class CacheConfigurationTest {
 
   @Test
   void defaultCapacityIsNotSetIfItWouldEvictTheEntriesThatItFinds() {
-    with("quoin.cache.max-entries=none", "quoin.cache.max-bytes=none")
+    with("quoin.cache.max-entries=none", "quoin.cache.max-bytes=none", "quoin.durability=buffered")
         .run(context -> IntStream.range(0, 100_001).forEach(i -> books(context).put(i, "")));
     assertThat(warnings(CacheCapacity.class, () -> assertCapacity("cache", Capacity.UNLIMITED)))
         .singleElement()
