@@ -13,6 +13,7 @@ import dev.quoin.kv.tck.Workers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,9 +26,13 @@ import org.junit.jupiter.api.Test;
 abstract class OutcomeTck extends TransportSuite {
   private static final int THREADS = 3;
 
+  /** The number of a write that the handler does not answer by itself. */
+  private static final long WITHHELD = Long.MAX_VALUE;
+
   private final Set<Long> handled = ConcurrentHashMap.newKeySet();
   private final Map<Long, CallProbe> calls = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
+  private final CompletableFuture<Runnable> withheldAnswer = new CompletableFuture<>();
   private volatile boolean stopped;
 
   OutcomeTck(TransportTck kit) {
@@ -40,6 +45,10 @@ abstract class OutcomeTck extends TransportSuite {
         (context, request, responder) -> {
           if (RequestType.of(request) == RequestType.PUT) {
             handled.add(numberOf(request));
+            if (numberOf(request) == WITHHELD) {
+              withheldAnswer.complete(() -> TestNode.echo(context, request, responder));
+              return;
+            }
           }
           TestNode.echo(context, request, responder);
         });
@@ -69,6 +78,17 @@ abstract class OutcomeTck extends TransportSuite {
           });
     }
     return workers;
+  }
+
+  /** The writers' own cancellations fall into that moment only by chance. */
+  private void cancelBetweenHandlingAndAnswer() throws Exception {
+    CallProbe probe = newProbe();
+    calls.put(WITHHELD, probe);
+    Call call = connection.call(within(LONG), write(WITHHELD), probe);
+    Awaits.until("the write to reach the handler", withheldAnswer::isDone);
+    call.cancel();
+    probe.awaitEnd();
+    withheldAnswer.join().run();
   }
 
   private void awaitHandled(int count) throws Exception {
@@ -135,6 +155,7 @@ abstract class OutcomeTck extends TransportSuite {
   void clientNeverMisreportsWhetherAWriteWasAppliedWhenCallsAreCancelled() throws Exception {
     Workers writers = writers(connection, LONG, true);
     awaitHandled(1_000);
+    cancelBetweenHandlingAndAnswer();
     stopped = true;
     writers.join();
     assertThat(assertOutcomesAreAccurate(Set.of(ErrorCode.CANCELLED))).isPositive();
