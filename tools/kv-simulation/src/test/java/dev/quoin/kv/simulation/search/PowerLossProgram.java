@@ -20,9 +20,12 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ForwardingStorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.storage.lmdb.LmdbEngineFactory;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.storage.rocks.RocksEngineFactory;
@@ -95,6 +98,21 @@ final class PowerLossProgram {
   /** Delays each sync, so that a kill usually finds writes that wait for one. */
   private static StorageEngine onSlowDisk(StorageEngine engine, boolean answersEarly) {
     return new ForwardingStorageEngine(engine) {
+      /** LMDB is asked to sync with each write, instead of by a call of its own. */
+      private Durability kept(Durability asked) {
+        return answersEarly ? Durability.BUFFERED : asked;
+      }
+
+      @Override
+      public void write(WriteBatch batch, Durability durability) {
+        super.write(batch, kept(durability));
+      }
+
+      @Override
+      public void put(Table table, Bytes key, Bytes head, Bytes body, Durability durability) {
+        super.put(table, key, head, body, kept(durability));
+      }
+
       @Override
       public void sync() {
         Runnable sync =
