@@ -9,8 +9,10 @@ import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.core.Salvage;
 import dev.quoin.kv.core.VerifyListener;
+import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.storage.mmap.MmapEngine;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.storage.mmap.MmapOptions;
@@ -81,7 +83,10 @@ class SmallHeapTest {
   }
 
   private static Kv open(Path store) {
-    return EmbeddedKv.open(MmapEngine.open(MmapOptions.at(store)));
+    // Filling the heap takes hundreds of thousands of single writes.
+    return EmbeddedKv.open(
+        MmapEngine.open(MmapOptions.at(store)),
+        EmbeddedOptions.defaults().durability(Durability.BUFFERED));
   }
 
   /** Returns the number of keys that fit. */
