@@ -107,6 +107,10 @@ final class BulkMutations<K, V> {
       Function<T, K> keyOf,
       boolean isBlind,
       BiConsumer<T, Mutation<K, V>> operation) {
+    if (listeners.hasSynchronous()) {
+      // Such a listener runs before the next key changes, and may write that key or end the call.
+      return false;
+    }
     List<List<Bytes>> ids = items.stream().map(keyOf).map(entries::ids).toList();
     if (listeners.isEmpty()) {
       return tryWrite(items, keyOf, ids, isBlind, operation, entries::tryWriteAll);

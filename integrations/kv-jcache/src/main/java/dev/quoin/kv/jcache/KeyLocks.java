@@ -95,18 +95,14 @@ final class KeyLocks {
       }
       return action.get();
     } finally {
-      // The tasks run in the caller's order of the keys.
-      for (Bytes id : ids) {
-        KeyLock lock = held.remove(id);
-        if (lock == null) {
-          continue;
-        }
-        if (lock.local.getHoldCount() == 1) {
-          due.addAll(lock.afterUnlock);
-          lock.afterUnlock.clear();
-        }
-        unlock(id, lock);
-      }
+      held.forEach(
+          (id, lock) -> {
+            if (lock.local.getHoldCount() == 1) {
+              due.addAll(lock.afterUnlock);
+              lock.afterUnlock.clear();
+            }
+            unlock(id, lock);
+          });
     }
   }
 

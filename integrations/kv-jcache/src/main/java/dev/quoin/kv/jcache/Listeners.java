@@ -54,6 +54,10 @@ final class Listeners<K, V> implements AutoCloseable {
     return registrations.isEmpty();
   }
 
+  boolean hasSynchronous() {
+    return registrations.stream().anyMatch(each -> each.configuration().isSynchronous());
+  }
+
   @SuppressWarnings("unchecked") // A listener of supertypes only consumes keys and values.
   synchronized void add(CacheEntryListenerConfiguration<K, V> configuration) {
     Registration<K, V> added =

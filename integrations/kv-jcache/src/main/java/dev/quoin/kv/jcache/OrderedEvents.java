@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.cache.event.CacheEntryListenerException;
@@ -153,35 +152,29 @@ final class OrderedEvents {
   OwnWrite announce(long sequence, Notification event) {
     boolean fits =
         event.asynchronous().isEmpty() || asynchronous.reserve(event.bytes(), ROOM_TIMEOUT);
-    event.synchronous().forEach(call -> call.owner = Thread.currentThread());
-    return register(
-        sequence, fits ? event : event.withoutAsynchronous(), fits, new AtomicBoolean());
+    return register(sequence, fits ? event : event.withoutAsynchronous(), fits);
   }
 
   /**
    * Announces the events of one transaction by their sequence, or returns null if the queue is
    * full. It does not wait for room, because it holds some that only its own write can free.
-   *
-   * <p>The calls have no owner, so that the next writer of a key need not wait for the listeners of
-   * all other keys.
    */
   @Nullable List<OwnWrite> tryAnnounceAll(Map<Long, Notification> events) {
     List<OwnWrite> writes = new ArrayList<>();
-    AtomicBoolean isLate = new AtomicBoolean();
     for (Map.Entry<Long, Notification> each : events.entrySet()) {
       Notification event = each.getValue();
       if (!event.asynchronous().isEmpty() && !asynchronous.reserve(event.bytes(), Duration.ZERO)) {
         writes.forEach(OwnWrite::cancel);
         return null;
       }
-      writes.add(register(each.getKey(), event, true, isLate));
+      writes.add(register(each.getKey(), event, true));
     }
     return writes;
   }
 
-  private synchronized OwnWrite register(
-      long sequence, Notification event, boolean fits, AtomicBoolean isLate) {
-    OwnWrite write = new OwnWrite(sequence, event, fits, isLate);
+  private synchronized OwnWrite register(long sequence, Notification event, boolean fits) {
+    event.synchronous().forEach(call -> call.owner = Thread.currentThread());
+    OwnWrite write = new OwnWrite(sequence, event, fits);
     announced.put(sequence, write);
     return write;
   }
@@ -190,29 +183,20 @@ final class OrderedEvents {
   final class OwnWrite {
     private final long sequence;
     private final boolean fits;
-
-    /** Whether an event of the same transaction has timed out, so that the others do not wait. */
-    private final AtomicBoolean isLate;
-
     private Notification event;
     private boolean isWatched = isWatching;
     private boolean isWritten;
     private boolean isQueued;
     private boolean isAttended = true;
 
-    private OwnWrite(long sequence, Notification event, boolean fits, AtomicBoolean isLate) {
+    private OwnWrite(long sequence, Notification event, boolean fits) {
       this.sequence = sequence;
       this.event = event;
       this.fits = fits;
-      this.isLate = isLate;
     }
 
     Bytes id() {
       return event.id();
-    }
-
-    private long timeoutNanos() {
-      return isLate.get() ? 0 : EVENT_TIMEOUT_NANOS;
     }
 
     private void enqueue() {
@@ -282,9 +266,9 @@ final class OrderedEvents {
         Queue<OwnWrite> nested = NESTED.get();
         if (nested == null) {
           awaitOutermost();
-        } else if (awaitQueued(timeoutNanos(), true) == KeyQueues.Result.DONE
+        } else if (awaitQueued(EVENT_TIMEOUT_NANOS, true) == KeyQueues.Result.DONE
             && synchronous.areNext(event.id(), event.synchronous())) {
-          finish(synchronous.run(event.id(), event.synchronous(), timeoutNanos()));
+          finish(synchronous.run(event.id(), event.synchronous(), EVENT_TIMEOUT_NANOS));
         } else {
           finish(KeyQueues.Result.DEADLOCKED);
           nested.add(this);
@@ -297,7 +281,7 @@ final class OrderedEvents {
 
     /** Also waits for the events of the listeners' writes, whose failures are only logged. */
     private void awaitOutermost() {
-      long end = platform.clock().nanos() + timeoutNanos();
+      long end = platform.clock().nanos() + EVENT_TIMEOUT_NANOS;
       Queue<OwnWrite> nested = new ArrayDeque<>();
       NESTED.set(nested);
       try {
@@ -336,9 +320,6 @@ final class OrderedEvents {
     }
 
     private void finish(KeyQueues.Result result) {
-      if (result == KeyQueues.Result.TIMED_OUT) {
-        isLate.set(true);
-      }
       if (result == KeyQueues.Result.DONE) {
         event.synchronous().forEach(call -> rethrow(call.failure()));
       } else if (!leave()) {

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
@@ -162,17 +161,16 @@ final class CacheSyncsTest {
     return recorder.seen();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void bulkCallsWithAListenerShareSyncsAndKeepTheirOrder(boolean isSynchronous) throws Exception {
+  @Test
+  void bulkCallsWithAnAsynchronousListenerShareSyncsAndKeepTheirOrder() throws Exception {
     Cache<Integer, String> cache = cache(new MutableConfiguration<>());
     cache.put(7, "first");
-    List<String> seen = listen(cache, isSynchronous, key -> {});
+    List<String> seen = listen(cache, false, key -> {});
 
     assertThat(syncsOf(() -> cache.putAll(ENTRIES))).isEqualTo(10);
     assertThat(syncsOf(() -> cache.removeAll(ENTRIES.keySet()))).isBetween(10, 11);
 
-    Awaits.until(() -> isSynchronous || seen.size() >= 640);
+    Awaits.until(() -> seen.size() >= 640);
     assertThat(seen)
         .containsExactlyElementsOf(
             Stream.concat(
@@ -183,7 +181,7 @@ final class CacheSyncsTest {
   }
 
   @Test
-  void slowListenerOfABulkCallDelaysOnlyTheWritersOfItsKey() {
+  void synchronousListenerRunsBeforePutAllWritesTheNextKey() {
     Cache<Integer, String> cache = cache(new MutableConfiguration<>());
     List<String> seen =
         listen(
@@ -191,15 +189,14 @@ final class CacheSyncsTest {
             true,
             key -> {
               if (key == 1) {
-                CompletableFuture.runAsync(
-                        () -> cache.put(2, "later"), task -> new Thread(task).start())
-                    .join();
+                cache.remove(2);
               }
             });
 
     cache.putAll(new TreeMap<>(Map.of(1, "one", 2, "two")));
 
-    assertThat(seen).containsExactly("CREATED 1 null", "CREATED 2 null", "UPDATED 2 two");
+    assertThat(seen).containsExactly("CREATED 1 null", "CREATED 2 null");
+    assertThat(cache.get(2)).isEqualTo("two");
   }
 
   /** Accepts every change. */
