@@ -125,7 +125,8 @@ final class CapacityCommand extends StoreAdminCommand {
     String loss = EvictionForecast.of(kv, name, wanted);
     if (loss != null) {
       terminal().err().println("kv: warning: " + loss);
-      Confirmation.require(terminal(), "Set the capacity?", "the capacity is unchanged");
+      Confirmation.requireWithoutHanging(
+          terminal(), "Set the capacity?", "the capacity is unchanged");
     }
   }
 

@@ -280,17 +280,19 @@ public final class RestoreCommand extends AdminCommand {
                       .entries()
                       .isEmpty());
       if (at == null && warnIfCreatedAgain(restore, source) && asks && as == null) {
-        Confirmation.require(terminal(), "Restore the new keyspace?", NOTHING_RESTORED);
+        Confirmation.requireWithoutHanging(
+            terminal(), "Restore the new keyspace?", NOTHING_RESTORED);
       }
       if (asks && target.warnIfEvicting()) {
-        Confirmation.require(terminal(), "Restore it nevertheless?", NOTHING_RESTORED);
+        Confirmation.requireWithoutHanging(
+            terminal(), "Restore it nevertheless?", NOTHING_RESTORED);
       }
       // No application runs on a local store that this command has open.
       if (asks
           && name.equals(source)
           && opened.kv() instanceof KvClient
           && RestoredJobs.areIn(restore, opened.kv().keyspace(name), keys)) {
-        Confirmation.require(
+        Confirmation.requireWithoutHanging(
             terminal(),
             "Keyspace %s has queues or tasks, and running workers would repeat finished jobs. Are their workers stopped?"
                 .formatted(name),

@@ -18,21 +18,36 @@ public final class Confirmation {
   public static void require(Terminal terminal, String question, String unchanged)
       throws IOException {
     if (!ask(terminal, question)) {
-      throw KvException.notApplied(
-          ErrorCode.CONDITION_FAILED, unchanged + "; answer yes or use --yes to proceed");
+      throw refusal(unchanged);
     }
   }
 
   /**
-   * Prints a question and returns whether the answer is yes. The end of the input means no. Only a
-   * terminal is waited for, because a script may leave its pipe open for ever.
+   * Like {@link #require}, for a command that usually asks nothing. A script does not expect the
+   * question, and may leave its pipe open for ever, so only a terminal is waited for.
    */
-  public static boolean ask(Terminal terminal, String question) throws IOException {
+  public static void requireWithoutHanging(Terminal terminal, String question, String unchanged)
+      throws IOException {
+    if (!Terminal.isInputTerminal() && terminal.in().available() == 0) {
+      print(terminal, question);
+      throw refusal(unchanged);
+    }
+    require(terminal, question, unchanged);
+  }
+
+  private static KvException refusal(String unchanged) {
+    return KvException.notApplied(
+        ErrorCode.CONDITION_FAILED, unchanged + "; answer yes or use --yes to proceed");
+  }
+
+  private static void print(Terminal terminal, String question) {
     terminal.out().flush();
     terminal.err().println(question + " (yes/no)");
-    if (!Terminal.isInputTerminal() && terminal.in().available() == 0) {
-      return false;
-    }
+  }
+
+  /** Prints a question and returns whether the answer is yes. The end of the input means no. */
+  public static boolean ask(Terminal terminal, String question) throws IOException {
+    print(terminal, question);
     // Unbuffered, so that the answers to later questions stay in the input.
     StringBuilder answer = new StringBuilder();
     for (int next = terminal.in().read(); next >= 0 && next != '\n'; next = terminal.in().read()) {

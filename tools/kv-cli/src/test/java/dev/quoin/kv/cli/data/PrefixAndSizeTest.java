@@ -1,8 +1,10 @@
 package dev.quoin.kv.cli.data;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.cli.CommandLineFixture;
+import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +39,19 @@ class PrefixAndSizeTest {
     assertThat(succeed("del", "--prefix", "a/")).isEqualTo("0\n");
     kv.withInput("yes\n");
     assertThat(succeed("del", "--prefix", "b")).isEqualTo("1\n");
+  }
+
+  @Test
+  void answerMayArriveOnAPipeAfterTheQuestion() {
+    kv.withInput(
+        new ByteArrayInputStream("yes\n".getBytes(UTF_8)) {
+          @Override
+          public synchronized int available() {
+            return 0;
+          }
+        });
+
+    assertThat(succeed("del", "--prefix", "a/")).isEqualTo("2\n");
   }
 
   @Test
