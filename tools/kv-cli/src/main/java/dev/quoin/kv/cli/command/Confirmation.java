@@ -24,7 +24,7 @@ public final class Confirmation {
 
   /**
    * Like {@link #require}, for a command that usually asks nothing. A script does not expect the
-   * question, and may leave its pipe open for ever, so only a terminal is waited for.
+   * question, and may leave its pipe open forever, so this method waits only for a terminal.
    */
   public static void requireWithoutHanging(Terminal terminal, String question, String unchanged)
       throws IOException {
