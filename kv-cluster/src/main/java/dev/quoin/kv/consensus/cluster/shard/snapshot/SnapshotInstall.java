@@ -45,9 +45,6 @@ public final class SnapshotInstall implements AutoCloseable {
   /**
    * Prepares to fetch a snapshot that covers at least {@code index} and is to replace {@code
    * engine}. The peer's engine must be of the same type.
-   */
-  /**
-   * Prepares an attempt.
    *
    * @param minFreeBytes the disk space to leave free, or 0 for no more than any transfer leaves
    */

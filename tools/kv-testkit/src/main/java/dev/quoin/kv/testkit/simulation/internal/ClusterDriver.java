@@ -316,7 +316,6 @@ public final class ClusterDriver implements AutoCloseable {
     }
   }
 
-  /** Returns one line of status per replica. */
   /** Like {@link #until}, for a condition that is too costly for every event. */
   public void poll(String what, BooleanSupplier condition) {
     for (int polls = 0; !condition.getAsBoolean(); polls++) {
@@ -327,6 +326,7 @@ public final class ClusterDriver implements AutoCloseable {
     }
   }
 
+  /** Returns one line of status per replica. */
   private String describeReplicas() {
     StringBuilder text = new StringBuilder();
     for (String name : nodes()) {
