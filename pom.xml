@@ -86,7 +86,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -98,8 +98,6 @@
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- JVM flags that the module's code needs to run. -->
     <quoin.jvm.opens/>
-    <!-- JVM flags that only newer JDKs know; see the profiles. -->
-    <quoin.jvm.native/>
     <quoin.test.heap>1g</quoin.test.heap>
     <!-- JVMs that share a module's test classes. Only a module that is built alone has two. -->
     <quoin.test.forks>1</quoin.test.forks>
@@ -107,8 +105,6 @@
     <quoin.test.jit>-XX:TieredStopAtLevel=1</quoin.test.jit>
     <!-- Replaces quoin.test.jit in modules that need C2. It enables C2 outside the everyday tests. -->
     <quoin.test.c2>-XX:TieredStopAtLevel=1</quoin.test.c2>
-    <!-- False for a module with tests tagged "second-jdk". -->
-    <quoin.second-jdk.skip>true</quoin.second-jdk.skip>
     <!-- Further flags for the JVMs of tests, from the command line. -->
     <quoin.test.flags/>
     <!-- Seconds until a module's test JVM is killed. -Dsurefire.timeout=0 lifts the limit. -->
@@ -224,12 +220,10 @@
 
     <!-- All lint checks except those that are only noise here. For example, a try-with-resources guard is
          not referenced in its body (try), and exceptions are never serialized (serial). -->
-    <javac.lint>all,-processing,-classfile,-options,-try,-serial,-requires-automatic,-requires-transitive-automatic,-missing-explicit-ctor,-exports</javac.lint>
+    <javac.lint>all,-processing,-classfile,-options,-try,-serial,-requires-automatic,-requires-transitive-automatic,-missing-explicit-ctor,-exports,-this-escape</javac.lint>
     <!-- InlineMeSuggester asks deprecated methods for an annotation that would be a new dependency. -->
     <errorprone.args>-Xep:InlineMeSuggester:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/analysis/generated-.*</errorprone.args>
-    <nullaway.args>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.quoin -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand,picocli.CommandLine.ArgGroup</nullaway.args>
-    <!-- Checking type arguments too needs a newer javac; see the profiles. -->
-    <nullaway.jspecify/>
+    <nullaway.args>-Xep:NullAway:ERROR -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:AnnotatedPackages=dev.quoin -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand,picocli.CommandLine.ArgGroup</nullaway.args>
   </properties>
 
   <dependencyManagement>
@@ -813,7 +807,7 @@
           <configuration>
             <!-- Tests run on the class path, also where the module has a module-info. -->
             <useModulePath>false</useModulePath>
-            <argLine>@{argLine} -ea -Dquoin.tck.patience=${quoin.tck.patience} -Xmx${quoin.test.heap} -XX:+UseSerialGC ${quoin.test.jit} ${quoin.test.flags} ${quoin.jvm.opens} ${quoin.jvm.native}</argLine>
+            <argLine>@{argLine} -ea -Dquoin.tck.patience=${quoin.tck.patience} -Xmx${quoin.test.heap} -XX:+UseSerialGC ${quoin.test.jit} ${quoin.test.flags} ${quoin.jvm.opens} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*Tck.java</include>
@@ -1019,10 +1013,12 @@
               <configuration>
                 <rules>
                   <requireJavaVersion>
-                    <version>[17,)</version>
+                    <version>[25,)</version>
+                    <message>Java ${java.version} is too old; set JAVA_HOME to JDK 25 or later.</message>
                   </requireJavaVersion>
                   <requireMavenVersion>
-                    <version>[3.8,)</version>
+                    <version>[3.10,)</version>
+                    <message>Maven ${maven.version} is too old; install Maven 3.10 or later.</message>
                   </requireMavenVersion>
                 </rules>
               </configuration>
@@ -1168,7 +1164,7 @@
                 <arg>-Xdoclint:all/protected,-missing</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.args} ${nullaway.args} ${nullaway.jspecify}</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.args} ${nullaway.args}</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -1249,44 +1245,6 @@
       </build>
     </profile>
     <profile>
-      <!-- Repeats the tests tagged "second-jdk" on the JDK (24 or later) in -Dquoin.second-jdk. -->
-      <id>second-jdk</id>
-      <activation>
-        <property>
-          <name>quoin.second-jdk</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>second-jdk</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <skip>${quoin.second-jdk.skip}</skip>
-                  <jvm>${quoin.second-jdk}/bin/java</jvm>
-                  <groups>second-jdk</groups>
-                  <failIfNoTests>true</failIfNoTests>
-                  <forkCount>1</forkCount>
-                  <argLine>-ea -Xmx${quoin.test.heap} -XX:+UseSerialGC ${quoin.test.jit} ${quoin.test.flags} ${quoin.jvm.opens} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
-                  <systemPropertyVariables>
-                    <quoin.tck.scale>0.2</quoin.tck.scale>
-                    <quoin.test.output>${project.artifactId}/target/second-jdk-reports</quoin.test.output>
-                  </systemPropertyVariables>
-                  <reportsDirectory>${project.build.directory}/second-jdk-reports</reportsDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
       <!-- Tests that are named by -Dtest run in full with fresh seeds, and print to the console. -->
       <id>named-tests</id>
       <activation>
@@ -1345,7 +1303,7 @@
           </plugin>
           <plugin>
             <!-- As an extension, this plugin would make "mvn deploy" upload to Central. Here it runs
-                 only when its goal is named, as in release.yml. It needs Maven 3.9.2 or later. -->
+                 only when its goal is named, as in release.yml. -->
             <groupId>org.sonatype.central</groupId>
             <artifactId>central-publishing-maven-plugin</artifactId>
             <version>0.12.0</version>
@@ -1379,46 +1337,6 @@
         <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-      </properties>
-    </profile>
-    <profile>
-      <id>jdk-21-lint</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <javac.lint>all,-processing,-classfile,-options,-try,-serial,-requires-automatic,-requires-transitive-automatic,-missing-explicit-ctor,-exports,-this-escape</javac.lint>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Older javacs (up to 17.0.18 and 21.0.7) hide annotations on type arguments in class files from
-           NullAway. -->
-      <id>jdk-22-jspecify</id>
-      <activation>
-        <jdk>[22,)</jdk>
-      </activation>
-      <properties>
-        <nullaway.jspecify>-XepOpt:NullAway:JSpecifyMode=true</nullaway.jspecify>
-      </properties>
-    </profile>
-    <profile>
-      <id>jdk-24-native</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <quoin.jvm.native>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</quoin.jvm.native>
-      </properties>
-    </profile>
-    <profile>
-      <!-- google-java-format 1.28 does not run on JDK 25, and later versions do not run on 17, so only builds
-           on 17 to 24 check the format. -->
-      <id>jdk-25-format</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
   </profiles>

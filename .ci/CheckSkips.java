@@ -1,9 +1,7 @@
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -11,14 +9,13 @@ import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
 /**
- * Fails if no test ran, or if one was skipped for a reason that is not listed and did not run on
- * the other JDK either. Usage: {@code java CheckSkips.java EXPECTED_SKIPS PROJECT_DIRECTORY}.
+ * Fails if no test ran, or if one was skipped for a reason that is not listed. Usage: {@code java
+ * CheckSkips.java EXPECTED_SKIPS PROJECT_DIRECTORY}.
  */
 final class CheckSkips {
-  public static void main(String[] arguments) throws Exception {
+  void main(String[] arguments) throws Exception {
     List<String> expected = Files.readAllLines(Path.of(arguments[0]));
     Map<String, String> skipped = new TreeMap<>();
-    Set<String> ranOnSecondJdk = new HashSet<>();
     int count = 0;
     var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
     for (Path report : reports(Path.of(arguments[1]))) {
@@ -28,16 +25,12 @@ final class CheckSkips {
       for (int i = 0; i < tests.getLength(); i++) {
         Element test = (Element) tests.item(i);
         String name = suite + "." + test.getAttribute("name");
-        if (test.getElementsByTagName("skipped").item(0) instanceof Element skip) {
-          if (!expected.contains(suite + ": " + reason(skip))) {
-            skipped.put(name, reason(skip));
-          }
-        } else if (report.getParent().endsWith("second-jdk-reports")) {
-          ranOnSecondJdk.add(name);
+        if (test.getElementsByTagName("skipped").item(0) instanceof Element skip
+            && !expected.contains(suite + ": " + reason(skip))) {
+          skipped.put(name, reason(skip));
         }
       }
     }
-    skipped.keySet().removeAll(ranOnSecondJdk);
     skipped.forEach((name, reason) -> System.out.println("Skipped " + name + ": " + reason));
     System.out.printf("%d tests, %d skips not listed in %s%n", count, skipped.size(), arguments[0]);
     System.exit(count == 0 || !skipped.isEmpty() ? 1 : 0);

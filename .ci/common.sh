@@ -10,7 +10,7 @@ fi
 export MAVEN_OPTS="$flags ${MAVEN_OPTS:-}"
 
 if ! hash java mvn 2>/dev/null; then
-  echo "java or mvn is not on the PATH. Install a JDK (17 or later) and Maven." >&2
+  echo "java or mvn is not on the PATH. Install JDK 25 and Maven 3.10, or later versions." >&2
   exit 1
 fi
 

@@ -17,7 +17,6 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.core</quoin.module.name>
-    <quoin.second-jdk.skip>false</quoin.second-jdk.skip>
   </properties>
 
   <dependencies>

@@ -19,7 +19,6 @@
     <quoin.module.name>dev.quoin.kv.storage.mmap</quoin.module.name>
     <!-- Test with the C2 compiler, whose reorderings can break lock-free code. -->
     <quoin.test.jit>${quoin.test.c2}</quoin.test.jit>
-    <quoin.second-jdk.skip>false</quoin.second-jdk.skip>
   </properties>
 
   <dependencies>

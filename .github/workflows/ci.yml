@@ -11,20 +11,18 @@ permissions:
 
 jobs:
   test:
-    name: JDK ${{ matrix.jdk }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        jdk: [17, 25]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.jdk }}
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       # The full-disk tests mount a small file system in a user namespace, and are skipped if they cannot.
       - name: Allow user namespaces
         run: |
@@ -34,7 +32,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v6
         with:
-          name: logs-jdk-${{ matrix.jdk }}
+          name: logs
           path: |
             target/ci
             **/target/surefire-reports

@@ -26,12 +26,19 @@ jobs:
     steps:
       - run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless procps
+          apt-get install -y -qq --no-install-recommends ca-certificates git procps
           git config --system --add safe.directory '*'
       - uses: actions/checkout@v5
         with:
           # The tests build earlier releases from the history.
           fetch-depth: 0
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - if: matrix.stage == 'coverage' || matrix.stage == 'integration'
         uses: mamba-org/setup-micromamba@v2
       - if: matrix.stage == 'integration'
@@ -54,8 +61,11 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: mvn -B package -DskipTests -pl :kv-dist -am
       - uses: actions/upload-artifact@v6
         with:
@@ -65,7 +75,7 @@ jobs:
           retention-days: 3
 
   platforms:
-    name: archive on ${{ matrix.runner }}, JDK ${{ matrix.jdk }}
+    name: archive on ${{ matrix.runner }}
     needs: archive
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 15
@@ -73,7 +83,6 @@ jobs:
       fail-fast: false
       matrix:
         runner: [windows-2025, macos-15, ubuntu-24.04-arm]
-        jdk: [17, 25]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -81,7 +90,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.jdk }}
+          java-version: 25
       - uses: actions/download-artifact@v6
         with:
           name: archive
@@ -121,8 +130,11 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: mvn -B package -DskipTests -pl :${{ matrix.module }} -am
       - uses: anchore/scan-action@v7
         with:

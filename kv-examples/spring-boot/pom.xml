@@ -13,6 +13,7 @@
   <version>0.1.0-SNAPSHOT</version>
 
   <properties>
+    <java.version>25</java.version>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

@@ -14,7 +14,7 @@ module dev.quoin.kv.spi {
   requires transitive dev.quoin.kv.api;
   requires static transitive org.jspecify;
   requires static jdk.management; // to read the limit of direct memory
-  requires jdk.unsupported; // to unmap files before Java 22
+  requires jdk.unsupported; // for kv-opener, an automatic module that cannot require it
 
   exports dev.quoin.kv.spi.backup;
   exports dev.quoin.kv.spi.codec;

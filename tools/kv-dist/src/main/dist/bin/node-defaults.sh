@@ -78,8 +78,7 @@ if [ -n "$cpus" ] && [ -n "$memory" ] && [ -n "$heap" ] && ! has_unread_flags; t
   fi
 fi
 
-# Otherwise the JVM wakes 20 times a second, and every thread keeps a buffer for its largest write.
-[ "$major" -ge 25 ] || add -XX:PerfDataSamplingInterval=1000
+# Otherwise every thread keeps a buffer for its largest write.
 add -Djdk.nio.maxCachedBufferSize=262144
 # By default, glibc keeps up to eight pools of freed memory per CPU.
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-${cpus:-2}}"

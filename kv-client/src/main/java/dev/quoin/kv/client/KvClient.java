@@ -24,7 +24,6 @@ import dev.quoin.kv.internal.call.AcceptedCalls;
 import dev.quoin.kv.internal.call.KeyspaceChanges;
 import dev.quoin.kv.internal.call.SnapshotView;
 import dev.quoin.kv.internal.call.WriteWait;
-import dev.quoin.kv.internal.concurrent.Redeployment;
 import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.internal.transaction.TransactionRunner;
 import dev.quoin.kv.spi.backup.BackupSource;
@@ -315,7 +314,6 @@ public final class KvClient implements Kv, BackupSource {
         end();
       } finally {
         listener.closed(this);
-        Redeployment.releaseRecordClasses();
         ended.complete(true);
       }
     } else {

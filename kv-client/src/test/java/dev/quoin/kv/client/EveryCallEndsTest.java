@@ -55,7 +55,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * event loop, the transport has one thread that delivers all responses and runs all timers. Callers
  * are also virtual threads if the JDK has them.
  */
-@Tag("second-jdk")
 class EveryCallEndsTest {
   /** The timeout of calls that are meant to time out. */
   private static final Duration TIMEOUT = Duration.ofMillis(800);

@@ -59,6 +59,6 @@ final class BatchPool {
   }
 
   private static int slot() {
-    return (int) Thread.currentThread().getId() & (SLOTS - 1);
+    return (int) Thread.currentThread().threadId() & (SLOTS - 1);
   }
 }

@@ -15,7 +15,6 @@ import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.internal.call.KeyspaceChanges;
 import dev.quoin.kv.internal.call.SnapshotView;
-import dev.quoin.kv.internal.concurrent.Redeployment;
 import dev.quoin.kv.internal.lease.Leases;
 import dev.quoin.kv.internal.transaction.TransactionRunner;
 import dev.quoin.kv.internal.wire.OwnKeyspaces;
@@ -275,6 +274,5 @@ public final class EmbeddedKv implements Kv {
   @Override
   public void close() {
     store.close();
-    Redeployment.releaseRecordClasses();
   }
 }

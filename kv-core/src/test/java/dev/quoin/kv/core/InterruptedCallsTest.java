@@ -2,7 +2,6 @@ package dev.quoin.kv.core;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.ErrorCode;
@@ -19,12 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every call on an interrupted thread either succeeds or fails with CANCELLED. */
-@Tag("second-jdk")
 class InterruptedCallsTest {
   private static final int THREADS = 16;
   private static final int ROUNDS = 50;
@@ -38,16 +35,7 @@ class InterruptedCallsTest {
 
   @Test
   void writesOnInterruptedVirtualThreadsSucceedOrAreCancelled() throws Exception {
-    assumeTrue(Runtime.version().feature() >= 21, "virtual threads need Java 21");
-    assertAllCallsReturn(InterruptedCallsTest::startVirtual);
-  }
-
-  private static void startVirtual(Runnable task) {
-    try {
-      Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("Thread.startVirtualThread", e);
-    }
+    assertAllCallsReturn(Thread::startVirtualThread);
   }
 
   private void assertAllCallsReturn(Executor threads) throws Exception {

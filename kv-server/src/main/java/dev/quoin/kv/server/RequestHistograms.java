@@ -57,7 +57,7 @@ final class RequestHistograms implements MultiCollector {
   }
 
   void ended(RequestKind kind, @Nullable ErrorCode failure, long queuedNanos, long nanos) {
-    AtomicLongArray cells = stripes[(int) Thread.currentThread().getId() & (STRIPES - 1)];
+    AtomicLongArray cells = stripes[(int) Thread.currentThread().threadId() & (STRIPES - 1)];
     int queue = kind.ordinal() * ROWS;
     add(cells, queue, queuedNanos);
     add(cells, queue + (failure == null ? 1 : 2 + failure.ordinal()), nanos);

@@ -59,11 +59,11 @@ final class TracedRequestsTest {
     long minAllocated = Long.MAX_VALUE;
     int calls = 1_000;
     for (int round = 0; round < 20; round++) {
-      long before = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+      long before = threads.getThreadAllocatedBytes(Thread.currentThread().threadId());
       for (int i = 0; i < calls; i++) {
         traced.handle(PLAIN, PUT, responder);
       }
-      long after = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+      long after = threads.getThreadAllocatedBytes(Thread.currentThread().threadId());
       minAllocated = Math.min(minAllocated, after - before);
     }
     assertThat(minAllocated).isLessThan(calls);

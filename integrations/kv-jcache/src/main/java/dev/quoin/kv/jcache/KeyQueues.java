@@ -117,10 +117,10 @@ final class KeyQueues {
 
   private static boolean waitsForCaller(@Nullable Thread thread) {
     ThreadInfo info =
-        thread == null ? null : ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
+        thread == null ? null : ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId());
     // The caller also holds the monitor of the queues, but releases it while it waits.
     return info != null
-        && info.getLockOwnerId() == Thread.currentThread().getId()
+        && info.getLockOwnerId() == Thread.currentThread().threadId()
         && !KeyQueues.class.getName().equals(info.getLockInfo().getClassName());
   }
 

@@ -25,7 +25,7 @@ import javax.net.ssl.SSLException;
 import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
-/** Downloads a JSON Web Key Set. Only one fetch may run at a time. */
+/** Downloads a JSON Web Key Set. */
 final class JwksClient {
   private static final int MAX_BYTES = 1 << 20;
   private static final Pattern BEARER = Pattern.compile("[!-~]+");
@@ -33,9 +33,6 @@ final class JwksClient {
   private final JwksConfig config;
   private final FileStore files;
   private final @Nullable Tls tls;
-
-  /** Shuts down when it is garbage collected. Java 17 has no way to close it. */
-  private @Nullable HttpClient client;
 
   /** Throws INVALID_ARGUMENT if the CA file or the bearer file is unusable. */
   JwksClient(JwksConfig config, Platform platform) {
@@ -53,7 +50,14 @@ final class JwksClient {
   /** Blocks for up to the timeout. The message of a failure says what to check. */
   TokenKeys fetch() throws IOException {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
-    int status = download(body);
+    // Fetches are rare, so each has its own client, which trusts the CA file as it is now.
+    HttpClient client = newClient();
+    int status;
+    try {
+      status = download(client, body);
+    } finally {
+      client.shutdownNow();
+    }
     if (status != 200) {
       throw new IOException("HTTP " + status + "; " + advice(status));
     }
@@ -68,14 +72,13 @@ final class JwksClient {
   }
 
   /** Returns the status. A request's own timeout would not cover the response's body. */
-  private int download(ByteArrayOutputStream body) throws IOException {
+  private int download(HttpClient client, ByteArrayOutputStream body) throws IOException {
     CompletableFuture<Integer> status = new CompletableFuture<>();
     CompletableFuture<HttpResponse<Void>> exchange =
-        client()
-            .sendAsync(
-                request(),
-                HttpResponse.BodyHandlers.ofByteArrayConsumer(
-                    chunk -> chunk.ifPresent(bytes -> append(bytes, body, status))));
+        client.sendAsync(
+            request(),
+            HttpResponse.BodyHandlers.ofByteArrayConsumer(
+                chunk -> chunk.ifPresent(bytes -> append(bytes, body, status))));
     var unused =
         exchange.whenComplete(
             (response, failure) -> {
@@ -97,8 +100,6 @@ final class JwksClient {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
-    } finally {
-      exchange.cancel(true);
     }
   }
 
@@ -112,17 +113,13 @@ final class JwksClient {
     }
   }
 
-  /** Returns a client that trusts the current content of the CA file. */
-  private HttpClient client() {
-    if (client == null || (tls != null && !client.sslContext().equals(tls.context()))) {
-      // Redirects stay off, because they could send the bearer token to another host.
-      HttpClient.Builder builder =
-          HttpClient.newBuilder()
-              .version(HttpClient.Version.HTTP_1_1)
-              .connectTimeout(config.timeout());
-      client = (tls == null ? builder : builder.sslContext(tls.context())).build();
-    }
-    return client;
+  private HttpClient newClient() {
+    // Redirects stay off, because they could send the bearer token to another host.
+    HttpClient.Builder builder =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(config.timeout());
+    return (tls == null ? builder : builder.sslContext(tls.context())).build();
   }
 
   private HttpRequest request() {

@@ -1,6 +1,5 @@
 package dev.quoin.kv.server.dispatch;
 
-import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -8,43 +7,17 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Runs each request on its own thread, up to a limit. Uses virtual threads on JDK 21 and later, and
- * cached platform threads otherwise.
- */
+/** Runs each request on its own virtual thread, up to a limit. */
 final class ThreadPerRequestModel implements ExecutionModel {
   static final String NAME = "thread-per-request";
 
-  private final ExecutorService threads;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final int limit;
   private final AtomicInteger accepted = new AtomicInteger();
   private final AtomicInteger running = new AtomicInteger();
 
   ThreadPerRequestModel(int limit) {
     this.limit = limit;
-    this.threads = perTask();
-  }
-
-  /** Uses reflection, because the code must also run on JDK 17. */
-  private static ExecutorService perTask() {
-    try {
-      return (ExecutorService)
-          Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
-    } catch (NoSuchMethodException | IllegalAccessException e) {
-      return platformThreads();
-    } catch (InvocationTargetException e) {
-      throw new IllegalStateException("cannot create the virtual thread executor", e);
-    }
-  }
-
-  private static ExecutorService platformThreads() {
-    AtomicInteger number = new AtomicInteger();
-    return Executors.newCachedThreadPool(
-        task -> {
-          Thread thread = new Thread(task, "quoin-request-" + number.incrementAndGet());
-          thread.setDaemon(true);
-          return thread;
-        });
   }
 
   @Override

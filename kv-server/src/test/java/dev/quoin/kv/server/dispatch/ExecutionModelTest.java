@@ -2,7 +2,6 @@ package dev.quoin.kv.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
@@ -14,13 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The contract that all execution models share. */
-@Tag("second-jdk")
 class ExecutionModelTest {
   private static final int THREADS = 3;
   private static final int QUEUE = 8;
@@ -138,13 +135,12 @@ class ExecutionModelTest {
   }
 
   @Test
-  void threadPerRequestModelUsesVirtualThreadsWhenAvailable() throws Exception {
-    assumeThat(Runtime.version().feature()).isGreaterThanOrEqualTo(21);
+  void threadPerRequestModelUsesVirtualThreads() throws Exception {
     ExecutionModel model = options(ThreadPerRequestModel.NAME).newModel(Platform.system().clock());
     AtomicReference<Thread> ran = new AtomicReference<>();
     model.execute(() -> ran.set(Thread.currentThread()));
     assertThat(model.close(TIMEOUT)).isTrue();
-    assertThat(Thread.class.getMethod("isVirtual").invoke(ran.get())).isEqualTo(true);
+    assertThat(ran.get().isVirtual()).isTrue();
   }
 
   @Test

@@ -51,7 +51,7 @@ public final class CloseGate {
    * @throws KvException {@code CLOSED} if the gate is closed
    */
   public int enter() {
-    int stripe = (((int) Thread.currentThread().getId() & (STRIPES - 1)) + 1) * STRIPE_STRIDE;
+    int stripe = (((int) Thread.currentThread().threadId() & (STRIPES - 1)) + 1) * STRIPE_STRIDE;
     inside.getAndIncrement(stripe);
     if (closed) {
       inside.getAndDecrement(stripe);

@@ -41,8 +41,8 @@ public final class MappedRegion {
   }
 
   /**
-   * Releases the mapping. The caller must ensure that no thread uses it now or later, because that
-   * can crash the JVM. Idempotent.
+   * Releases the mapping. The caller must ensure that no thread uses it now or later, because such
+   * an access throws {@link IllegalStateException}. Idempotent.
    */
   public synchronized void release() {
     if (!released) {

@@ -3,6 +3,7 @@ package dev.quoin.kv.spi.runtime;
 import dev.quoin.kv.spi.runtime.FileStore.OpenMode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.ClosedChannelException;
@@ -207,7 +208,11 @@ final class SystemFile implements StorageFile {
     MappedRegion[] mapped = new MappedRegion[1];
     withChannel(
         current -> {
-          mapped[0] = SystemRegions.map(current, mode, size);
+          // Closing the arena unmaps the file at once, instead of at some garbage collection.
+          Arena arena = Arena.ofShared();
+          ByteBuffer buffer = current.map(mode, 0, size, arena).asByteBuffer();
+          WritableMap writable = buffer.isReadOnly() ? null : new SystemMap(buffer);
+          mapped[0] = new MappedRegion(buffer.asReadOnlyBuffer(), writable, arena::close);
           return 0;
         });
     return mapped[0];

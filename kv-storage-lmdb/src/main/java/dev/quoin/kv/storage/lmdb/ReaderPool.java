@@ -196,6 +196,6 @@ final class ReaderPool {
   }
 
   private static int stripe() {
-    return ((int) Thread.currentThread().getId() & (STRIPES - 1)) * STRIDE;
+    return ((int) Thread.currentThread().threadId() & (STRIPES - 1)) * STRIDE;
   }
 }

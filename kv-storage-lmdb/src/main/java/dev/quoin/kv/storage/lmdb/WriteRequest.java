@@ -3,9 +3,6 @@ package dev.quoin.kv.storage.lmdb;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.storage.Durability;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +42,7 @@ final class WriteRequest {
     this.exclusive = exclusive;
     this.bytes = bytes;
     this.durability = durability;
-    this.virtual = VirtualThreads.isCurrent();
+    this.virtual = Thread.currentThread().isVirtual();
   }
 
   /** Returns a request that may be committed together with others. */
@@ -116,32 +113,6 @@ final class WriteRequest {
       throw error instanceof KvException known
           ? known
           : KvException.inDoubt(ErrorCode.INTERNAL, "write failed: " + error, error);
-    }
-  }
-
-  /** Detects virtual threads, on JVMs that support them. */
-  private static final class VirtualThreads {
-    private static final @Nullable MethodHandle IS_VIRTUAL = find();
-
-    static boolean isCurrent() {
-      MethodHandle isVirtual = IS_VIRTUAL;
-      if (isVirtual == null) {
-        return false;
-      }
-      try {
-        return (boolean) isVirtual.invokeExact(Thread.currentThread());
-      } catch (Throwable e) {
-        throw new LinkageError("Thread.isVirtual failed", e);
-      }
-    }
-
-    private static @Nullable MethodHandle find() {
-      try {
-        return MethodHandles.publicLookup()
-            .findVirtual(Thread.class, "isVirtual", MethodType.methodType(boolean.class));
-      } catch (NoSuchMethodException | IllegalAccessException e) {
-        return null;
-      }
     }
   }
 }

@@ -4,7 +4,6 @@ import static dev.quoin.kv.storage.lmdb.EngineFixture.key;
 import static dev.quoin.kv.storage.lmdb.EngineFixture.value;
 import static dev.quoin.kv.tck.internal.KvAssertions.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -19,12 +18,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests group commit. */
-@Tag("second-jdk")
 class LmdbWritersTest {
   @TempDir Path directory;
 
@@ -109,22 +106,14 @@ class LmdbWritersTest {
 
   @Test
   void writesFromVirtualThreadsAreCommitted() throws Exception {
-    assumeTrue(Runtime.version().feature() >= 21, "virtual threads need Java 21");
     try (LmdbEngine engine = LmdbEngine.open(LmdbOptions.at(directory))) {
       Table table = engine.table("t");
       List<Thread> threads = new ArrayList<>();
       for (int i = 0; i < 50; i++) {
         int number = i;
         threads.add(
-            (Thread)
-                Thread.class
-                    .getMethod("startVirtualThread", Runnable.class)
-                    .invoke(
-                        null,
-                        (Runnable)
-                            () ->
-                                engine.put(
-                                    table, key(number), value(number, 10), Durability.SYNC)));
+            Thread.startVirtualThread(
+                () -> engine.put(table, key(number), value(number, 10), Durability.SYNC)));
       }
       for (Thread thread : threads) {
         thread.join();

@@ -44,7 +44,7 @@ final class RecordBuffers {
   }
 
   private int stripe() {
-    return ((int) Thread.currentThread().getId() & (stripes - 1)) * 16;
+    return ((int) Thread.currentThread().threadId() & (stripes - 1)) * 16;
   }
 
   private long memoryBytes() {

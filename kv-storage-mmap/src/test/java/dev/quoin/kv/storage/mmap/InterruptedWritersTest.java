@@ -10,10 +10,8 @@ import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.tck.Awaits;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,26 +19,18 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code park} returns at once in an interrupted thread, so a loop that waits with it spins.
  * Spinning virtual threads would starve the thread that they wait for.
  */
-@Tag("second-jdk")
 class InterruptedWritersTest {
   private static final int THREADS = 16;
   private static final int WRITES = 200;
 
   @TempDir Path directory;
 
-  /** Returns virtual threads if this JVM has them. */
-  private static Executor threads() throws ReflectiveOperationException {
-    return Runtime.version().feature() < 21
-        ? task -> new Thread(task).start()
-        : (Executor) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
-  }
-
   @Test
   void interruptedWritersFinishAndDoNotBlockOtherWriters() throws Exception {
     try (MmapEngine engine =
         MmapEngine.open(MmapOptions.builder(directory).segmentBytes(64 << 10).build())) {
       Table table = engine.table("t");
-      Executor threads = threads();
+      Executor threads = Thread::startVirtualThread;
       AtomicInteger ended = new AtomicInteger();
       for (int thread = 0; thread < THREADS; thread++) {
         int first = thread * WRITES;

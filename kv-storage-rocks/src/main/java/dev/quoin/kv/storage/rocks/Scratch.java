@@ -57,6 +57,6 @@ final class Scratch {
   }
 
   private static int stripe() {
-    return (int) Thread.currentThread().getId() & (STRIPES - 1);
+    return (int) Thread.currentThread().threadId() & (STRIPES - 1);
   }
 }

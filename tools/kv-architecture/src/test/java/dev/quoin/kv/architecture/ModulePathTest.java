@@ -2,7 +2,6 @@ package dev.quoin.kv.architecture;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.nio.file.Files;
@@ -148,7 +147,6 @@ final class ModulePathTest {
 
   @Test
   void embeddedApplicationRunsFromAJlinkImage() throws Exception {
-    assumeTrue(Files.isDirectory(Path.of(System.getProperty("java.home"), "jmods")), "needs jmods");
     Path sources = Files.createDirectories(directory.resolve("cart/cart"));
     Path descriptor =
         Files.writeString(

@@ -26,7 +26,6 @@ class KeptClassesTest {
       echo "$@"
       """;
   private static final String ARCHIVE_FLAG = "-XX:SharedArchiveFile=";
-  private static final String JAVA_24_FLAG = "--sun-misc-unsafe-memory-access=allow";
 
   @TempDir Path directory;
 
@@ -42,7 +41,7 @@ class KeptClassesTest {
     java = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
     Files.writeString(java, FAKE_JAVA);
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
-    setJavaVersion("17.0.1");
+    setJavaVersion("25.0.1");
   }
 
   /** Replaces the jar as tar does: with a new inode and the same modification time. */
@@ -70,20 +69,22 @@ class KeptClassesTest {
 
   @Test
   void launcherQueriesTheJavaVersionOnEveryStartIfTheJdkHasNoReleaseFile() throws Exception {
-    assertThat(kv()).doesNotContain(JAVA_24_FLAG);
+    kv();
     awaitArchive();
-    setJavaVersion("25");
-    assertThat(kv()).contains(ARCHIVE_FLAG, JAVA_24_FLAG);
-    setJavaVersion("17");
-    assertThat(kv()).contains(ARCHIVE_FLAG).doesNotContain(JAVA_24_FLAG);
+    assertThat(kv()).contains(ARCHIVE_FLAG);
+    setJavaVersion("24.0.2");
+    assertThat(run(2, cache(), launcher(), "version"))
+        .isEqualTo("kv: Java 24 is too old; set JAVA_HOME to Java 25 or later\n");
   }
 
   @Test
   void launcherCachesTheJavaVersionFromTheJdkReleaseFile() throws Exception {
     Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
-    assertThat(kv()).contains(JAVA_24_FLAG);
+    setJavaVersion("17");
+    kv();
     awaitArchive();
-    assertThat(kv()).contains(ARCHIVE_FLAG, JAVA_24_FLAG);
+    Files.delete(directory.resolve("jdk/release"));
+    assertThat(kv()).contains(ARCHIVE_FLAG);
   }
 
   @Test
@@ -109,8 +110,7 @@ class KeptClassesTest {
    */
   private Path trace(String cache) throws Exception {
     Path trace = Files.createTempFile(directory, "trace", ".txt");
-    String launcher = directory.resolve("quoin/bin/kv").toString();
-    run(cache, "sh", "-c", "sh -x \"$0\" version 2>\"$1\"", launcher, trace.toString());
+    run(0, cache, "sh", "-c", "sh -x \"$0\" version 2>\"$1\"", launcher(), trace.toString());
     return trace;
   }
 
@@ -120,20 +120,25 @@ class KeptClassesTest {
   }
 
   private String kv(String command) throws Exception {
-    return run(
-        directory.resolve("cache").toString(),
-        directory.resolve("quoin/bin/kv").toString(),
-        command);
+    return run(0, cache(), launcher(), command);
   }
 
-  private String run(String cache, String... command) throws Exception {
+  private String cache() {
+    return directory.resolve("cache").toString();
+  }
+
+  private String launcher() {
+    return directory.resolve("quoin/bin/kv").toString();
+  }
+
+  private String run(int exitCode, String cache, String... command) throws Exception {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().keySet().removeIf(name -> name.startsWith("KV_"));
     builder.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
     builder.environment().put("KV_CACHE", cache);
     Process process = builder.start();
     String flags = Distribution.text(process);
-    assertThat(process.waitFor()).as(flags).isZero();
+    assertThat(process.waitFor()).as(flags).isEqualTo(exitCode);
     return flags;
   }
 

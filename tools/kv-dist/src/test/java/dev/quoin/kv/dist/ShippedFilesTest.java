@@ -153,6 +153,10 @@ class ShippedFilesTest {
   void nodeJsSampleOfTheManualAlsoScansAnEmptyRange() throws Exception {
     Path root = Manifests.DEPLOY.toAbsolutePath().getParent();
     Path work = kv.home().getParent();
+    String major = kv.run(Path.of("node"), "", "-p", "parseInt(process.versions.node)").out();
+    assertThat(Integer.parseInt(major.strip()))
+        .withFailMessage("Node.js %s is too old; install Node.js 26 or later", major.strip())
+        .isGreaterThanOrEqualTo(26);
     Answer installed =
         kv.run(
             Path.of("npm"),

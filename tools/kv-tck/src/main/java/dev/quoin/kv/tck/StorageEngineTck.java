@@ -4,7 +4,6 @@ import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Tag;
 
 /**
  * The conformance kit for {@link dev.quoin.kv.spi.storage.StorageEngine}. To test an engine,
@@ -55,7 +54,6 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
-  @Tag("second-jdk")
   class Values extends ReadWriteTck {
     Values() {
       super(subject());
@@ -84,7 +82,6 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
-  @Tag("second-jdk")
   class Snapshots extends SnapshotTck {
     Snapshots() {
       super(subject());
@@ -120,7 +117,6 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
-  @Tag("second-jdk")
   class Lifecycle extends LifecycleTck {
     Lifecycle() {
       super(subject());
@@ -128,7 +124,6 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
-  @Tag("second-jdk")
   class ClosingRace extends ClosingRaceTck {
     ClosingRace() {
       super(subject());
@@ -143,7 +138,6 @@ public abstract class StorageEngineTck {
   }
 
   @Nested
-  @Tag("second-jdk")
   class Interrupts extends InterruptTck {
     Interrupts() {
       super(subject());

@@ -132,13 +132,8 @@ final class S3Target implements BackupTarget {
     HttpClient open = client;
     client = null;
     source.close();
-    // Before Java 21, HttpClient has no close method and shuts down when garbage collected.
-    if (open instanceof AutoCloseable closeable) {
-      try {
-        closeable.close();
-      } catch (Exception e) {
-        throw KvException.notApplied(ErrorCode.IO_ERROR, "cannot close " + this + ": " + e, e);
-      }
+    if (open != null) {
+      open.close();
     }
   }
 

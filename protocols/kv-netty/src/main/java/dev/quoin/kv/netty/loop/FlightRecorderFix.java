@@ -1,6 +1,5 @@
 package dev.quoin.kv.netty.loop;
 
-import dev.quoin.kv.internal.concurrent.Redeployment;
 import io.netty.util.internal.PlatformDependent;
 
 /**
@@ -15,8 +14,9 @@ final class FlightRecorderFix {
   private FlightRecorderFix() {}
 
   static void apply() {
-    if (Redeployment.mayUnload(PlatformDependent.class)
-        && System.getProperties().putIfAbsent(PROPERTY, "false") == null) {
+    boolean mayUnload =
+        !ClassLoader.getSystemClassLoader().equals(PlatformDependent.class.getClassLoader());
+    if (mayUnload && System.getProperties().putIfAbsent(PROPERTY, "false") == null) {
       try {
         // Netty reads the property once, when this class is initialized.
         var unused = PlatformDependent.javaVersion();

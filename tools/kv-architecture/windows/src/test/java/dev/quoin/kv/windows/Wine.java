@@ -16,9 +16,6 @@ import java.util.stream.Stream;
 
 /** A private installation of Wine with a Windows JDK. Closing it ends all of its processes. */
 final class Wine {
-  /** Where .ci/install puts the JDK. */
-  private static final String INSTALLED_JDK = "/usr/local/lib/windows-jdk/Library/lib/jvm";
-
   private static final int TIMEOUT_MINUTES = 7;
 
   /** The exit code of a process, and its standard output and error. */
@@ -33,10 +30,10 @@ final class Wine {
   }
 
   static Wine install(Path directory) throws Exception {
-    Path jdk = Path.of(System.getenv().getOrDefault("WINDOWS_JAVA_HOME", INSTALLED_JDK));
+    Path jdk = Path.of(System.getenv("WINDOWS_JAVA_HOME"));
     if (!Files.exists(jdk.resolve("bin/java.exe"))) {
       throw new AssertionError(
-          "There is no Windows JDK in " + jdk + ". Set WINDOWS_JAVA_HOME, or run .ci/install.");
+          "There is no bin/java.exe in " + jdk + ". Set WINDOWS_JAVA_HOME to a Windows JDK 25.");
     }
     Wine wine = new Wine(directory, jdk);
     Files.createDirectory(directory.resolve("prefix"));

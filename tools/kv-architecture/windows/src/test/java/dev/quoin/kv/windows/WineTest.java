@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the kits, applications and {@code kv.cmd} on a Windows JDK under Wine. */
 @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+@EnabledIfEnvironmentVariable(named = "WINDOWS_JAVA_HOME", matches = ".+")
 class WineTest {
   private static final Path ROOT = Path.of("../../..").toAbsolutePath().normalize();
   private static final String RELEASE = "quoin-" + System.getProperty("quoin.dist.version");

@@ -76,13 +76,11 @@ public final class ChildProcess implements AutoCloseable {
                 "-XX:+UseG1GC",
                 "-XX:+AlwaysPreTouch",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-                "-Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled"));
+                "-Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow"));
     if (Files.exists(HUGE_PAGES)) {
       flags.add("-XX:+UseTransparentHugePages");
-    }
-    if (Runtime.version().feature() >= 24) {
-      flags.add("--enable-native-access=ALL-UNNAMED");
-      flags.add("--sun-misc-unsafe-memory-access=allow");
     }
     return flags;
   }

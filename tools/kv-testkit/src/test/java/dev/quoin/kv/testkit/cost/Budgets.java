@@ -27,9 +27,8 @@ record Budgets(Map<String, Cost> rows) {
   /** Only a row that counts many operations as one allocates more than this. */
   private static final int MANY_OPERATIONS_BYTES = 1 << 20;
 
-  /** Where the budgets were measured. Other JDKs and systems allocate a little more or less. */
-  private static final boolean REFERENCE_PLATFORM =
-      Runtime.version().feature() == 17 && OS.LINUX.isCurrentOs();
+  /** The budgets were measured on Linux. Other systems allocate a little more or less. */
+  private static final boolean REFERENCE_PLATFORM = OS.LINUX.isCurrentOs();
 
   /** Less than one write, sync or message, but more than the share of a heartbeat. */
   private static final double COUNT_MARGIN = 0.5;

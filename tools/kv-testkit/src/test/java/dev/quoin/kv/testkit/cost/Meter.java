@@ -59,7 +59,7 @@ final class Meter {
 
   /** Returns the cost of {@code work}, including what other threads allocate while it runs. */
   Cost onAllThreads(Runnable work, LongSupplier peerMessages) {
-    long self = Thread.currentThread().getId();
+    long self = Thread.currentThread().threadId();
     long[] others = Arrays.stream(THREADS.getAllThreadIds()).filter(id -> id != self).toArray();
     long before = allocatedBytes(others);
     Cost own = onThisThread(work, peerMessages);
