@@ -1,6 +1,7 @@
 package dev.quoin.kv.json;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
@@ -82,6 +83,9 @@ public final class JsonCodec<T> implements Codec<T> {
 
   static JsonMapper.Builder defaults() {
     return JsonMapper.builder()
+        // The digits of Double.toString depend on the JDK, and a key must keep its bytes.
+        .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
+        .addModule(Decimals.module())
         .addModule(new JavaTimeModule())
         .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
         .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
