@@ -133,44 +133,44 @@
     <!-- Dependencies of published modules. -->
     <jspecify.version>1.0.1</jspecify.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <lmdbjava.version>0.9.3</lmdbjava.version>
-    <lmdbjava.native.version>0.9.33-5</lmdbjava.native.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <lmdbjava.version>0.10.0</lmdbjava.version>
+    <lmdbjava.native.version>0.9.38-2</lmdbjava.native.version>
     <caffeine.version>3.3.1</caffeine.version>
     <guice.version>7.0.0</guice.version>
     <micrometer.version>1.18.1</micrometer.version>
     <!-- The version that micrometer-registry-prometheus is built with. -->
     <prometheus.version>1.10.0</prometheus.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <commons-io.version>2.22.0</commons-io.version>
-    <jline.version>4.7.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <jose4j.version>0.9.7</jose4j.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
+    <jackson2.version>2.23.1</jackson2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- Before an update, check that it has native epoll for ARM64 as well as x86-64. -->
     <netty.version>4.2.22.Final</netty.version>
-    <grpc.version>1.85.1</grpc.version>
-    <!-- The version that grpc-protobuf is built with. -->
-    <protobuf.version>3.25.9</protobuf.version>
-    <!-- The last release line that runs on Maven 3.8. -->
-    <protobuf-maven-plugin.version>3.10.2</protobuf-maven-plugin.version>
+    <grpc.version>1.86.0</grpc.version>
+    <!-- The version that Spring Boot selects. Generated code does not run on an older one. -->
+    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf-maven-plugin.version>5.1.14</protobuf-maven-plugin.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <microraft.version>0.9</microraft.version>
     <cron-utils.version>9.2.1</cron-utils.version>
-    <typesafe-config.version>1.4.9</typesafe-config.version>
+    <typesafe-config.version>1.4.10</typesafe-config.version>
     <jcache.version>1.1.1</jcache.version>
-    <hibernate.version>6.6.53.Final</hibernate.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
 
     <!-- The starter is compiled against the oldest release line that it supports. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring.version>6.2.19</spring.version>
     <spring-session.version>3.5.7</spring-session.version>
     <spring-integration.version>6.5.10</spring-integration.version>
-    <shedlock.version>6.10.0</shedlock.version>
+    <shedlock.version>7.12.0</shedlock.version>
     <!-- For the health indicator, whose interface moved in Spring Boot 4. -->
     <spring-boot4.version>4.2.0</spring-boot4.version>
 
@@ -178,21 +178,22 @@
     <swagger-parser.version>2.1.49</swagger-parser.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
-    <asm.version>9.10.1</asm.version>
+    <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
     <lincheck.version>3.7</lincheck.version>
-    <s3proxy.version>4.1.0</s3proxy.version>
+    <s3proxy.version>4.4.0</s3proxy.version>
     <helm-java.version>0.0.21</helm-java.version>
     <fabric8.version>8.0.0</fabric8.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <jedis.version>7.5.3</jedis.version>
-    <lettuce.version>7.5.2.RELEASE</lettuce.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <jedis.version>8.0.2</jedis.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <foundationdb.version>7.4.1</foundationdb.version>
 
     <!-- The stores that the benchmarks compare against. -->
-    <h2.version>2.4.240</h2.version>
+    <h2.version>2.6.260</h2.version>
     <xodus.version>2.0.1</xodus.version>
     <mapdb.version>3.1.0</mapdb.version>
+    <!-- Some dependencies of later releases are not published. -->
     <chronicle-map.version>2026.1</chronicle-map.version>
     <jetcd.version>0.8.7</jetcd.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
@@ -202,21 +203,22 @@
 
     <!-- Their transitive dependencies, pinned to one version each. -->
     <guava.version>33.8.0-jre</guava.version>
-    <error-prone-annotations.version>2.52.0</error-prone-annotations.version>
+    <error-prone-annotations.version>2.54.0</error-prone-annotations.version>
     <j2objc-annotations.version>3.1</j2objc-annotations.version>
-    <gson.version>2.14.0</gson.version>
-    <jnr-ffi.version>2.2.18</jnr-ffi.version>
+    <gson.version>2.15.0</gson.version>
+    <jnr-ffi.version>2.3.7</jnr-ffi.version>
+    <jnr-constants.version>0.11.4</jnr-constants.version>
     <chronicle-core.version>2026.3</chronicle-core.version>
-    <jetbrains-annotations.version>24.0.1</jetbrains-annotations.version>
-    <kotlin.version>2.2.0</kotlin.version>
-    <eclipse-collections.version>10.4.0</eclipse-collections.version>
+    <jetbrains-annotations.version>26.1.0</jetbrains-annotations.version>
+    <kotlin.version>2.5.0</kotlin.version>
+    <eclipse-collections.version>13.0.0</eclipse-collections.version>
 
     <!-- Static analysis and format. Newer releases of Error Prone (2.43) and of google-java-format
          (1.29) need JDK 21 or later. -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
-    <jacoco.version>0.8.15</jacoco.version>
+    <jacoco.version>0.8.16</jacoco.version>
 
     <!-- All lint checks except those that are only noise here. For example, a try-with-resources guard is
          not referenced in its body (try), and exceptions are never serialized (serial). -->
@@ -502,24 +504,34 @@
         <version>${jline.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
+        <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>${jackson.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
+        <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>${jackson2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-databind</artifactId>
+        <version>${jackson2.version}</version>
+      </dependency>
+      <dependency>
         <groupId>com.fasterxml.jackson.datatype</groupId>
         <artifactId>jackson-datatype-jsr310</artifactId>
-        <version>${jackson.version}</version>
+        <version>${jackson2.version}</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson.datatype</groupId>
         <artifactId>jackson-datatype-jdk8</artifactId>
-        <version>${jackson.version}</version>
+        <version>${jackson2.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>
@@ -698,6 +710,11 @@
         <version>${jnr-ffi.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.github.jnr</groupId>
+        <artifactId>jnr-constants</artifactId>
+        <version>${jnr-constants.version}</version>
+      </dependency>
+      <dependency>
         <groupId>redis.clients</groupId>
         <artifactId>jedis</artifactId>
         <version>${jedis.version}</version>
@@ -803,7 +820,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- Tests run on the class path, also where the module has a module-info. -->
             <useModulePath>false</useModulePath>
@@ -855,7 +872,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <id>sources</id>
@@ -922,7 +939,7 @@
                archives; every other goal, such as package or install, packs them. -->
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.9.1</version>
           <executions>
             <execution>
               <id>archives</id>
@@ -944,8 +961,7 @@
           <!-- Lists the libraries of an archive, with the licenses that their POMs declare. -->
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
-          <!-- The last version that runs on Maven 3.8. -->
-          <version>2.7.1</version>
+          <version>2.11.1</version>
           <executions>
             <execution>
               <id>dependencies</id>
@@ -993,17 +1009,17 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.7.3</version>
+          <version>1.10.2</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
           <executions>
             <execution>
               <id>enforce</id>
@@ -1028,7 +1044,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>

@@ -11,19 +11,8 @@ updates:
       patches:
         update-types: [patch]
     ignore:
-      # Newer releases need JDK 21.
-      - dependency-name: com.google.errorprone:error_prone_core
-      # The starter is compiled against the oldest release line that it supports.
-      - dependency-name: org.springframework*
-        update-types: [version-update:semver-major]
-      # It follows the version that gRPC is built with.
+      # Generated code must run on the version that Spring Boot selects.
       - dependency-name: com.google.protobuf:*
-        update-types: [version-update:semver-major]
-      # Version 3 is the last that runs on Maven 3.8.
-      - dependency-name: io.github.ascopes:protobuf-maven-plugin
-        update-types: [version-update:semver-major]
-      # Newer releases do not run on Maven 3.8.
-      - dependency-name: org.codehaus.mojo:license-maven-plugin
       # The workarounds in docs/internals/microraft.md depend on the internals of this release.
       - dependency-name: io.microraft:*
   - package-ecosystem: docker

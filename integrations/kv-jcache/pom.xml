@@ -116,7 +116,7 @@
     <dependency>
       <groupId>org.hamcrest</groupId>
       <artifactId>hamcrest-library</artifactId>
-      <version>1.3</version>
+      <version>3.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

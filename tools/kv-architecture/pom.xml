@@ -223,7 +223,7 @@
     <dependency>
       <groupId>org.tukaani</groupId>
       <artifactId>xz</artifactId>
-      <version>1.10</version>
+      <version>1.13</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -306,8 +306,8 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- For the test that a node rejects the MicroRaft of earlier releases. -->
-            <id>released-microraft</id>
+            <!-- For the tests that Quoin rejects the libraries that earlier releases ran on. -->
+            <id>released-libraries</id>
             <phase>process-test-resources</phase>
             <goals>
               <goal>copy</goal>
@@ -318,6 +318,11 @@
                   <groupId>io.microraft</groupId>
                   <artifactId>microraft</artifactId>
                   <version>0.7</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protobuf-java</artifactId>
+                  <version>3.25.9</version>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/released</outputDirectory>

@@ -14,7 +14,7 @@ module dev.quoin.kv.transport.netty {
   requires io.netty.transport;
   // Only the server side of JSON lines needs Jackson.
   requires static com.google.errorprone.annotations;
-  requires static com.fasterxml.jackson.core;
+  requires static tools.jackson.core;
   requires static com.google.guice;
 
   exports dev.quoin.kv.transport.netty;

@@ -1,7 +1,7 @@
 /** The HTTP/1.1 transport of a node. Start at {@link dev.quoin.kv.http.HttpTransport}. */
 module dev.quoin.kv.http {
   requires transitive dev.quoin.kv.spi;
-  requires com.fasterxml.jackson.core;
+  requires tools.jackson.core;
   requires dev.quoin.kv.netty;
   // Not used here. Keeps the native transport in the module graph of existing applications.
   requires dev.quoin.kv.transport.netty;

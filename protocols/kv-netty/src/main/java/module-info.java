@@ -12,7 +12,7 @@ module dev.quoin.kv.netty {
   requires io.netty.transport.unix.common;
   requires jdk.net;
   // Only the json package needs Jackson, and clients do not use that package.
-  requires static com.fasterxml.jackson.core;
+  requires static tools.jackson.core;
 
   exports dev.quoin.kv.netty.json to
       dev.quoin.kv.http,

@@ -23,6 +23,7 @@ import java.util.Properties;
 import java.util.UUID;
 import java.util.function.Consumer;
 import javax.tools.ToolProvider;
+import org.hibernate.KeyType;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.boot.registry.BootstrapServiceRegistryBuilder;
@@ -185,11 +186,8 @@ final class HibernateTest {
       return factory.fromTransaction(
           session ->
               session.getIdentifier(
-                  session
-                      .byNaturalId(book)
-                      .using(property, prefix)
-                      .using("suffix", -prefix)
-                      .load()));
+                  session.find(
+                      book, Map.of(property, prefix, "suffix", -prefix), KeyType.NATURAL)));
     }
 
     @Override

@@ -2,10 +2,7 @@ package dev.quoin.kv.spi.runtime;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import java.io.File;
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -15,7 +12,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 
 /**
  * Loads native libraries that a dependency extracts from its jar. The files go into a private
@@ -77,28 +73,6 @@ public final class NativeLibraries {
                 root.toString().lines().findFirst().orElse(""),
                 System.getProperty("java.io.tmpdir")),
         cause);
-  }
-
-  /**
-   * Returns the file to pass to a binding that encodes names in the default charset, for a library
-   * that expects UTF-8 on Windows.
-   *
-   * @throws KvException {@code INVALID_ARGUMENT} if that charset cannot carry the name
-   */
-  public static File utf8Name(Path path) {
-    if (!WindowsFileStore.IS_WINDOWS) {
-      return path.toFile();
-    }
-    Charset charset = Charset.defaultCharset();
-    byte[] utf8 = path.toAbsolutePath().toString().getBytes(StandardCharsets.UTF_8);
-    File file = new File(new String(utf8, charset));
-    if (!Arrays.equals(file.getPath().getBytes(charset), utf8)) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
-          "cannot pass the path %s to a native library in the charset %s; start Java with -Dfile.encoding=UTF-8"
-              .formatted(path, charset));
-    }
-    return file;
   }
 
   /** Removes what earlier processes left. The new directory supplies the user and the time. */

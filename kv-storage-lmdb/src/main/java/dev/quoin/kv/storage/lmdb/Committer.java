@@ -237,7 +237,8 @@ final class Committer {
   private void releaseFreedPages() {
     int ticket = environment.enter();
     try (Txn<NativeBytes> open = environment.env().txnWrite()) {
-      Dbi<NativeBytes> tableNames = environment.env().openDbi(open, null, null, false);
+      Dbi<NativeBytes> tableNames =
+          environment.env().dbiBuilder().unnamed().nativeComparator().txn(open).open();
       tableNames.reserve(open, key.fill(NO_TABLE, NO_TABLE.length()), 0);
       tableNames.delete(open, key);
       commitTransaction(open);

@@ -62,6 +62,6 @@ final class LmdbErrors {
   }
 
   static boolean isErrno(RuntimeException error, Errno errno) {
-    return error instanceof LmdbNativeException known && known.getResultCode() == errno.intValue();
+    return error instanceof LmdbNativeException known && known.resultCode() == errno.intValue();
   }
 }

@@ -112,15 +112,8 @@ final class Reader {
     return key.fill(bound, Math.min(bound.length(), Limits.KEY_BYTES));
   }
 
-  /** Frees a reader whose transaction is active. */
   void close() {
     closeCursor();
     transaction.close();
-  }
-
-  /** Frees a reset reader, renewing it first because lmdbjava frees only active transactions. */
-  void closeReset() {
-    transaction.renew();
-    close();
   }
 }

@@ -154,11 +154,11 @@ final class ReaderPool {
     for (int stripe = 0; stripe < idle.length(); stripe += STRIDE) {
       Reader reader = idle.getAndSet(stripe, null);
       if (reader != null) {
-        reader.closeReset();
+        reader.close();
       }
     }
     for (Reader reader = spare.poll(); reader != null; reader = spare.poll()) {
-      reader.closeReset();
+      reader.close();
     }
   }
 

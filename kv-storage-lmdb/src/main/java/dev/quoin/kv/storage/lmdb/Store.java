@@ -6,7 +6,6 @@ import dev.quoin.kv.internal.engine.EngineDisk;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
-import dev.quoin.kv.spi.runtime.NativeLibraries;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.storage.EngineStatistics;
 import java.io.IOException;
@@ -21,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import jnr.ffi.Pointer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.BufferProxy;
+import org.lmdbjava.DbiFlagSet;
 import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
 import org.lmdbjava.EnvInfo;
@@ -165,11 +165,12 @@ final class Store {
             ? options.mapBytes
             : Math.min(options.mapBytes, MAX_FIRST_WINDOWS_MAP_BYTES);
     Env<NativeBytes> env =
-        Env.create(NativeBytesProxy.INSTANCE)
-            .setMapSize(mapBytes)
-            .setMaxDbs(Tables.slots(options.maxTables))
-            .setMaxReaders(maxReaders)
-            .open(NativeLibraries.utf8Name(options.directory), flags.toArray(EnvFlags[]::new));
+        Env.builder(NativeBytesProxy.INSTANCE)
+            .mapSize(mapBytes)
+            .maxDbs(Tables.slots(options.maxTables))
+            .maxReaders(maxReaders)
+            .flags(flags.toArray(EnvFlags[]::new))
+            .open(options.directory);
     return new Environment(env, "engine at " + options.directory, env.info().mapSize);
   }
 
@@ -352,7 +353,7 @@ final class Store {
     long dataPages = main.leafPages + main.overflowPages;
     long entries = 0;
     for (LmdbTable table : tables.all()) {
-      if (table.isVisibleTo(reader.transaction().getId())) {
+      if (table.isVisibleTo(reader.transaction().id())) {
         Stat stat = table.dbi().stat(reader.transaction());
         entries += stat.entries;
         branchPages += stat.branchPages;
@@ -434,9 +435,6 @@ final class Store {
   private static final class NativeBytesProxy extends BufferProxy<NativeBytes> {
     static final NativeBytesProxy INSTANCE = new NativeBytesProxy();
 
-    private static final Comparator<NativeBytes> BY_CONTENT =
-        (a, b) -> a.copy().compareTo(b.copy());
-
     @Override
     protected NativeBytes allocate() {
       return new NativeBytes();
@@ -452,15 +450,21 @@ final class Store {
       return bytes.copy().toByteArray();
     }
 
-    /** Required by every Dbi, but called only by lmdbjava's iterator, which is not used here. */
+    // Only lmdbjava's iterators call the next three methods, and the engine uses cursors instead.
+
     @Override
-    protected Comparator<NativeBytes> getSignedComparator() {
-      return BY_CONTENT;
+    public Comparator<NativeBytes> getComparator(DbiFlagSet flags) {
+      throw new UnsupportedOperationException("only LMDB compares keys");
     }
 
     @Override
-    protected Comparator<NativeBytes> getUnsignedComparator() {
-      return BY_CONTENT;
+    protected boolean containsPrefix(NativeBytes bytes, NativeBytes prefix) {
+      throw new UnsupportedOperationException("only LMDB compares keys");
+    }
+
+    @Override
+    protected NativeBytes prefixSuccessor(NativeBytes prefix) {
+      throw new UnsupportedOperationException("only LMDB compares keys");
     }
 
     @Override

@@ -53,9 +53,10 @@ final class Tables {
   void openAll() {
     Env<NativeBytes> env = environment.env();
     try {
-      for (byte[] name : env.getDbiNames()) {
+      for (byte[] name : env.dbiNames()) {
         String text = new String(name, StandardCharsets.US_ASCII);
-        byName.put(text, new LmdbTable(this, text, env.openDbi(name), 0));
+        Dbi<NativeBytes> dbi = env.dbiBuilder().name(name).nativeComparator().open();
+        byName.put(text, new LmdbTable(this, text, dbi, 0));
       }
     } catch (Dbi.DbFullException e) {
       throw tooManyTables();
@@ -92,7 +93,7 @@ final class Tables {
                 "create table " + name,
                 open -> {
                   Dbi<NativeBytes> dbi = openDbi(open, name);
-                  long id = open.getId();
+                  long id = open.id();
                   committer.commitTransaction(open);
                   byName.put(name, new LmdbTable(this, name, dbi, id));
                 }));
@@ -156,7 +157,12 @@ final class Tables {
   private Dbi<NativeBytes> openDbi(Txn<NativeBytes> open, String name) {
     return environment
         .env()
-        .openDbi(open, name.getBytes(StandardCharsets.US_ASCII), null, false, DbiFlags.MDB_CREATE);
+        .dbiBuilder()
+        .name(name.getBytes(StandardCharsets.US_ASCII))
+        .nativeComparator()
+        .flags(DbiFlags.MDB_CREATE)
+        .txn(open)
+        .open();
   }
 
   private KvException tooManyTables() {

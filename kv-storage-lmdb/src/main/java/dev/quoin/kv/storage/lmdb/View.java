@@ -33,7 +33,7 @@ final class View {
   View(Views views, Reader reader, long openedNanos) {
     this.views = views;
     this.reader = reader;
-    this.transaction = reader.transaction().getId();
+    this.transaction = reader.transaction().id();
     this.openedNanos = openedNanos;
   }
 

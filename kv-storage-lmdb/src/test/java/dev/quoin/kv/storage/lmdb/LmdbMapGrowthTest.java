@@ -37,7 +37,7 @@ class LmdbMapGrowthTest {
   void lmdbHasTheVersionWhoseResizingWeRelyOn() {
     NativeLibrary.load();
     Meta.Version version = Meta.version();
-    assertThat(List.of(version.major, version.minor, version.patch)).containsExactly(0, 9, 33);
+    assertThat(List.of(version.major, version.minor, version.patch)).containsExactly(0, 9, 38);
     assertThatThrownBy(() -> NativeLibrary.checkVersion(1, 0))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));

@@ -45,6 +45,7 @@ public final class GrpcPeerTransportFactory implements PeerTransportFactory {
     if (tls == null && base.tls() != null) {
       throw Wiring.tlsNotConfigured(base, "quoin.cluster.peer.tls");
     }
+    ProtobufVersion.check();
     return new GrpcPeerTransport(
         base.platform(Wiring.platform(base.platform(), platform)).tls(tls),
         new HeapShare(memoryBytes));

@@ -28,6 +28,7 @@ public final class GrpcTransport {
 
   /** Returns a new client transport with the given options. The caller must close it. */
   public static ClientTransport client(GrpcOptions options) {
+    ProtobufVersion.check();
     return new GrpcClientTransport(options);
   }
 
@@ -37,6 +38,7 @@ public final class GrpcTransport {
    * each call. The caller must close it.
    */
   public static ClientTransport unaryClient(GrpcOptions options) {
+    ProtobufVersion.check();
     return new GrpcClientTransport(options, false);
   }
 
@@ -47,6 +49,7 @@ public final class GrpcTransport {
 
   /** Returns a server transport with the given options. */
   public static ServerTransport server(GrpcOptions options) {
+    ProtobufVersion.check();
     return new GrpcServerTransport(options);
   }
 
@@ -57,6 +60,7 @@ public final class GrpcTransport {
 
   /** Returns a new node-to-node transport with the given options. The caller must close it. */
   public static PeerTransport peer(GrpcOptions options) {
+    ProtobufVersion.check();
     return new GrpcPeerTransport(options, HeapShare.WHOLE);
   }
 }

@@ -1,7 +1,5 @@
 package dev.quoin.kv.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.internal.wire.DecodedKeys;
 import dev.quoin.kv.internal.wire.RequestKeys;
@@ -12,8 +10,9 @@ import dev.quoin.kv.netty.json.JsonText;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.IOException;
 import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonToken;
 
 /** The endpoint that applies several writes atomically. */
 final class BatchCall {
@@ -41,24 +40,24 @@ final class BatchCall {
     try (JsonInput json = JsonText.parser(body);
         DecodedKeys keys = new DecodedKeys(RequestKeys.MAX_DECODED)) {
       return read(json, keys);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw HttpException.badRequest(
           "invalid request body: invalid JSON: " + e.getOriginalMessage());
-    } catch (InvalidRequestException | IOException e) {
+    } catch (InvalidRequestException e) {
       throw HttpException.badRequest("invalid request body: " + e.getMessage());
     }
   }
 
   private static Batch read(JsonInput json, DecodedKeys keys)
-      throws IOException, InvalidRequestException {
+      throws InvalidRequestException {
     expect(json.nextToken() == JsonToken.START_OBJECT);
-    expect("writes".equals(json.nextFieldName()));
+    expect("writes".equals(json.nextName()));
     expect(json.nextToken() == JsonToken.START_ARRAY);
     Batch.Builder batch = Batch.builder();
     while (json.nextToken() != JsonToken.END_ARRAY) {
       keys.add(1);
       expect(json.currentToken() == JsonToken.START_OBJECT);
-      String operation = json.nextFieldName();
+      String operation = json.nextName();
       json.nextToken();
       if ("put".equals(operation)) {
         JsonFields fields =

@@ -1,6 +1,5 @@
 package dev.quoin.kv.http;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Change;
 import dev.quoin.kv.KvException;
@@ -17,10 +16,10 @@ import dev.quoin.kv.spi.transport.Responder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Streams changes as server-sent events by long-polling the node. The next poll starts only while
@@ -93,11 +92,11 @@ record ChangeStream(WatchPoll poll) implements Step.Call {
     }
   }
 
-  private static void write(JsonGenerator json, Change change, String token) throws IOException {
+  private static void write(JsonGenerator json, Change change, String token) {
     json.writeStartObject();
-    json.writeFieldName("key");
+    json.writeName("key");
     JsonText.write(json, change.key());
-    json.writeFieldName("value");
+    json.writeName("value");
     Optional<Bytes> value = change.value();
     if (value.isPresent()) {
       JsonText.write(json, value.get());
@@ -105,16 +104,16 @@ record ChangeStream(WatchPoll poll) implements Step.Call {
       json.writeNull();
     }
     if (change.isExpiry()) {
-      json.writeBooleanField("expired", true);
+      json.writeBooleanProperty("expired", true);
     }
     Optional<Bytes> previous = change.previous();
     if (previous.isPresent()) {
-      json.writeFieldName("previous");
+      json.writeName("previous");
       JsonText.write(json, previous.get());
     }
-    json.writeStringField("version", change.version().toString());
-    json.writeStringField("time", change.time().toString());
-    json.writeStringField("token", token);
+    json.writeStringProperty("version", change.version().toString());
+    json.writeStringProperty("time", change.time().toString());
+    json.writeStringProperty("token", token);
     json.writeEndObject();
   }
 

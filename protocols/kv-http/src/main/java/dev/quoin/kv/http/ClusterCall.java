@@ -1,6 +1,5 @@
 package dev.quoin.kv.http;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.netty.json.JsonText;
 import dev.quoin.kv.netty.json.StatusJson;
@@ -11,11 +10,11 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import tools.jackson.core.JsonGenerator;
 
 /** The cluster overview endpoint: nodes, replication groups, traffic and the slowest calls. */
 final class ClusterCall {
@@ -32,12 +31,12 @@ final class ClusterCall {
                 HttpResponseStatus.OK, HttpReply.JSON, json -> write(json, response.overview())));
   }
 
-  private static void write(JsonGenerator json, Overview overview) throws IOException {
+  private static void write(JsonGenerator json, Overview overview) {
     ShardMap map = overview.status().map();
-    json.writeStringField("cluster", map.clusterId());
-    json.writeNumberField("epoch", map.epoch());
-    json.writeStringField("answeredBy", overview.node());
-    json.writeArrayFieldStart("nodes");
+    json.writeStringProperty("cluster", map.clusterId());
+    json.writeNumberProperty("epoch", map.epoch());
+    json.writeStringProperty("answeredBy", overview.node());
+    json.writeArrayPropertyStart("nodes");
     for (Overview.Node node : overview.nodes()) {
       write(json, node, Objects.requireNonNull(map.nodes().get(node.name())));
     }
@@ -51,53 +50,52 @@ final class ClusterCall {
                 .findAny()
                 .map(Overview.Node::facts)
                 .orElse(Map.of()));
-    json.writeArrayFieldStart("traffic");
+    json.writeArrayPropertyStart("traffic");
     for (Traffic traffic : overview.traffic()) {
       write(json, traffic);
     }
     json.writeEndArray();
-    json.writeArrayFieldStart("slowest");
+    json.writeArrayPropertyStart("slowest");
     for (SlowCall slow : overview.slowest()) {
       write(json, slow);
     }
     json.writeEndArray();
   }
 
-  private static void write(JsonGenerator json, Overview.Node node, ShardMap.Node mapped)
-      throws IOException {
+  private static void write(JsonGenerator json, Overview.Node node, ShardMap.Node mapped) {
     json.writeStartObject();
-    json.writeStringField("node", node.name());
-    json.writeStringField("state", node.state().name().toLowerCase(Locale.ROOT));
-    json.writeBooleanField("answers", node.failure().isEmpty());
+    json.writeStringProperty("node", node.name());
+    json.writeStringProperty("state", node.state().name().toLowerCase(Locale.ROOT));
+    json.writeBooleanProperty("answers", node.failure().isEmpty());
     if (!node.failure().isEmpty()) {
-      json.writeStringField("failure", node.failure());
+      json.writeStringProperty("failure", node.failure());
     }
-    json.writeObjectFieldStart("endpoints");
+    json.writeObjectPropertyStart("endpoints");
     for (var endpoint : mapped.endpoints().entrySet()) {
-      json.writeStringField(endpoint.getKey(), endpoint.getValue().toString());
+      json.writeStringProperty(endpoint.getKey(), endpoint.getValue().toString());
     }
     json.writeEndObject();
-    json.writeObjectFieldStart("facts");
+    json.writeObjectPropertyStart("facts");
     for (Map.Entry<String, String> fact : node.facts().entrySet()) {
-      json.writeStringField(fact.getKey(), fact.getValue());
+      json.writeStringProperty(fact.getKey(), fact.getValue());
     }
     json.writeEndObject();
     Traffic traffic = node.traffic();
     if (traffic != null) {
-      json.writeFieldName("traffic");
+      json.writeName("traffic");
       write(json, traffic);
     }
     json.writeEndObject();
   }
 
-  private static void write(JsonGenerator json, Traffic traffic) throws IOException {
+  private static void write(JsonGenerator json, Traffic traffic) {
     json.writeStartObject();
-    json.writeStringField("time", Instant.ofEpochMilli(traffic.atMillis()).toString());
-    json.writeNumberField("readsPerSecond", rounded(traffic.reads()));
-    json.writeNumberField("writesPerSecond", rounded(traffic.writes()));
-    json.writeNumberField("failuresPerSecond", rounded(traffic.failures()));
-    json.writeNumberField("medianSeconds", traffic.medianNanos() / NANOS_PER_SECOND);
-    json.writeNumberField("p99Seconds", traffic.p99Nanos() / NANOS_PER_SECOND);
+    json.writeStringProperty("time", Instant.ofEpochMilli(traffic.atMillis()).toString());
+    json.writeNumberProperty("readsPerSecond", rounded(traffic.reads()));
+    json.writeNumberProperty("writesPerSecond", rounded(traffic.writes()));
+    json.writeNumberProperty("failuresPerSecond", rounded(traffic.failures()));
+    json.writeNumberProperty("medianSeconds", traffic.medianNanos() / NANOS_PER_SECOND);
+    json.writeNumberProperty("p99Seconds", traffic.p99Nanos() / NANOS_PER_SECOND);
     json.writeEndObject();
   }
 
@@ -106,20 +104,20 @@ final class ClusterCall {
     return Math.round(rate * 10) / 10.0;
   }
 
-  private static void write(JsonGenerator json, SlowCall slow) throws IOException {
+  private static void write(JsonGenerator json, SlowCall slow) {
     json.writeStartObject();
-    json.writeStringField("time", Instant.ofEpochMilli(slow.atMillis()).toString());
-    json.writeNumberField("seconds", slow.nanos() / NANOS_PER_SECOND);
-    json.writeStringField("node", slow.node());
-    json.writeStringField("wire", slow.wire());
-    json.writeStringField("verb", slow.verb());
-    json.writeStringField("keyspace", slow.keyspace());
+    json.writeStringProperty("time", Instant.ofEpochMilli(slow.atMillis()).toString());
+    json.writeNumberProperty("seconds", slow.nanos() / NANOS_PER_SECOND);
+    json.writeStringProperty("node", slow.node());
+    json.writeStringProperty("wire", slow.wire());
+    json.writeStringProperty("verb", slow.verb());
+    json.writeStringProperty("keyspace", slow.keyspace());
     Bytes key = slow.key();
     if (key != null) {
-      json.writeFieldName("key");
+      json.writeName("key");
       JsonText.write(json, key);
     }
-    json.writeStringField("outcome", slow.outcome());
+    json.writeStringProperty("outcome", slow.outcome());
     json.writeEndObject();
   }
 }

@@ -53,13 +53,13 @@ final class EntryPage {
         HttpResponseStatus.OK,
         HttpReply.JSON,
         json -> {
-          json.writeArrayFieldStart("entries");
+          json.writeArrayPropertyStart("entries");
           for (Entry entry : shown) {
             JsonText.write(json, entry);
           }
           json.writeEndArray();
           if (rest != null) {
-            json.writeStringField("next", link(call, rest, limit));
+            json.writeStringProperty("next", link(call, rest, limit));
           }
         });
   }

@@ -23,7 +23,7 @@ final class KeyspaceCalls {
                 HttpResponseStatus.OK,
                 HttpReply.JSON,
                 json -> {
-                  json.writeArrayFieldStart("keyspaces");
+                  json.writeArrayPropertyStart("keyspaces");
                   for (String name : names.names()) {
                     json.writeString(name);
                   }

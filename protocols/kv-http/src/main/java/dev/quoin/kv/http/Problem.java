@@ -39,11 +39,11 @@ final class Problem {
             status,
             TYPE,
             json -> {
-              json.writeStringField("title", status.reasonPhrase());
-              json.writeNumberField("status", status.code());
-              json.writeStringField("detail", String.valueOf(failure.getMessage()));
-              json.writeStringField("code", failure.code().name());
-              json.writeStringField("outcome", failure.outcome().name());
+              json.writeStringProperty("title", status.reasonPhrase());
+              json.writeNumberProperty("status", status.code());
+              json.writeStringProperty("detail", String.valueOf(failure.getMessage()));
+              json.writeStringProperty("code", failure.code().name());
+              json.writeStringProperty("outcome", failure.outcome().name());
             });
     if (status.equals(HttpResponseStatus.UNAUTHORIZED)) {
       return reply.with(

@@ -39,7 +39,7 @@ final class AuthenticationStepTest {
       assertThat(anonymous.statusCode()).isEqualTo(401);
       assertThat(anonymous.headers().firstValue("WWW-Authenticate").orElseThrow())
           .startsWith("Basic realm=");
-      assertThat(WebNode.json(anonymous).get("code").asText()).isEqualTo("UNAUTHENTICATED");
+      assertThat(WebNode.json(anonymous).get("code").asString()).isEqualTo("UNAUTHENTICATED");
       for (String wrong : new String[] {basic("root:word"), basic("root"), "Basic ?", "Bearer x"}) {
         assertThat(node.get(ENTRY, "Authorization", wrong).statusCode()).isEqualTo(401);
       }

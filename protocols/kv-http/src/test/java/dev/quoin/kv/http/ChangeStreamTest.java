@@ -67,7 +67,7 @@ final class ChangeStreamTest {
     try (Listener listener = HttpTransport.server(options).listen(ANY_PORT, handler);
         EventReader reader = new EventReader(listener.endpoint().port(), TARGET)) {
       for (int received = 1; received <= 50; received++) {
-        assertThat(reader.change().get("version").asText()).isEqualTo(received + ".0");
+        assertThat(reader.change().get("version").asString()).isEqualTo(received + ".0");
         assertThat(polls.get()).isBetween(received, received + MAX_AHEAD);
       }
       assertThat(probes.get()).isPositive();
@@ -88,7 +88,7 @@ final class ChangeStreamTest {
     try (Listener listener = HttpTransport.server().listen(ANY_PORT, handler);
         EventReader reader = new EventReader(listener.endpoint().port(), TARGET)) {
       reader.change();
-      assertThat(reader.change().get("version").asText()).isEqualTo("2.0");
+      assertThat(reader.change().get("version").asString()).isEqualTo("2.0");
     }
   }
 

@@ -2,7 +2,6 @@ package dev.quoin.kv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -11,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Watches a real node through server-sent events. */
 final class ChangesTest {
@@ -33,23 +33,23 @@ final class ChangesTest {
       node.send("PUT", USERS + "/entries/user:1", "\u00ff");
       node.send("DELETE", USERS + "/entries/user:1", "");
       JsonNode first = reader.change();
-      assertThat(first.get("key").asText()).isEqualTo("user:1");
-      assertThat(first.get("value").asText()).isEqualTo("Alice");
+      assertThat(first.get("key").asString()).isEqualTo("user:1");
+      assertThat(first.get("value").asString()).isEqualTo("Alice");
       assertThat(first.has("previous")).isFalse();
-      assertThat('"' + first.get("version").asText() + '"').isEqualTo(version);
-      assertThat(Instant.parse(first.get("time").asText())).isBefore(Instant.now().plusSeconds(1));
+      assertThat('"' + first.get("version").asString() + '"').isEqualTo(version);
+      assertThat(Instant.parse(first.get("time").asString())).isBefore(Instant.now().plusSeconds(1));
       JsonNode second = reader.change();
-      assertThat(second.at("/value/base64").asText()).isEqualTo("/w==");
-      assertThat(second.get("previous").asText()).isEqualTo("Alice");
+      assertThat(second.at("/value/base64").asString()).isEqualTo("/w==");
+      assertThat(second.get("previous").asString()).isEqualTo("Alice");
       JsonNode third = reader.change();
       assertThat(third.get("value").isNull()).isTrue();
 
-      String old = USERS + "/changes?previous=true&token=" + first.get("token").asText();
+      String old = USERS + "/changes?previous=true&token=" + first.get("token").asString();
       try (EventReader again = new EventReader(node.port(), old)) {
-        assertThat(again.change().get("key").asText()).isEqualTo("other");
+        assertThat(again.change().get("key").asString()).isEqualTo("other");
         assertThat(again.change()).isEqualTo(second);
       }
-      String last = "Last-Event-ID: " + second.get("token").asText();
+      String last = "Last-Event-ID: " + second.get("token").asString();
       try (EventReader again = new EventReader(node.port(), old, last)) {
         assertThat(again.change()).isEqualTo(third);
       }
@@ -76,7 +76,7 @@ final class ChangesTest {
     try (WebNode node = WebNode.start(directory, "")) {
       var gone = node.get(USERS + "/changes?token=" + token);
       assertThat(gone.statusCode()).isEqualTo(410);
-      assertThat(WebNode.json(gone).get("code").asText()).isEqualTo("HISTORY_GONE");
+      assertThat(WebNode.json(gone).get("code").asString()).isEqualTo("HISTORY_GONE");
     }
   }
 

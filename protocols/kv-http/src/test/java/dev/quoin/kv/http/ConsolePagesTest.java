@@ -3,7 +3,6 @@ package dev.quoin.kv.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
 import java.net.http.HttpResponse;
@@ -17,6 +16,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the static files of the web console and the JSON that it fetches. */
 final class ConsolePagesTest {
@@ -89,14 +89,14 @@ final class ConsolePagesTest {
                   && status.at("/traffic/0/p99Seconds").isNumber();
             });
         JsonNode status = WebNode.json(first.get("/v1/cluster"));
-        assertThat(status.at("/answeredBy").asText()).isEqualTo("n1");
+        assertThat(status.at("/answeredBy").asString()).isEqualTo("n1");
         assertThat(status.at("/nodes/1/answers").asBoolean()).isTrue();
         assertThat(status.at("/groups/1/replicas/0/lag").isNumber()).isTrue();
-        assertThat(status.at("/slowest").findValuesAsText("base64")).contains("/w==");
+        assertThat(status.at("/slowest").findValuesAsString("base64")).contains("/w==");
       }
       JsonNode stopped = WebNode.json(first.get("/v1/cluster")).at("/nodes/1");
       assertThat(stopped.get("answers").asBoolean()).isFalse();
-      assertThat(stopped.get("failure").asText()).isNotEmpty();
+      assertThat(stopped.get("failure").asString()).isNotEmpty();
     }
   }
 }

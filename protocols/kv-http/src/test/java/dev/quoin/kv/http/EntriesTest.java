@@ -3,7 +3,6 @@ package dev.quoin.kv.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.quoin.kv.tck.Awaits;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Entries and keyspaces as resources, on a real node. */
 final class EntriesTest {
@@ -60,7 +60,7 @@ final class EntriesTest {
 
     assertThat(node.send("DELETE", alice, "").statusCode()).isEqualTo(204);
     assertThat(node.send("DELETE", alice, "").statusCode()).isEqualTo(404);
-    assertThat(WebNode.json(node.get(alice)).get("code").asText()).isEqualTo("NOT_FOUND");
+    assertThat(WebNode.json(node.get(alice)).get("code").asString()).isEqualTo("NOT_FOUND");
   }
 
   @ParameterizedTest
@@ -88,8 +88,8 @@ final class EntriesTest {
     HttpResponse<byte[]> late = node.send("PUT", bob, "3", "If-Match", tag(first));
     assertThat(late.statusCode()).isEqualTo(412);
     JsonNode problem = WebNode.json(late);
-    assertThat(problem.get("code").asText()).isEqualTo("CONDITION_FAILED");
-    assertThat(problem.get("outcome").asText()).isEqualTo("NOT_APPLIED");
+    assertThat(problem.get("code").asString()).isEqualTo("CONDITION_FAILED");
+    assertThat(problem.get("outcome").asString()).isEqualTo("NOT_APPLIED");
     assertThat(problem.get("status").asInt()).isEqualTo(412);
 
     assertThat(node.get(bob, "If-None-Match", "\"x\", W/" + tag(second)).statusCode())
@@ -187,8 +187,8 @@ final class EntriesTest {
     assertThat(walk(all + "&reverse")).isEqualTo(backwards);
 
     JsonNode last = WebNode.json(node.get("/v1/keyspaces/pages/entries?from=l")).get("entries");
-    assertThat(last.get(0).get("key").get("base64").asText()).isEqualTo("//4=");
-    assertThat(last.get(0).get("value").get("base64").asText()).isEqualTo("/w==");
+    assertThat(last.get(0).get("key").get("base64").asString()).isEqualTo("//4=");
+    assertThat(last.get(0).get("value").get("base64").asString()).isEqualTo("/w==");
   }
 
   private static List<String> walk(String first) throws Exception {
@@ -197,13 +197,13 @@ final class EntriesTest {
     while (next != null) {
       JsonNode page = WebNode.json(node.get(next));
       for (JsonNode entry : page.get("entries")) {
-        String key = entry.get("key").asText();
+        String key = entry.get("key").asString();
         keys.add(key);
-        assertThat(entry.get("value").asText()).isEqualTo(key.replace('k', 'v'));
+        assertThat(entry.get("value").asString()).isEqualTo(key.replace('k', 'v'));
         assertThat(tag(node.get("/v1/keyspaces/pages/entries/" + key)))
-            .isEqualTo("\"" + entry.get("version").asText() + "\"");
+            .isEqualTo("\"" + entry.get("version").asString() + "\"");
       }
-      next = page.has("next") ? page.get("next").asText() : null;
+      next = page.has("next") ? page.get("next").asString() : null;
     }
     return keys;
   }
@@ -267,7 +267,7 @@ final class EntriesTest {
   void valueAboveTheStoreLimitGets413() throws Exception {
     HttpResponse<byte[]> refused = node.send("PUT", ENTRIES + "/long", new byte[2 << 20]);
     assertThat(refused.statusCode()).isEqualTo(413);
-    assertThat(WebNode.json(refused).get("code").asText()).isEqualTo("TOO_LARGE");
+    assertThat(WebNode.json(refused).get("code").asString()).isEqualTo("TOO_LARGE");
   }
 
   @Test

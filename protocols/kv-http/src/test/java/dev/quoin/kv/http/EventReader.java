@@ -2,13 +2,13 @@ package dev.quoin.kv.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** Reads server-sent events on its own connection. */
 final class EventReader implements AutoCloseable {
@@ -54,7 +54,7 @@ final class EventReader implements AutoCloseable {
       throw new AssertionError("expected an id line and a data line: " + event);
     }
     JsonNode change = WebNode.JSON.readTree(event.get(1).substring("data: ".length()));
-    if (!event.get(0).equals("id: " + change.get("token").asText())) {
+    if (!event.get(0).equals("id: " + change.get("token").asString())) {
       throw new AssertionError("the event id differs from the token: " + event);
     }
     return change;

@@ -2,11 +2,8 @@ package dev.quoin.kv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.ParseOptions;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -15,21 +12,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Checks the OpenAPI document against the routes of the server. */
 final class OpenApiTest {
-  private final JsonNode document = read();
-
-  private static JsonNode read() {
-    try {
-      return WebNode.JSON.readTree(OpsEndpoints.description().body().toByteArray());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
+  private final JsonNode document =
+      WebNode.JSON.readTree(OpsEndpoints.description().body().toByteArray());
 
   private JsonNode resolve(JsonNode node) {
-    return node.has("$ref") ? document.at(node.get("$ref").asText().substring(1)) : node;
+    return node.has("$ref") ? document.at(node.get("$ref").asString().substring(1)) : node;
   }
 
   /** Returns the names of an operation's query parameters. */
@@ -37,8 +28,8 @@ final class OpenApiTest {
     Set<String> names = new TreeSet<>();
     for (JsonNode each : operation.path("parameters")) {
       JsonNode parameter = resolve(each);
-      if (parameter.get("in").asText().equals("query")) {
-        names.add(parameter.get("name").asText());
+      if (parameter.get("in").asString().equals("query")) {
+        names.add(parameter.get("name").asString());
       }
     }
     return names;
@@ -75,11 +66,11 @@ final class OpenApiTest {
   void everyOpenApiReferenceResolves() {
     List<String> unresolved = new ArrayList<>();
     for (JsonNode reference : document.findValues("$ref")) {
-      if (document.at(reference.asText().substring(1)).isMissingNode()) {
-        unresolved.add(reference.asText());
+      if (document.at(reference.asString().substring(1)).isMissingNode()) {
+        unresolved.add(reference.asString());
       }
     }
     assertThat(unresolved).isEmpty();
-    assertThat(document.get("openapi").asText()).startsWith("3.1.");
+    assertThat(document.get("openapi").asString()).startsWith("3.1.");
   }
 }

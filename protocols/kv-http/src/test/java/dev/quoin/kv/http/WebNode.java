@@ -2,8 +2,6 @@ package dev.quoin.kv.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quoin.kv.consensus.cluster.catalog.CatalogCommand;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
@@ -16,6 +14,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A real node with an HTTP listener, and a client for it. */
 final class WebNode implements AutoCloseable {

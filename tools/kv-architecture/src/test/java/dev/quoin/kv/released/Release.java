@@ -1,8 +1,5 @@
 package dev.quoin.kv.released;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Scan;
@@ -28,6 +25,10 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveStructSparse;
 import org.tukaani.xz.XZInputStream;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** An earlier build: its jars, the stores that it wrote, and their {@code kv dump} output. */
 public enum Release {
@@ -125,11 +126,11 @@ public enum Release {
     for (String line : Files.readAllLines(file)) {
       Bytes key = Bytes.EMPTY;
       Bytes value = Bytes.EMPTY;
-      try (JsonParser json = new JsonFactory().createParser(line)) {
+      try (JsonParser json = new JsonFactory().createParser(ObjectReadContext.empty(), line)) {
         json.nextToken();
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
           String name = json.currentName();
-          String text = json.nextTextValue();
+          String text = json.nextStringValue();
           Bytes bytes =
               name.endsWith("Base64")
                   ? Bytes.copyOf(Base64.getDecoder().decode(text))

@@ -1,13 +1,12 @@
 package dev.quoin.kv.transport.netty.json;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.quoin.kv.netty.json.InvalidRequestException;
 import dev.quoin.kv.netty.json.JsonText;
 import dev.quoin.kv.netty.text.Dialect;
 import dev.quoin.kv.netty.text.Step;
 import io.netty.buffer.ByteBuf;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /**
  * The parser of one JSON-lines connection. A request ends at a newline or at the end of input.
@@ -60,10 +59,8 @@ final class JsonDialect implements Dialect {
       return requests.read(line);
     } catch (InvalidRequestException e) {
       return (Step.Reply) out -> JsonReplies.error(out, String.valueOf(e.getMessage()));
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       return finalReply("invalid JSON: " + e.getOriginalMessage());
-    } catch (IOException e) {
-      return finalReply("invalid JSON: " + e.getMessage());
     }
   }
 

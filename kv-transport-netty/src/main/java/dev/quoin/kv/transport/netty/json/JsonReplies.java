@@ -25,7 +25,7 @@ final class JsonReplies {
         out,
         json -> {
           json.writeStartObject();
-          json.writeFieldName("Ok");
+          json.writeName("Ok");
           JsonText.write(json, value);
           json.writeEndObject();
         });
@@ -41,7 +41,7 @@ final class JsonReplies {
         out,
         json -> {
           json.writeStartObject();
-          json.writeStringField("Err", message);
+          json.writeStringProperty("Err", message);
           json.writeEndObject();
         });
     out.writeByte('\n');

@@ -1,6 +1,5 @@
 package dev.quoin.kv.transport.netty.json;
 
-import com.fasterxml.jackson.core.JsonToken;
 import dev.quoin.kv.Acknowledgement;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
@@ -20,12 +19,13 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Credentials;
 import io.netty.buffer.ByteBuf;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonToken;
 
 /**
  * Parses the JSON-lines requests {@code Set}, {@code Get}, {@code Remove}, {@code Scan}, {@code
@@ -53,10 +53,10 @@ final class JsonRequests {
   /**
    * Parses one line.
    *
-   * @throws IOException if the line is not valid JSON
+   * @throws JacksonException if the line is not valid JSON
    * @throws InvalidRequestException if the line is valid JSON but not a valid request
    */
-  Step read(byte[] line) throws IOException, InvalidRequestException {
+  Step read(byte[] line) throws InvalidRequestException {
     try (JsonInput json = JsonText.parser(line)) {
       try {
         return read(json);
@@ -69,11 +69,11 @@ final class JsonRequests {
     }
   }
 
-  private Step read(JsonInput json) throws IOException, InvalidRequestException {
+  private Step read(JsonInput json) throws InvalidRequestException {
     if (json.nextToken() != JsonToken.START_OBJECT) {
       throw new InvalidRequestException("a request must be a JSON object such as " + FORM);
     }
-    if (json.nextToken() != JsonToken.FIELD_NAME) {
+    if (json.nextToken() != JsonToken.PROPERTY_NAME) {
       throw new InvalidRequestException("the request is empty; send an object such as " + FORM);
     }
     String operation = json.currentName();
@@ -85,7 +85,7 @@ final class JsonRequests {
     return step;
   }
 
-  private Step read(JsonInput json, String operation) throws IOException, InvalidRequestException {
+  private Step read(JsonInput json, String operation) throws InvalidRequestException {
     return switch (operation) {
       case "Set" -> set(fields(json, operation, KEY, VALUE, JsonFields.TTL, JsonFields.ACK));
       case "Get" -> get(fields(json, operation, KEY));
@@ -133,7 +133,7 @@ final class JsonRequests {
   }
 
   private static JsonFields fields(JsonInput json, String operation, String... names)
-      throws IOException, InvalidRequestException {
+      throws InvalidRequestException {
     List<String> allowed = new ArrayList<>(List.of(names));
     allowed.add(JsonFields.KEYSPACE);
     return JsonFields.read(json, operation, allowed);

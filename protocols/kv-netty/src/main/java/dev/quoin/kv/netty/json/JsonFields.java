@@ -1,11 +1,8 @@
 package dev.quoin.kv.netty.json;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.quoin.kv.Acknowledgement;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** The parsed fields of a request, such as {@code {"key":"user:1","value":"Alice"}}. */
 public final class JsonFields {
@@ -47,14 +46,14 @@ public final class JsonFields {
    *     bytes
    */
   public static JsonFields read(JsonInput json, String operation, List<String> allowed)
-      throws IOException, InvalidRequestException {
+      throws InvalidRequestException {
     if (json.currentToken() != JsonToken.START_OBJECT) {
       throw new InvalidRequestException(
           "the value of \"" + operation + "\" must be an object with fields from " + allowed);
     }
     JsonFields fields = new JsonFields(operation);
     Set<String> seen = new HashSet<>();
-    while (json.nextToken() == JsonToken.FIELD_NAME) {
+    while (json.nextToken() == JsonToken.PROPERTY_NAME) {
       String name = json.currentName();
       if (!allowed.contains(name)) {
         throw new InvalidRequestException(
@@ -69,11 +68,11 @@ public final class JsonFields {
     return fields;
   }
 
-  private void read(JsonInput json, String name) throws IOException, InvalidRequestException {
+  private void read(JsonInput json, String name) throws InvalidRequestException {
     switch (name) {
       case KEYSPACE -> {
         expect(json.currentToken() == JsonToken.VALUE_STRING, name, "a string");
-        keyspace = json.getText();
+        keyspace = json.getString();
       }
       case LIMIT -> {
         expect(isLong(json) && json.getLongValue() >= 0, name, "an integer >= 0");
@@ -85,13 +84,13 @@ public final class JsonFields {
         expiry = ttl == null ? Expiry.NEVER : Expiry.after(ttl);
       }
       case ACK -> {
-        boolean isStrong = "strong".equals(json.getText());
-        expect(isStrong || "fast".equals(json.getText()), name, "\"fast\" or \"strong\"");
+        boolean isStrong = "strong".equals(json.getString());
+        expect(isStrong || "fast".equals(json.getString()), name, "\"fast\" or \"strong\"");
         acknowledgement = isStrong ? Acknowledgement.STRONG : Acknowledgement.FAST;
       }
       case VERSION -> {
         expect(json.currentToken() == JsonToken.VALUE_STRING, name, "a string");
-        version = json.getText();
+        version = json.getString();
       }
       case ABSENT -> {
         expect(json.currentToken() == JsonToken.VALUE_TRUE, name, "true");
@@ -105,19 +104,19 @@ public final class JsonFields {
     }
   }
 
-  static boolean isLong(JsonParser json) throws IOException {
+  static boolean isLong(JsonParser json) {
     return json.currentToken() == JsonToken.VALUE_NUMBER_INT
         && json.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
   }
 
   private static Bytes bytes(JsonInput json, String name)
-      throws IOException, InvalidRequestException {
+      throws InvalidRequestException {
     if (json.currentToken() == JsonToken.VALUE_STRING) {
       return json.utf8(name);
     }
     boolean isBase64 =
         json.currentToken() == JsonToken.START_OBJECT
-            && JsonText.BASE64.equals(json.nextFieldName())
+            && JsonText.BASE64.equals(json.nextName())
             && json.nextToken() == JsonToken.VALUE_STRING;
     expect(isBase64, name, "a string or {\"base64\":\"…\"}");
     Bytes decoded = JsonText.base64(name, json.utf8(name));

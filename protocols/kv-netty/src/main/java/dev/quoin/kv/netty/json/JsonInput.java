@@ -1,14 +1,13 @@
 package dev.quoin.kv.netty.json;
 
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.util.JsonParserDelegate;
 
 /**
  * A parser that copies keys and values straight from its UTF-8 input. Jackson would decode them to
@@ -28,11 +27,11 @@ public final class JsonInput extends JsonParserDelegate {
   }
 
   /** Returns the UTF-8 of the current token, which must be a string. */
-  Bytes utf8(String field) throws IOException, InvalidRequestException {
+  Bytes utf8(String field) throws InvalidRequestException {
     int start = (int) currentTokenLocation().getByteOffset() + 1;
     if (start == 0) {
       // Jackson has no byte offsets if it takes input with zero bytes for UTF-16 or UTF-32.
-      throw new JsonParseException(this, "the input is not UTF-8");
+      throw new StreamReadException(this, "the input is not UTF-8");
     }
     int end = closingQuote(start);
     // No escape is shorter than the bytes that it stands for.
@@ -55,13 +54,13 @@ public final class JsonInput extends JsonParserDelegate {
     return UnsafeBytes.wrap(length == out.length ? out : Arrays.copyOf(out, length));
   }
 
-  private int closingQuote(int start) throws JsonParseException {
+  private int closingQuote(int start) {
     for (int at = start; at < input.length; at += input[at] == '\\' ? 2 : 1) {
       if (input[at] == '"') {
         return at;
       }
     }
-    throw new JsonParseException(this, "a string has no closing quote");
+    throw new StreamReadException(this, "a string has no closing quote");
   }
 
   private static byte unescape(byte escaped) {
@@ -77,7 +76,7 @@ public final class JsonInput extends JsonParserDelegate {
 
   /** Reads a Unicode escape, or the two that form a surrogate pair. */
   private int codePoint(String field, int at, int end)
-      throws JsonParseException, InvalidRequestException {
+      throws InvalidRequestException {
     char first = codeUnit(at, end);
     if (!Character.isSurrogate(first)) {
       return first;
@@ -93,11 +92,11 @@ public final class JsonInput extends JsonParserDelegate {
     return Character.toCodePoint(first, second);
   }
 
-  private char codeUnit(int escape, int end) throws JsonParseException {
+  private char codeUnit(int escape, int end) {
     int unit = 0;
     for (int at = escape + 2; at < escape + UNICODE_ESCAPE_BYTES; at++) {
       if (at == end || !HexFormat.isHexDigit(input[at])) {
-        throw new JsonParseException(this, "a Unicode escape needs four hexadecimal digits");
+        throw new StreamReadException(this, "a Unicode escape needs four hexadecimal digits");
       }
       unit = unit << 4 | HexFormat.fromHexDigit(input[at]);
     }

@@ -1,23 +1,23 @@
 package dev.quoin.kv.netty.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.internal.text.Utf8;
-import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /**
  * Converts bytes to and from JSON without loss: as a string if they are valid UTF-8, and otherwise
@@ -41,8 +41,8 @@ public final class JsonText {
 
   /** Callers limit the input size. Field names are not interned, as clients control them. */
   private static final JsonFactory FACTORY =
-      new JsonFactoryBuilder()
-          .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+      JsonFactory.builderWithJackson2Defaults()
+          .disable(JsonFactory.Feature.INTERN_PROPERTY_NAMES)
           .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
           .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
           .streamReadConstraints(
@@ -51,9 +51,8 @@ public final class JsonText {
                   .maxStringLength(MAX_STRING_CHARS)
                   .maxNameLength(MAX_NAME_BYTES)
                   .build())
-          .build()
-          .disable(JsonGenerator.Feature.FLUSH_PASSED_TO_STREAM)
-          .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+          .disable(StreamWriteFeature.FLUSH_PASSED_TO_STREAM, StreamWriteFeature.AUTO_CLOSE_TARGET)
+          .build();
 
   private static final Pattern VERSION = Pattern.compile("([0-9]{1,20})\\.([0-9]{1,10})");
 
@@ -62,7 +61,7 @@ public final class JsonText {
   /** Writes JSON through a generator. */
   @FunctionalInterface
   public interface Content {
-    void writeTo(JsonGenerator json) throws IOException;
+    void writeTo(JsonGenerator json);
   }
 
   /**
@@ -73,43 +72,41 @@ public final class JsonText {
     return Utf8.isValid(UnsafeBytes.wrap(input));
   }
 
-  public static JsonInput parser(byte[] input) throws IOException {
-    return new JsonInput(FACTORY.createParser(input), input);
+  public static JsonInput parser(byte[] input) {
+    return new JsonInput(FACTORY.createParser(ObjectReadContext.empty(), input), input);
   }
 
-  public static JsonGenerator generator(OutputStream out) throws IOException {
-    return FACTORY.createGenerator(out);
+  public static JsonGenerator generator(OutputStream out) {
+    return FACTORY.createGenerator(ObjectWriteContext.empty(), out);
   }
 
   /** Writes JSON to an in-memory stream. */
   public static void generate(OutputStream out, Content content) {
     try (JsonGenerator json = generator(out)) {
       content.writeTo(json);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot write JSON to a buffer", e);
     }
   }
 
-  public static void write(JsonGenerator json, Bytes bytes) throws IOException {
+  public static void write(JsonGenerator json, Bytes bytes) {
     String text = Utf8.decode(bytes);
     if (text != null) {
       json.writeString(text);
     } else {
       json.writeStartObject();
-      json.writeStringField(BASE64, Base64.getEncoder().encodeToString(bytes.toByteArray()));
+      json.writeStringProperty(BASE64, Base64.getEncoder().encodeToString(bytes.toByteArray()));
       json.writeEndObject();
     }
   }
 
   /** Writes an entry as an object with its key, value and, if known, version. */
-  public static void write(JsonGenerator json, Entry entry) throws IOException {
+  public static void write(JsonGenerator json, Entry entry) {
     json.writeStartObject();
-    json.writeFieldName("key");
+    json.writeName("key");
     write(json, entry.key());
-    json.writeFieldName("value");
+    json.writeName("value");
     write(json, entry.value());
     if (!entry.version().equals(UNASSIGNED)) {
-      json.writeStringField("version", entry.version().toString());
+      json.writeStringProperty("version", entry.version().toString());
     }
     json.writeEndObject();
   }

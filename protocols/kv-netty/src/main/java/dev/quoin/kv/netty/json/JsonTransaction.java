@@ -1,15 +1,14 @@
 package dev.quoin.kv.netty.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
 import dev.quoin.kv.TransactionResult;
 import dev.quoin.kv.internal.wire.DecodedKeys;
-import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * A transaction parsed from JSON, which can also write its result as JSON. Each increment is
@@ -39,10 +38,8 @@ public final class JsonTransaction {
     try (JsonInput json = JsonText.parser(utf8);
         DecodedKeys keys = new DecodedKeys(maxKeys)) {
       return new JsonTransaction(new JsonTransactionReader(json, keyspace, keys).read());
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new InvalidRequestException("invalid JSON: " + e.getOriginalMessage());
-    } catch (IOException e) {
-      throw new InvalidRequestException("invalid JSON: " + e.getMessage());
     }
   }
 
@@ -51,9 +48,9 @@ public final class JsonTransaction {
   }
 
   /** Writes the JSON fields "succeeded" and "results". */
-  public void write(JsonGenerator json, TransactionResult result) throws IOException {
-    json.writeBooleanField("succeeded", result.succeeded());
-    json.writeArrayFieldStart("results");
+  public void write(JsonGenerator json, TransactionResult result) {
+    json.writeBooleanProperty("succeeded", result.succeeded());
+    json.writeArrayPropertyStart("results");
     List<Operation> done = result.succeeded() ? request.operations() : request.alternative();
     for (int i = 0; i < done.size(); i++) {
       Operation operation = done.get(i);
@@ -65,8 +62,7 @@ public final class JsonTransaction {
     json.writeEndArray();
   }
 
-  private static void write(JsonGenerator json, Operation operation, @Nullable Entry found)
-      throws IOException {
+  private static void write(JsonGenerator json, Operation operation, @Nullable Entry found) {
     if (operation instanceof TransactionRequest.Get) {
       if (found == null) {
         json.writeNull();
@@ -76,10 +72,10 @@ public final class JsonTransaction {
       return;
     }
     json.writeStartObject();
-    json.writeFieldName("key");
+    json.writeName("key");
     JsonText.write(json, operation.key());
     if (found != null) {
-      json.writeNumberField("number", Long.parseLong(found.value().toUtf8()));
+      json.writeNumberProperty("number", Long.parseLong(found.value().toUtf8()));
     }
     json.writeEndObject();
   }

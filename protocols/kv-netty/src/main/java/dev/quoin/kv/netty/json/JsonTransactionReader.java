@@ -1,16 +1,15 @@
 package dev.quoin.kv.netty.json;
 
-import com.fasterxml.jackson.core.JsonToken;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.internal.wire.DecodedKeys;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.core.JsonToken;
 
 /**
  * Parses {@code {"if":[…],"then":[…],"else":[…]}}, in which every field is optional.
@@ -26,11 +25,11 @@ record JsonTransactionReader(JsonInput json, String keyspace, DecodedKeys keys) 
   private static final String KEY = "key";
   private static final String VALUE = "value";
 
-  TransactionRequest read() throws IOException, InvalidRequestException {
+  TransactionRequest read() throws InvalidRequestException {
     expect(json.nextToken() == JsonToken.START_OBJECT, "a transaction must be a JSON object");
     TransactionRequest.Builder request = TransactionRequest.builder();
     Set<String> seen = new HashSet<>();
-    while (json.nextToken() == JsonToken.FIELD_NAME) {
+    while (json.nextToken() == JsonToken.PROPERTY_NAME) {
       String name = json.currentName();
       expect(Set.of("if", "then", "else").contains(name), "unknown field \"" + name + "\"");
       expect(seen.add(name), "duplicate field \"" + name + "\"");
@@ -55,7 +54,7 @@ record JsonTransactionReader(JsonInput json, String keyspace, DecodedKeys keys) 
   }
 
   private void addComparison(TransactionRequest.Builder request)
-      throws IOException, InvalidRequestException {
+      throws InvalidRequestException {
     JsonFields fields = fields("if", JsonFields.VERSION, JsonFields.ABSENT);
     String version = fields.version();
     expect(
@@ -77,16 +76,16 @@ record JsonTransactionReader(JsonInput json, String keyspace, DecodedKeys keys) 
         "invalid version \"" + text + "\"; use the version returned by a read, such as \"17.0\"");
   }
 
-  private Operation[] operation() throws IOException, InvalidRequestException {
+  private Operation[] operation() throws InvalidRequestException {
     expect(json.currentToken() == JsonToken.START_OBJECT, "an operation must be a JSON object");
-    String kind = String.valueOf(json.nextFieldName());
+    String kind = String.valueOf(json.nextName());
     json.nextToken();
     Operation[] read = operation(kind);
     expect(json.nextToken() == JsonToken.END_OBJECT, "each operation must be a separate object");
     return read;
   }
 
-  private Operation[] operation(String kind) throws IOException, InvalidRequestException {
+  private Operation[] operation(String kind) throws InvalidRequestException {
     JsonFields fields =
         switch (kind) {
           case "get", "delete" -> fields(kind);
@@ -111,7 +110,7 @@ record JsonTransactionReader(JsonInput json, String keyspace, DecodedKeys keys) 
   }
 
   private JsonFields fields(String kind, String... more)
-      throws IOException, InvalidRequestException {
+      throws InvalidRequestException {
     List<String> allowed = new ArrayList<>(List.of(JsonFields.KEYSPACE, KEY));
     allowed.addAll(List.of(more));
     return JsonFields.read(json, kind, allowed);

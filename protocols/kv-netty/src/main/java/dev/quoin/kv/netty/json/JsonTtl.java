@@ -1,11 +1,10 @@
 package dev.quoin.kv.netty.json;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.quoin.kv.spi.internal.Units;
-import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** Parses a time to live, given as a number of seconds or as a string such as {@code "5m"}. */
 public final class JsonTtl {
@@ -16,10 +15,10 @@ public final class JsonTtl {
   private JsonTtl() {}
 
   /** Reads the parser's current value; returns null unless it is a positive duration. */
-  static @Nullable Duration read(JsonParser json) throws IOException {
+  static @Nullable Duration read(JsonParser json) {
     Duration time = null;
     if (json.currentToken() == JsonToken.VALUE_STRING) {
-      time = parse(json.getText());
+      time = parse(json.getString());
     } else if (JsonFields.isLong(json)) {
       time = Duration.ofSeconds(json.getLongValue());
     }

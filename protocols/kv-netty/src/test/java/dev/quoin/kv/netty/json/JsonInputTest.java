@@ -5,14 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.tck.Seeds;
-import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JacksonException;
 
 final class JsonInputTest {
   private static final String INVALID = "(invalid)";
@@ -41,12 +40,12 @@ final class JsonInputTest {
   }
 
   @Test
-  void utf16IsRejected() throws IOException {
+  void utf16IsRejected() {
     try (JsonInput json = JsonText.parser("\"key\"".getBytes(UTF_16LE))) {
       json.nextToken();
 
       assertThatThrownBy(() -> json.utf8("key"))
-          .isInstanceOf(JsonProcessingException.class)
+          .isInstanceOf(JacksonException.class)
           .hasMessageContaining("not UTF-8");
     }
   }
@@ -54,15 +53,15 @@ final class JsonInputTest {
   private static String read(byte[] input, boolean asBytes) {
     try (JsonInput json = JsonText.parser(input)) {
       json.nextToken();
-      json.nextFieldName();
+      json.nextName();
       json.nextToken();
-      if (!asBytes && !UTF_8.newEncoder().canEncode(json.getText())) {
+      if (!asBytes && !UTF_8.newEncoder().canEncode(json.getString())) {
         return INVALID;
       }
-      Bytes value = asBytes ? json.utf8("k") : Bytes.utf8(json.getText());
+      Bytes value = asBytes ? json.utf8("k") : Bytes.utf8(json.getString());
       json.nextToken();
       return value.toString();
-    } catch (IOException | InvalidRequestException e) {
+    } catch (JacksonException | InvalidRequestException e) {
       return INVALID;
     }
   }

@@ -29,7 +29,7 @@ class StarterDependenciesTest {
     added.removeIf(name -> name.startsWith("dev.quoin:") || name.startsWith("io.netty:"));
     assertEquals(
         Set.of(
-            "com.fasterxml.jackson.core:jackson-core",
+            "tools.jackson.core:jackson-core",
             "io.github.resilience4j:resilience4j-circuitbreaker",
             "io.github.resilience4j:resilience4j-core"),
         added);

@@ -3,7 +3,6 @@ package dev.quoin.kv.bench.contender;
 import dev.quoin.kv.spi.storage.Durability;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -34,12 +33,13 @@ final class LmdbContender implements Contender {
       flags.add(EnvFlags.MDB_NOSYNC);
     }
     env =
-        Env.create(ByteBufferProxy.PROXY_OPTIMAL)
-            .setMapSize(Math.max(1L << 30, setup.dataBytes() * 8))
-            .setMaxDbs(4)
-            .setMaxReaders(512)
-            .open(setup.directory().toFile(), flags.toArray(EnvFlags[]::new));
-    dbi = env.openDbi("bench".getBytes(StandardCharsets.US_ASCII), DbiFlags.MDB_CREATE);
+        Env.builder(ByteBufferProxy.PROXY_OPTIMAL)
+            .mapSize(Math.max(1L << 30, setup.dataBytes() * 8))
+            .maxDbs(4)
+            .maxReaders(512)
+            .flags(flags.toArray(EnvFlags[]::new))
+            .open(setup.directory());
+    dbi = env.dbiBuilder().name("bench").nativeComparator().flags(DbiFlags.MDB_CREATE).open();
     values = ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(setup.maxValueBytes()));
   }
 

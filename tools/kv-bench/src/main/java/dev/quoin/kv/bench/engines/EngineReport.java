@@ -200,7 +200,7 @@ record EngineReport(
         ratios(),
         json -> {
           JsonReport.texts(json, "settings", settings);
-          json.writeArrayFieldStart("warnings");
+          json.writeArrayPropertyStart("warnings");
           for (String warning : warnings) {
             json.writeString(warning);
           }

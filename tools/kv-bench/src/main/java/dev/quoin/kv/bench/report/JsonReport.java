@@ -1,11 +1,10 @@
 package dev.quoin.kv.bench.report;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.bench.run.ResultJson;
 import dev.quoin.kv.bench.run.Rounds;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JsonGenerator;
 
 /** Writes the report of a benchmark as JSON. */
 public final class JsonReport {
@@ -14,9 +13,8 @@ public final class JsonReport {
   /** Returns the report, with the benchmark's {@code own} fields beside the common ones. */
   public static String of(
       Map<String, String> header, Rounds rounds, List<Ratio> ratios, ResultJson.Content own) {
-    return ResultJson.object(
+    return ResultJson.indentedObject(
         json -> {
-          json.useDefaultPrettyPrinter();
           texts(json, "header", header);
           own.write(json);
           ResultJson.array(json, "measurements", rounds.all());
@@ -26,22 +24,21 @@ public final class JsonReport {
   }
 
   /** Writes a map of strings as an object field. */
-  public static void texts(JsonGenerator json, String name, Map<String, String> values)
-      throws IOException {
-    json.writeObjectFieldStart(name);
+  public static void texts(JsonGenerator json, String name, Map<String, String> values) {
+    json.writeObjectPropertyStart(name);
     for (Map.Entry<String, String> value : values.entrySet()) {
-      json.writeStringField(value.getKey(), value.getValue());
+      json.writeStringProperty(value.getKey(), value.getValue());
     }
     json.writeEndObject();
   }
 
-  private static void ratios(JsonGenerator json, List<Ratio> ratios) throws IOException {
-    json.writeArrayFieldStart("ratios");
+  private static void ratios(JsonGenerator json, List<Ratio> ratios) {
+    json.writeArrayPropertyStart("ratios");
     for (Ratio ratio : ratios) {
       json.writeStartObject();
-      json.writeStringField("name", ratio.name());
+      json.writeStringProperty("name", ratio.name());
       ResultJson.number(json, "value", ratio.value());
-      json.writeStringField("detail", ratio.detail());
+      json.writeStringProperty("detail", ratio.detail());
       json.writeEndObject();
     }
     json.writeEndArray();

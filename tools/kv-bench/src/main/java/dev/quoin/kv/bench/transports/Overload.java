@@ -1,16 +1,15 @@
 package dev.quoin.kv.bench.transports;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.bench.run.Label;
 import dev.quoin.kv.bench.run.Metric;
 import dev.quoin.kv.bench.run.Result;
 import dev.quoin.kv.bench.run.ResultJson;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
 
 /** The results of the four steps of an {@link OverloadRun}. */
 record Overload(Result capacity, Result unloaded, Result overloaded, Result afterwards) {
@@ -68,16 +67,16 @@ record Overload(Result capacity, Result unloaded, Result overloaded, Result afte
   }
 
   /** Writes the runs of these steps as an array field. */
-  static void write(JsonGenerator json, String name, List<Result> steps) throws IOException {
-    json.writeArrayFieldStart(name);
+  static void write(JsonGenerator json, String name, List<Result> steps) {
+    json.writeArrayPropertyStart(name);
     for (Overload run : of(steps)) {
       Result closed = run.capacity;
       json.writeStartObject();
       ResultJson.fields(json, new Result(closed.labels(), closed.round(), Map.of(), null));
-      json.writeNumberField("pipeline", run.pipeline());
+      json.writeNumberProperty("pipeline", run.pipeline());
       ResultJson.number(json, "closedOpsPerSecond", closed.get(Metric.RATE));
       ResultJson.number(json, "closedP99Micros", closed.get(Metric.P99));
-      json.writeNumberField("closedErrors", (long) closed.get(Metric.ERRORS));
+      json.writeNumberProperty("closedErrors", (long) closed.get(Metric.ERRORS));
       ResultJson.number(json, "offeredTimes", run.offeredRatio());
       ResultJson.number(
           json, "p99Times", run.overloaded.get(Metric.P99) / run.unloaded.get(Metric.P99));
@@ -89,8 +88,8 @@ record Overload(Result capacity, Result unloaded, Result overloaded, Result afte
     json.writeEndArray();
   }
 
-  private static void step(JsonGenerator json, String name, Result step) throws IOException {
-    json.writeObjectFieldStart(name);
+  private static void step(JsonGenerator json, String name, Result step) {
+    json.writeObjectPropertyStart(name);
     ResultJson.fields(json, step);
     json.writeEndObject();
   }

@@ -1,6 +1,5 @@
 package dev.quoin.kv.cli.admin;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.cli.command.JsonOutput;
 import dev.quoin.kv.cli.command.OutputFormat;
 import dev.quoin.kv.cli.command.RowPrinter;
@@ -22,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Prints the status of a cluster. The simple format has one row per node and per group, the table
@@ -253,14 +253,13 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
     return role.name().toLowerCase(Locale.ROOT);
   }
 
-  private static void writeUse(JsonGenerator json, String field, @Nullable ResourceUse use)
-      throws IOException {
+  private static void writeUse(JsonGenerator json, String field, @Nullable ResourceUse use) {
     if (use != null) {
-      json.writeObjectFieldStart(field);
-      json.writeNumberField("usedBytes", use.usedBytes());
-      json.writeNumberField("limitBytes", use.limitBytes());
-      json.writeNumberField("percent", use.percent());
-      json.writeStringField("state", use.state());
+      json.writeObjectPropertyStart(field);
+      json.writeNumberProperty("usedBytes", use.usedBytes());
+      json.writeNumberProperty("limitBytes", use.limitBytes());
+      json.writeNumberProperty("percent", use.percent());
+      json.writeStringProperty("state", use.state());
       json.writeEndObject();
     }
   }
@@ -268,43 +267,43 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
   private void json() throws IOException {
     JsonGenerator json = JsonOutput.generator(terminal.out());
     json.writeStartObject();
-    json.writeStringField("cluster", status.map().clusterId());
-    json.writeNumberField("epoch", status.map().epoch());
-    json.writeArrayFieldStart("nodes");
+    json.writeStringProperty("cluster", status.map().clusterId());
+    json.writeNumberProperty("epoch", status.map().epoch());
+    json.writeArrayPropertyStart("nodes");
     for (ShardMap.Node node : status.map().nodes().values()) {
       json.writeStartObject();
-      json.writeStringField("node", node.name());
-      json.writeBooleanField("answers", !status.silent().contains(node.name()));
-      json.writeStringField("state", reports.state(node.name()));
+      json.writeStringProperty("node", node.name());
+      json.writeBooleanProperty("answers", !status.silent().contains(node.name()));
+      json.writeStringProperty("state", reports.state(node.name()));
       if (reports.zones().containsKey(node.name())) {
-        json.writeStringField("zone", reports.zones().get(node.name()));
+        json.writeStringProperty("zone", reports.zones().get(node.name()));
       }
       String validUntil = reports.certificatesValidUntil().get(node.name());
       if (validUntil != null) {
-        json.writeStringField("certificatesValidUntil", validUntil);
+        json.writeStringProperty("certificatesValidUntil", validUntil);
       }
       writeUse(json, "memory", reports.use(node.name(), ResourceUse.MEMORY));
       writeUse(json, "disk", reports.use(node.name(), ResourceUse.DISK));
-      json.writeObjectFieldStart("endpoints");
+      json.writeObjectPropertyStart("endpoints");
       for (var endpoint : node.endpoints().entrySet()) {
-        json.writeStringField(endpoint.getKey(), endpoint.getValue().toString());
+        json.writeStringProperty(endpoint.getKey(), endpoint.getValue().toString());
       }
       json.writeEndObject();
       json.writeEndObject();
     }
     json.writeEndArray();
     StatusJson.write(json, status, node -> reports.factsByNode().getOrDefault(node, Map.of()));
-    json.writeObjectFieldStart("moves");
+    json.writeObjectPropertyStart("moves");
     for (Map.Entry<String, String> move : reports.moves().entrySet()) {
-      json.writeStringField(move.getKey(), move.getValue());
+      json.writeStringProperty(move.getKey(), move.getValue());
     }
     json.writeEndObject();
-    json.writeArrayFieldStart("advice");
+    json.writeArrayPropertyStart("advice");
     for (String sentence : reports.advice()) {
       json.writeString(sentence);
     }
     json.writeEndArray();
-    json.writeArrayFieldStart("warnings");
+    json.writeArrayPropertyStart("warnings");
     for (String warning : reports.warnings()) {
       json.writeString(warning);
     }

@@ -1,6 +1,5 @@
 package dev.quoin.kv.cli.admin;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.ExitCodes;
@@ -17,7 +16,6 @@ import dev.quoin.kv.core.SalvageReport;
 import dev.quoin.kv.core.VerifyListener;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
@@ -26,6 +24,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.core.JsonGenerator;
 
 @Command(
     name = "salvage",
@@ -145,23 +144,19 @@ public final class SalvageCommand extends TerminalCommand implements Callable<In
 
   private void printJson(Finding finding) {
     PrintStream out = terminal().out();
-    try {
       JsonGenerator json = JsonOutput.generator(out);
       json.writeStartObject();
-      json.writeStringField("effect", finding.effect().name().toLowerCase(Locale.ROOT));
+      json.writeStringProperty("effect", finding.effect().name().toLowerCase(Locale.ROOT));
       if (finding.keyspace() != null) {
-        json.writeStringField("keyspace", finding.keyspace());
+        json.writeStringProperty("keyspace", finding.keyspace());
       }
       Bytes key = finding.key();
       if (key != null) {
         JsonOutput.field(json, "key", key);
       }
-      json.writeStringField("description", finding.description());
+      json.writeStringProperty("description", finding.description());
       json.writeEndObject();
       json.flush();
       out.write('\n');
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

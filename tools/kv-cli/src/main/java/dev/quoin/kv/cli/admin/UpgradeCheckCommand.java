@@ -1,6 +1,5 @@
 package dev.quoin.kv.cli.admin;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.cli.command.DurationConverter;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.core.JsonGenerator;
 
 @Command(
     name = "check",
@@ -167,19 +167,19 @@ final class UpgradeCheckCommand extends NodeAdminCommand {
   private void json(UpgradeStatus status, List<String> warnings) throws IOException {
     JsonGenerator json = JsonOutput.generator(terminal().out());
     json.writeStartObject();
-    json.writeArrayFieldStart("nodes");
+    json.writeArrayPropertyStart("nodes");
     for (UpgradeStatus.Member node : status.nodes()) {
       json.writeStartObject();
-      json.writeStringField("node", node.name());
-      json.writeStringField("release", node.release());
-      json.writeNumberField("featureLevel", node.featureLevel());
+      json.writeStringProperty("node", node.name());
+      json.writeStringProperty("release", node.release());
+      json.writeNumberProperty("featureLevel", node.featureLevel());
       json.writeEndObject();
     }
     json.writeEndArray();
-    json.writeNumberField("featureLevel", status.featureLevel());
-    json.writeBooleanField("canStop", status.canStop());
-    json.writeBooleanField("canFinish", status.canFinish());
-    json.writeBooleanField("finished", status.isFinished());
+    json.writeNumberProperty("featureLevel", status.featureLevel());
+    json.writeBooleanProperty("canStop", status.canStop());
+    json.writeBooleanProperty("canFinish", status.canFinish());
+    json.writeBooleanProperty("finished", status.isFinished());
     array(json, "stopObstacles", status.stopObstacles());
     array(json, "finishObstacles", status.finishObstacles());
     array(json, "warnings", warnings);
@@ -188,9 +188,8 @@ final class UpgradeCheckCommand extends NodeAdminCommand {
     terminal().out().write('\n');
   }
 
-  private static void array(JsonGenerator json, String name, List<String> texts)
-      throws IOException {
-    json.writeFieldName(name);
+  private static void array(JsonGenerator json, String name, List<String> texts) {
+    json.writeName(name);
     json.writeArray(texts.toArray(String[]::new), 0, texts.size());
   }
 }

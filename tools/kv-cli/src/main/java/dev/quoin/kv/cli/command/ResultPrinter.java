@@ -1,6 +1,5 @@
 package dev.quoin.kv.cli.command;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Change;
 import dev.quoin.kv.Entry;
@@ -12,6 +11,7 @@ import java.io.PrintStream;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
 
 /** Prints the results of a command in the selected {@link OutputFormat}. */
 public abstract class ResultPrinter {
@@ -139,7 +139,7 @@ public abstract class ResultPrinter {
       if (!keyOnly) {
         JsonOutput.field(json, "value", entry.value());
       }
-      json.writeStringField("version", entry.version().toString());
+      json.writeStringProperty("version", entry.version().toString());
       endLine();
     }
 
@@ -151,18 +151,18 @@ public abstract class ResultPrinter {
       if (value.isPresent()) {
         JsonOutput.field(json, "value", value.get());
       } else {
-        json.writeNullField("value");
+        json.writeNullProperty("value");
       }
       if (change.isExpiry()) {
-        json.writeBooleanField("expired", true);
+        json.writeBooleanProperty("expired", true);
       }
       Optional<Bytes> previous = change.previous();
       if (previous.isPresent()) {
         JsonOutput.field(json, "previous", previous.get());
       }
-      json.writeStringField("version", change.version().toString());
-      json.writeStringField("time", change.time().toString());
-      json.writeStringField("token", change.token());
+      json.writeStringProperty("version", change.version().toString());
+      json.writeStringProperty("time", change.time().toString());
+      json.writeStringProperty("token", change.token());
       endLine();
     }
 
@@ -170,7 +170,7 @@ public abstract class ResultPrinter {
     public void result(String plain, Map<String, Object> fields) throws IOException {
       json.writeStartObject();
       for (Map.Entry<String, Object> field : fields.entrySet()) {
-        json.writeFieldName(field.getKey());
+        json.writeName(field.getKey());
         if (field.getValue() instanceof Number number) {
           json.writeNumber(number.longValue());
         } else if (field.getValue() instanceof Boolean flag) {

@@ -1,6 +1,5 @@
 package dev.quoin.kv.cli.data;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
@@ -22,6 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code kv txn FILE}: runs a transaction, using the JSON request and response of the HTTP API. */
 @Command(

@@ -1,13 +1,9 @@
 package dev.quoin.kv.cli.logging;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.internal.text.Escapes;
 import dev.quoin.kv.server.config.LoggingConfig.Component;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -17,6 +13,9 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Formats log records as lines that no text in a message or an exception can break or imitate. */
 final class LineFormat extends Formatter {
@@ -24,8 +23,11 @@ final class LineFormat extends Formatter {
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
 
-  private static final JsonFactory JSON = new JsonFactory();
   private static final int LAST_PRINTABLE_ASCII = '~';
+
+  /** Standard error would escape other control characters in a way that is not JSON. */
+  private static final JsonFactory JSON =
+      JsonFactory.builder().highestNonEscapedChar(LAST_PRINTABLE_ASCII).build();
 
   private final boolean isJson;
 
@@ -58,21 +60,17 @@ final class LineFormat extends Formatter {
 
   private static String json(LogRecord record, String logger, String message) {
     StringWriter line = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(line)) {
-      // Standard error would escape other control characters in a way that is not JSON.
-      json.setHighestNonEscapedChar(LAST_PRINTABLE_ASCII);
+    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), line)) {
       json.writeStartObject();
-      json.writeStringField("time", TIME.format(record.getInstant()));
-      json.writeStringField("level", level(record.getLevel()));
-      json.writeStringField("component", LoggerComponents.of(logger).label());
-      json.writeStringField("logger", logger);
-      json.writeStringField("message", message);
+      json.writeStringProperty("time", TIME.format(record.getInstant()));
+      json.writeStringProperty("level", level(record.getLevel()));
+      json.writeStringProperty("component", LoggerComponents.of(logger).label());
+      json.writeStringProperty("logger", logger);
+      json.writeStringProperty("message", message);
       if (record.getThrown() != null) {
-        json.writeStringField("stackTrace", stackTrace(record));
+        json.writeStringProperty("stackTrace", stackTrace(record));
       }
       json.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     return line.toString();
   }

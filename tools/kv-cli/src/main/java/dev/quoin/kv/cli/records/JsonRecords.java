@@ -1,16 +1,11 @@
 package dev.quoin.kv.cli.records;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.cli.command.Timestamps;
 import dev.quoin.kv.cli.command.UsageException;
 import dev.quoin.kv.internal.text.Utf8;
-import java.io.IOException;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +16,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Parses JSON Lines records. A key or value that is not valid UTF-8 is stored in Base64, in a field
@@ -30,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 final class JsonRecords {
   static final String EXPIRES = "expires";
 
-  private static final JsonFactory FACTORY = new JsonFactory();
+  private static final JsonFactory FACTORY =
+      JsonFactory.builder()
+          .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(1_000).build())
+          .build();
 
   /**
    * Finds names such as ttl, PTTL, ttlSeconds, Expiry and expires_at, but not card_expiry or
@@ -55,9 +59,9 @@ final class JsonRecords {
     if (text == null) {
       throw new UsageException("not valid UTF-8; use keyBase64 or valueBase64 for binary data");
     }
-    try (JsonParser json = FACTORY.createParser(text)) {
+    try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       expect(json.nextToken() == JsonToken.START_OBJECT, "a JSON object on each line");
-      while (json.nextToken() == JsonToken.FIELD_NAME) {
+      while (json.nextToken() == JsonToken.PROPERTY_NAME) {
         String name = json.currentName();
         JsonToken token = json.nextToken();
         switch (name) {
@@ -67,17 +71,15 @@ final class JsonRecords {
           case "valueBase64" -> value = checkUnset(name, value, base64(json, token));
           case EXPIRES -> expiry = checkUnset(name, expiry, moment(json, token));
           default -> {
-            unknown.put(name, json.getText());
+            unknown.put(name, json.getString());
             json.skipChildren();
           }
         }
       }
       expect(json.currentToken() == JsonToken.END_OBJECT, "a complete JSON object");
       expect(json.nextToken() == null, "nothing after the JSON object");
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new UsageException("invalid JSON: " + e.getOriginalMessage());
-    } catch (IOException e) {
-      throw new UsageException("invalid JSON: " + e.getMessage());
     }
     if (key == null || value == null) {
       throw new UsageException(
@@ -103,11 +105,11 @@ final class JsonRecords {
     }
   }
 
-  private static Bytes text(JsonParser json, JsonToken token) throws IOException {
+  private static Bytes text(JsonParser json, JsonToken token) {
     expect(token == JsonToken.VALUE_STRING, "a string in field " + json.currentName());
     try {
       return Bytes.copyOf(
-          StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(json.getText())));
+          StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(json.getString())));
     } catch (CharacterCodingException e) {
       throw new UsageException(
           "field %s contains an unpaired surrogate".formatted(json.currentName()));
@@ -121,23 +123,23 @@ final class JsonRecords {
     return found;
   }
 
-  private static Bytes base64(JsonParser json, JsonToken token) throws IOException {
+  private static Bytes base64(JsonParser json, JsonToken token) {
     expect(token == JsonToken.VALUE_STRING, "a string in field " + json.currentName());
     try {
-      return UnsafeBytes.wrap(Base64.getDecoder().decode(json.getText()));
+      return UnsafeBytes.wrap(Base64.getDecoder().decode(json.getString()));
     } catch (IllegalArgumentException e) {
       throw new UsageException("field " + json.currentName() + ": " + e.getMessage());
     }
   }
 
-  private static Expiry moment(JsonParser json, JsonToken token) throws IOException {
+  private static Expiry moment(JsonParser json, JsonToken token) {
     expect(token == JsonToken.VALUE_STRING, "a string in field " + json.currentName());
     try {
-      return Expiry.at(Timestamps.parse(json.getText()));
+      return Expiry.at(Timestamps.parse(json.getString()));
     } catch (DateTimeParseException e) {
       throw new UsageException(
           "field %s: %s (expected: a timestamp with a time zone, such as 2026-01-31T12:00:00Z)"
-              .formatted(json.currentName(), json.getText()));
+              .formatted(json.currentName(), json.getString()));
     }
   }
 

@@ -2,7 +2,6 @@ package dev.quoin.kv.cli.records;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.UnsafeBytes;
@@ -12,6 +11,8 @@ import dev.quoin.kv.internal.text.ByteOrderMark;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.exc.JacksonIOException;
 
 /** Writes records in a format that {@link RecordReader} can read. Not thread-safe. */
 final class RecordWriter {
@@ -49,7 +50,11 @@ final class RecordWriter {
    */
   void write(FileRecord record) throws IOException {
     if (json != null) {
-      writeJson(json, record);
+      try {
+        writeJson(json, record);
+      } catch (JacksonIOException e) {
+        throw e.getCause();
+      }
     } else if (record.expires() && !isFormatChosen) {
       throw refusal(record, "the entry expires");
     } else if (format == RecordFormat.CSV) {
@@ -60,12 +65,12 @@ final class RecordWriter {
     out.write('\n');
   }
 
-  private static void writeJson(JsonGenerator json, FileRecord record) throws IOException {
+  private static void writeJson(JsonGenerator json, FileRecord record) {
     json.writeStartObject();
     JsonOutput.field(json, "key", record.key());
     JsonOutput.field(json, "value", record.value());
     if (record.expiry() instanceof Expiry.At at) {
-      json.writeStringField(JsonRecords.EXPIRES, at.moment().toString());
+      json.writeStringProperty(JsonRecords.EXPIRES, at.moment().toString());
     }
     json.writeEndObject();
     json.flush();

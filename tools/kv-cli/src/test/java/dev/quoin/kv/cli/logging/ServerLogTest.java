@@ -3,8 +3,6 @@ package dev.quoin.kv.cli.logging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import dev.quoin.kv.cli.server.RunningNode;
 import dev.quoin.kv.server.config.LoggingConfig;
 import dev.quoin.kv.server.config.NodeSettings;
@@ -22,6 +20,9 @@ import java.util.logging.LogRecord;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 final class ServerLogTest {
   private static final String PREFIX =
@@ -75,10 +76,10 @@ final class ServerLogTest {
 
     assertThat(lines).singleElement().asString().matches("\\p{Print}*");
     Map<String, String> fields = new HashMap<>();
-    try (JsonParser parser = new JsonFactory().createParser(lines.get(0))) {
+    try (JsonParser parser = new JsonFactory().createParser(ObjectReadContext.empty(), lines.get(0))) {
       parser.nextToken();
-      while (parser.nextFieldName() != null) {
-        fields.put(parser.currentName(), parser.nextTextValue());
+      while (parser.nextName() != null) {
+        fields.put(parser.currentName(), parser.nextStringValue());
       }
     }
     assertThat(fields)

@@ -7,6 +7,7 @@ import dev.quoin.kv.cli.TestNodes;
 import dev.quoin.kv.server.Node;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.SetArgs;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.io.DataInputStream;
@@ -110,7 +111,7 @@ final class RedisNotificationsTest {
       // Lettuce uses RESP3, which allows push messages and replies on one connection.
       connection.sync().set("a", "1");
       assertThat(next()).isEqualTo("__keyevent@0__:set a");
-      connection.sync().psetex("b", 50, "1");
+      connection.sync().set("b", "1", SetArgs.Builder.px(50));
       assertThat(next()).isEqualTo("__keyevent@0__:set b");
       assertThat(next()).isEqualTo("__keyevent@0__:expired b");
     } finally {

@@ -1,0 +1,67 @@
+package dev.quoin.kv.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.transport.grpc.GrpcTransport;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests an application that upgrades Quoin, but keeps a library that is now too old. */
+@Tag("integration")
+@Tag("compatibility")
+final class ReleasedLibrariesTest {
+  @TempDir Path directory;
+
+  @Test
+  void grpcTransportNamesTheProtobufVersionToSet() throws Exception {
+    assertThat(failuresWith("protobuf-java", GrpcApplication.class))
+        .hasSize(3)
+        .allMatch(line -> line.matches("UNSUPPORTED .*protobuf-java to 4\\.\\d+\\.\\d+"));
+  }
+
+  /** Runs a program with the jars that the build has copied for these artifacts instead of ours. */
+  private List<String> failuresWith(String artifacts, Class<?> program) throws Exception {
+    String jar = ".*[/\\\\](" + artifacts + ")-[0-9][^/\\\\]*\\.jar";
+    List<String> path = new ArrayList<>();
+    try (Stream<Path> old = Files.list(Path.of("target/released"))) {
+      old.map(Path::toString).filter(file -> file.matches(jar)).forEach(path::add);
+    }
+    Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+        .filter(file -> !file.matches(jar))
+        .forEach(path::add);
+    Path output = directory.resolve("output");
+    Process process = Release.run(path, program, output);
+    try {
+      assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    } finally {
+      process.destroyForcibly();
+    }
+    assertThat(process.exitValue()).as(Files.readString(output)).isZero();
+    return Files.readAllLines(output).stream().filter(line -> !line.startsWith("WARNING")).toList();
+  }
+
+  private static void printFailure(Runnable call) {
+    try {
+      call.run();
+    } catch (KvException e) {
+      System.out.println(e.code() + " " + e.getMessage());
+    }
+  }
+
+  static final class GrpcApplication {
+    void main() {
+      printFailure(GrpcTransport::client);
+      printFailure(GrpcTransport::server);
+      printFailure(GrpcTransport::peer);
+    }
+  }
+}
