@@ -165,14 +165,11 @@
     <hibernate.version>7.4.18.Final</hibernate.version>
     <aws-sdk.version>2.61.10</aws-sdk.version>
 
-    <!-- The starter is compiled against the oldest release line that it supports. -->
-    <spring-boot.version>3.5.16</spring-boot.version>
-    <spring.version>6.2.19</spring.version>
-    <spring-session.version>3.5.7</spring-session.version>
-    <spring-integration.version>6.5.10</spring-integration.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring.version>7.1.1</spring.version>
+    <spring-session.version>4.2.0</spring-session.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
     <shedlock.version>7.12.0</shedlock.version>
-    <!-- For the health indicator, whose interface moved in Spring Boot 4. -->
-    <spring-boot4.version>4.2.0</spring-boot4.version>
 
     <!-- Tests. -->
     <swagger-parser.version>2.1.49</swagger-parser.version>
@@ -1233,8 +1230,7 @@
       <!-- All three tiers, with fresh seeds, all rounds of random tests and the coverage floors. -->
       <id>full</id>
       <modules>
-        <module>tools/kv-architecture/spring/boot3</module>
-        <module>tools/kv-architecture/spring/boot4</module>
+        <module>tools/kv-architecture/spring</module>
         <module>tools/kv-architecture/redis</module>
         <module>tools/kv-architecture/windows</module>
         <module>kv-examples/spring-boot</module>

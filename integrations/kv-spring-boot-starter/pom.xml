@@ -14,7 +14,7 @@
   <artifactId>kv-spring-boot-starter</artifactId>
 
   <name>Quoin :: kv-spring-boot-starter</name>
-  <description>Configures Quoin in Spring Boot 3.5 and 4: the store, caches, sessions and locks.</description>
+  <description>Configures Quoin in Spring Boot 4: the store, caches, sessions and locks.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.boot</quoin.module.name>
@@ -84,7 +84,7 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-actuator</artifactId>
+      <artifactId>spring-boot-health</artifactId>
       <version>${spring-boot.version}</version>
       <scope>provided</scope>
       <exclusions>
@@ -96,15 +96,9 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-health</artifactId>
-      <version>${spring-boot4.version}</version>
+      <artifactId>spring-boot-cache</artifactId>
+      <version>${spring-boot.version}</version>
       <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
@@ -159,6 +153,12 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-session</artifactId>
       <version>${spring-boot.version}</version>
       <scope>test</scope>
     </dependency>

@@ -21,9 +21,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <jacoco.skip>true</jacoco.skip>
-    <!-- The versions that spring-boot.version selects. kv-cli tests the newest clients. -->
-    <jedis.version>6.0.0</jedis.version>
-    <lettuce.version>6.6.0.RELEASE</lettuce.version>
+    <!-- The version that spring-boot.version selects. kv-cli tests the newest one. -->
+    <lettuce.version>7.8.0.RELEASE</lettuce.version>
   </properties>
 
   <dependencyManagement>
@@ -63,7 +62,12 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-actuator</artifactId>
+      <artifactId>spring-boot-health</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-data-redis</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -74,7 +78,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-provider-redis-spring</artifactId>
-      <version>${shedlock.version}</version>
+      <version>7.10.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -2,19 +2,17 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- An application as users write it: Spring Boot and Spring Cloud select the library versions.
-       The modules boot3 and boot4 build it with their release lines. Paths are relative to them. -->
+  <!-- An application as users write it: Spring Boot and Spring Cloud select the library versions. -->
   <groupId>dev.quoin</groupId>
   <artifactId>kv-under-boot</artifactId>
   <version>0.1.0-SNAPSHOT</version>
-  <packaging>pom</packaging>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-cloud.version>2025.0.3</spring-cloud.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -49,6 +47,14 @@
       <groupId>dev.quoin</groupId>
       <artifactId>kv-member</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-webmvc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-session</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -124,6 +130,12 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>kv-recipes</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>kv-storage-lmdb</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
@@ -169,11 +181,10 @@
   <build>
     <!-- The example application, packaged with this version of Spring Boot. -->
     <finalName>shop</finalName>
-    <sourceDirectory>../../../../kv-examples/spring-boot/src/main/java</sourceDirectory>
-    <testSourceDirectory>../src/test/java</testSourceDirectory>
+    <sourceDirectory>../../../kv-examples/spring-boot/src/main/java</sourceDirectory>
     <resources>
       <resource>
-        <directory>../../../../kv-examples/spring-boot/src/main/resources</directory>
+        <directory>../../../kv-examples/spring-boot/src/main/resources</directory>
       </resource>
     </resources>
     <plugins>

@@ -20,7 +20,7 @@ class ShopController {
   private final Lock invoiceLock;
   private final TypedKeyspace<String, Long> counters;
 
-  ShopController(Quotes quotes, LockRegistry locks, Kv kv) {
+  ShopController(Quotes quotes, LockRegistry<?> locks, Kv kv) {
     this.quotes = quotes;
     this.invoiceLock = locks.obtain("invoices");
     this.counters = kv.keyspace("counters").typed(Codec.utf8(), Codec.int64());

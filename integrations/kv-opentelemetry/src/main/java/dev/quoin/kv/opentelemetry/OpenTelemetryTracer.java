@@ -16,7 +16,6 @@ import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -30,12 +29,6 @@ public final class OpenTelemetryTracer implements Tracer {
 
   private static final TextMapGetter<String> HEADERS =
       new TextMapGetter<>() {
-        @Override
-        @SuppressWarnings("deprecation") // Abstract in the version that Spring Boot 3.5 selects.
-        public Iterable<String> keys(String context) {
-          return List.of(TraceHeaders.PARENT, TraceHeaders.STATE);
-        }
-
         @Override
         public @Nullable String get(@Nullable String context, String name) {
           if (context == null) {

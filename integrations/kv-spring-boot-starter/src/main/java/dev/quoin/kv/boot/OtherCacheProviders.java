@@ -20,9 +20,6 @@ final class OtherCacheProviders {
           "com.github.benmanes.caffeine.cache.CacheLoader",
           "org.springframework.cache.Cache",
           "org.springframework.data.redis.cache.RedisCacheConfiguration",
-          "org.springframework.boot.autoconfigure.cache.CacheManagerCustomizer",
-          "org.springframework.boot.autoconfigure.cache.JCacheManagerCustomizer",
-          "org.springframework.boot.autoconfigure.cache.RedisCacheManagerBuilderCustomizer",
           "org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer",
           "org.springframework.boot.cache.autoconfigure.JCacheManagerCustomizer",
           "org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer");

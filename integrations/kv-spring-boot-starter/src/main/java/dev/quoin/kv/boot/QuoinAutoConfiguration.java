@@ -13,6 +13,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggerConfiguration.ConfigurationScope;
@@ -125,11 +127,6 @@ public final class QuoinAutoConfiguration {
     }
   }
 
-  private static @Nullable Membership membership(ObjectProvider<StoreFactory.Opened> store) {
-    StoreFactory.Opened opened = store.getIfAvailable();
-    return opened == null ? null : opened.membership();
-  }
-
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
   static class Meters {
@@ -152,38 +149,17 @@ public final class QuoinAutoConfiguration {
   }
 
   @Configuration(proxyBeanMethods = false)
-  @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
+  @ConditionalOnClass(HealthIndicator.class)
   @ConditionalOnExpression(HEALTH_ENABLED)
-  static class Boot3Health {
+  static class HealthCheck {
     @Bean
     @ConditionalOnMissingBean(name = "quoinHealthIndicator")
-    org.springframework.boot.actuate.health.HealthIndicator quoinHealthIndicator(
-        Kv kv, ObjectProvider<StoreFactory.Opened> store) {
-      Membership member = membership(store);
+    HealthIndicator quoinHealthIndicator(Kv kv, ObjectProvider<StoreFactory.Opened> store) {
+      StoreFactory.Opened opened = store.getIfAvailable();
+      Membership member = opened == null ? null : opened.membership();
       return () -> {
         StoreHealth health = StoreHealth.of(kv, member);
-        return org.springframework.boot.actuate.health.Health.status(health.isUp() ? "UP" : "DOWN")
-            .withDetails(health.details())
-            .build();
-      };
-    }
-  }
-
-  @Configuration(proxyBeanMethods = false)
-  @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
-  @ConditionalOnExpression(HEALTH_ENABLED)
-  static class Boot4Health {
-    @Bean
-    @ConditionalOnMissingBean(name = "quoinHealthIndicator")
-    org.springframework.boot.health.contributor.HealthIndicator quoinHealthIndicator(
-        Kv kv, ObjectProvider<StoreFactory.Opened> store) {
-      Membership member = membership(store);
-      return () -> {
-        StoreHealth health = StoreHealth.of(kv, member);
-        return org.springframework.boot.health.contributor.Health.status(
-                health.isUp() ? "UP" : "DOWN")
-            .withDetails(health.details())
-            .build();
+        return (health.isUp() ? Health.up() : Health.down()).withDetails(health.details()).build();
       };
     }
   }

@@ -32,10 +32,7 @@ import org.springframework.util.ClassUtils;
  */
 @AutoConfiguration(
     after = QuoinAutoConfiguration.class,
-    beforeName = {
-      "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration",
-      "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
-    })
+    beforeName = "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration")
 @ConditionalOnBean({CacheAspectSupport.class, Kv.class})
 @ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
 @ConditionalOnProperty(name = "quoin.cache.enabled", matchIfMissing = true)

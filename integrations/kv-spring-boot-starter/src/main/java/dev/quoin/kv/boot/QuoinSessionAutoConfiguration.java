@@ -31,7 +31,7 @@ import org.springframework.util.ClassUtils;
  */
 @AutoConfiguration(
     after = QuoinAutoConfiguration.class,
-    beforeName = {QuoinSessionAutoConfiguration.BOOT_3, QuoinSessionAutoConfiguration.BOOT_4})
+    beforeName = QuoinSessionAutoConfiguration.BOOT_SESSIONS)
 @ConditionalOnClass(SessionRepository.class)
 @ConditionalOnMissingClass({
   "org.springframework.session.data.redis.RedisSessionRepository",
@@ -45,9 +45,7 @@ import org.springframework.util.ClassUtils;
 @ConditionalOnProperty(name = "quoin.session.enabled", matchIfMissing = true)
 @EnableSpringHttpSession
 public final class QuoinSessionAutoConfiguration {
-  static final String BOOT_3 =
-      "org.springframework.boot.autoconfigure.session.SessionAutoConfiguration";
-  static final String BOOT_4 =
+  static final String BOOT_SESSIONS =
       "org.springframework.boot.session.autoconfigure.SessionAutoConfiguration";
 
   QuoinSessionAutoConfiguration() {}
@@ -59,8 +57,7 @@ public final class QuoinSessionAutoConfiguration {
       @Qualifier("quoinSessionCodec") ObjectProvider<Codec<Object>> codec,
       ObjectProvider<SessionIdGenerator> ids,
       ApplicationContext context) {
-    if (!ClassUtils.isPresent(BOOT_3, context.getClassLoader())
-        && !ClassUtils.isPresent(BOOT_4, context.getClassLoader())) {
+    if (!ClassUtils.isPresent(BOOT_SESSIONS, context.getClassLoader())) {
       throw new StartupException(
           "Spring Session is present without Spring Boot's support for it, so the session cookie would ignore settings such as server.servlet.session.cookie.secure.",
           "Add org.springframework.boot:spring-boot-session, or set quoin.session.enabled=false.",

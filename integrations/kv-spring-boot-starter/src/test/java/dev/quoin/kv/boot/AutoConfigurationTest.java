@@ -35,13 +35,13 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.cache.annotation.Cacheable;
@@ -190,7 +190,6 @@ final class AutoConfigurationTest {
                 "org.springframework.integration",
                 "net.javacrumbs",
                 "io.micrometer.core",
-                "org.springframework.boot.actuate",
                 "org.springframework.boot.health"))
         .run(
             context ->
@@ -205,7 +204,7 @@ final class AutoConfigurationTest {
         .withUserConfiguration(Library.class)
         .withConfiguration(
             AutoConfigurations.of(
-                org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration.class))
+                org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration.class))
         .withPropertyValues("spring.cache.type=simple", "quoin.session.enabled=false")
         .run(
             context ->
@@ -216,20 +215,11 @@ final class AutoConfigurationTest {
   }
 
   @Test
-  void healthIndicatorSupportsSpringBoot3And4() {
+  void healthIndicatorIsUpUntilTheStoreIsClosed() {
     embedded()
-        .withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
-        .run(
-            context ->
-                assertThat(context.getBean(HealthIndicator.class).health().getStatus().getCode())
-                    .isEqualTo("UP"));
-    embedded()
-        .withClassLoader(new FilteredClassLoader("org.springframework.boot.actuate"))
         .run(
             context -> {
-              var indicator =
-                  context.getBean(
-                      org.springframework.boot.health.contributor.HealthIndicator.class);
+              var indicator = context.getBean(HealthIndicator.class);
               assertThat(indicator.health().getStatus().getCode()).isEqualTo("UP");
               context.getBean(Kv.class).close();
               assertThat(indicator.health().getStatus().getCode()).isEqualTo("DOWN");
@@ -278,7 +268,7 @@ final class AutoConfigurationTest {
     assertExplained("spring.ssl.bundle", endpoints, "quoin.ssl.bundle=none");
     assertExplained("nodes are running", endpoints, "quoin.timeout=200ms");
     embedded()
-        .withClassLoader(new FilteredClassLoader("org.springframework.boot.autoconfigure.session"))
+        .withClassLoader(new FilteredClassLoader("org.springframework.boot.session"))
         .run(context -> assertThat(context).getFailure().hasMessageContaining("cookie.secure"));
     try (Kv other = new StoreOpener(name -> null).embed(directory, Map.of(), null).kv()) {
       assertExplained("its own quoin.data", data);

@@ -3,17 +3,22 @@ package dev.quoin.kv.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
+import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplication;
 
 /** Tests an application that upgrades Quoin, but keeps a library that is now too old. */
 @Tag("integration")
@@ -28,6 +33,19 @@ final class ReleasedLibrariesTest {
         .allMatch(line -> line.matches("UNSUPPORTED .*protobuf-java to 4\\.\\d+\\.\\d+"));
   }
 
+  @Test
+  void nettyTransportNamesNetty42() throws Exception {
+    assertThat(failuresWith("netty-[a-z0-9-]+", NettyApplication.class))
+        .hasSize(3)
+        .allMatch(line -> line.startsWith("UNSUPPORTED") && line.contains("needs Netty 4.2"));
+  }
+
+  @Test
+  void starterRefusesSpringBoot3() throws Exception {
+    assertThat(failuresWith("spring-boot", SpringApplicationOnBoot3.class))
+        .contains("Quoin's starter needs Spring Boot 4, but the application has 3.5.16.");
+  }
+
   /** Runs a program with the jars that the build has copied for these artifacts instead of ours. */
   private List<String> failuresWith(String artifacts, Class<?> program) throws Exception {
     String jar = ".*[/\\\\](" + artifacts + ")-[0-9][^/\\\\]*\\.jar";
@@ -39,7 +57,7 @@ final class ReleasedLibrariesTest {
         .filter(file -> !file.matches(jar))
         .forEach(path::add);
     Path output = directory.resolve("output");
-    Process process = Release.run(path, program, output);
+    Process process = Release.run(path, program, output, directory.resolve("data").toString());
     try {
       assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
     } finally {
@@ -54,6 +72,27 @@ final class ReleasedLibrariesTest {
       call.run();
     } catch (KvException e) {
       System.out.println(e.code() + " " + e.getMessage());
+    }
+  }
+
+  static final class NettyApplication {
+    void main(String[] arguments) {
+      String settings =
+          "quoin { store.data = \"%s\", listeners.main.endpoint = \"127.0.0.1:0\" }"
+              .formatted(arguments[0]);
+      printFailure(NettyTransport::client);
+      printFailure(NettyTransport::peer);
+      printFailure(() -> Node.start(NodeConfig.parse(settings, "test", Map.of())).close());
+    }
+  }
+
+  static final class SpringApplicationOnBoot3 {
+    void main() {
+      try {
+        SpringApplication.run(Object.class).close();
+      } catch (RuntimeException e) {
+        System.out.println(e.getMessage());
+      }
     }
   }
 

@@ -82,10 +82,8 @@ final class TestKvExtension implements ParameterResolver, BeforeAllCallback, Bef
         "@TestKv cannot inject a " + type.getName() + "; declare a Kv or a TestCluster");
   }
 
-  /** The stores of one test or class. JUnit before 5.13 closes only a {@code CloseableResource}. */
-  @SuppressWarnings("deprecation")
-  private static final class Stores
-      implements AutoCloseable, ExtensionContext.Store.CloseableResource {
+  /** The stores of one test or class. */
+  private static final class Stores implements AutoCloseable {
     private @Nullable TemporaryDirectory directory;
     private @Nullable Kv embedded;
     private @Nullable TestCluster cluster;

@@ -26,12 +26,12 @@ import org.springframework.integration.support.locks.LockRegistry;
  * processes can acquire them. The former holder finds out on its next call: {@code tryLock} returns
  * false, and {@code lock} and {@code unlock} throw {@link IllegalStateException}.
  *
- * <p>Under Spring Boot 4, the locks are plain {@code Lock}s, and not {@code DistributedLock}s.
+ * <p>The locks are plain {@code Lock}s, and not {@code DistributedLock}s.
  *
  * <p>At shutdown, the starter waits up to the length of the lease for threads that still hold a
  * lock.
  */
-public final class QuoinLockRegistry implements LockRegistry, AutoCloseable {
+public final class QuoinLockRegistry implements LockRegistry<Lock>, AutoCloseable {
   private static final int MAX_NAME_BYTES = 200;
 
   /** The step in which {@code lock} waits. A waiter loses its place in the queue after each. */

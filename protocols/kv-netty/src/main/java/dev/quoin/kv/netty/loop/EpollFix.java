@@ -14,8 +14,7 @@ import io.netty.channel.epoll.EpollIoOps;
  *
  * <p>Netty 4.2 removes a socket that waits for no event (netty/netty#16689), and then fails with
  * ENOENT when the socket has to wait for writability again. This handler leaves the socket
- * registered as edge-triggered instead, which reports a hang-up only once. It must not be loaded
- * with Netty 4.1, which has neither the fault nor these interfaces.
+ * registered as edge-triggered instead, which reports a hang-up only once.
  */
 final class EpollFix implements IoHandler {
   private final IoHandler epoll;

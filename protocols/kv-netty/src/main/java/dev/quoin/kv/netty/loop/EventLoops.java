@@ -9,11 +9,9 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.AbstractNioChannel;
-import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -47,7 +45,7 @@ public final class EventLoops implements AutoCloseable {
           started.add(thread);
           return thread;
         };
-    this.group = newGroup(threads, recording, epoll);
+    this.group = SurvivingLoops.newGroup(threads, recording, epoll);
     this.epoll = epoll;
   }
 
@@ -56,22 +54,23 @@ public final class EventLoops implements AutoCloseable {
    *
    * @param name the prefix of the thread names
    * @param epollWanted whether to use native epoll where it is available
+   * @throws KvException UNSUPPORTED if Netty is older than 4.2
    */
   public static EventLoops open(String name, int threads, boolean epollWanted) {
+    checkNettyVersion();
     return new EventLoops(name, threads, epollWanted && Epoll.isAvailable());
   }
 
-  // The replacements do not exist in Netty 4.1, which Spring Boot 3 uses.
-  @SuppressWarnings("deprecation")
-  private static EventLoopGroup newGroup(int threads, ThreadFactory factory, boolean epoll) {
+  /** Frameworks that manage the version of Netty may select 4.1. */
+  private static void checkNettyVersion() {
     try {
       Class.forName("io.netty.channel.IoHandler");
-    } catch (ClassNotFoundException netty41) {
-      return epoll
-          ? new EpollEventLoopGroup(threads, factory)
-          : new NioEventLoopGroup(threads, factory);
+    } catch (ClassNotFoundException e) {
+      throw KvException.notApplied(
+          ErrorCode.UNSUPPORTED,
+          "Quoin needs Netty 4.2, but the application has an earlier version; import io.netty:netty-bom 4.2 before any other BOM",
+          e);
     }
-    return SurvivingLoops.newGroup(threads, factory, epoll);
   }
 
   public EventLoopGroup group() {

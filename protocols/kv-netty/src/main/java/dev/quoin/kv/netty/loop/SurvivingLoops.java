@@ -12,8 +12,6 @@ import java.util.concurrent.ThreadFactory;
 /**
  * Event loops that continue after an {@link OutOfMemoryError}. Netty's standard loops terminate, so
  * an application that fills its heap once would lose its connections and could not open new ones.
- *
- * <p>This class must not be loaded with Netty 4.1, whose loops cannot be extended.
  */
 final class SurvivingLoops extends MultiThreadIoEventLoopGroup {
   private SurvivingLoops(int threads, ThreadFactory factory, IoHandlerFactory io) {

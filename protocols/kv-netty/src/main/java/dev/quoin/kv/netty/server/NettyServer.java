@@ -53,8 +53,6 @@ public final class NettyServer {
     }
   }
 
-  // Netty 4.1, which Spring Boot 3 uses, has only the deprecated name RCVBUF_ALLOCATOR.
-  @SuppressWarnings("deprecation")
   private Listener bind(EventLoops loops, ListenerContext shared) {
     ListenOptions options = shared.options();
     Endpoint wanted = options.endpoint();
@@ -82,7 +80,7 @@ public final class NettyServer {
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
             .childOption(
-                ChannelOption.RCVBUF_ALLOCATOR,
+                ChannelOption.RECVBUF_ALLOCATOR,
                 // Read one buffer per loop iteration, so that a busy client cannot starve others.
                 new AdaptiveRecvByteBufAllocator(64, 1 << 10, 64 << 10).maxMessagesPerRead(1))
             .childHandler(

@@ -72,7 +72,7 @@ public final class TlsHandlers {
       return new SslHandler(tls.connecting(host, port));
     }
     SslHandler handler = context.get().newHandler(allocator, host, port);
-    // Netty 4.1, which Spring Boot 3 uses, does not check the host name by default.
+    // A system property of the application can turn off Netty's own check of the host name.
     SSLEngine engine = handler.engine();
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");

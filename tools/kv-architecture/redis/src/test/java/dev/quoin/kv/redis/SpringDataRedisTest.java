@@ -154,15 +154,15 @@ final class SpringDataRedisTest {
 
   private void setWithExpiry(ValueOperations<String, String> values) {
     assertThat(values.setGet("a", "x", HOUR)).isEqualTo("1");
-    assertThat(values.setGet("b", "x", 1, HOURS)).isEqualTo("2");
+    assertThat(values.setGet("b", "x", Expiration.from(1, HOURS))).isEqualTo("2");
     assertThat(values.getAndExpire("c", HOUR)).isEqualTo("3");
-    assertThat(values.getAndExpire("d", 1, HOURS)).isEqualTo("4");
+    assertThat(values.getAndExpire("d", Expiration.from(1, HOURS))).isEqualTo("4");
     assertThat(values.setIfPresent("e", "x", HOUR)).isTrue();
-    assertThat(values.setIfPresent("f", "x", 1, HOURS)).isTrue();
+    assertThat(values.setIfPresent("f", "x", Expiration.from(1, HOURS))).isTrue();
     assertThat(values.setIfAbsent("g", "x", HOUR)).isTrue();
-    assertThat(values.setIfAbsent("h", "x", 1, HOURS)).isTrue();
+    assertThat(values.setIfAbsent("h", "x", Expiration.from(1, HOURS))).isTrue();
     values.set("i", "x", HOUR);
-    values.set("j", "x", 1, HOURS);
+    values.set("j", "x", Expiration.from(1, HOURS));
     assertExpiresInAnHour("a", "b", "c", "d", "e", "f", "g", "h", "i", "j");
     assertThat(values.getAndPersist("a")).isEqualTo("x");
     assertThat(redis.getExpire("a")).isEqualTo(-1);
@@ -241,10 +241,10 @@ final class SpringDataRedisTest {
     redis.rename("a", "b");
     assertThat(redis.renameIfAbsent("b", "c")).isTrue();
     assertThat(redis.copy("c", "{c}2", false)).isTrue();
-    redis.restore("d", redis.dump("c"), 1, HOURS);
-    assertThatThrownBy(() -> redis.restore("d", redis.dump("c"), 1, HOURS))
+    redis.restore("d", redis.dump("c"), Expiration.from(1, HOURS));
+    assertThatThrownBy(() -> redis.restore("d", redis.dump("c"), Expiration.from(1, HOURS)))
         .hasStackTraceContaining("BUSYKEY");
-    assertThatThrownBy(() -> redis.restore("e", new byte[3], 1, HOURS))
+    assertThatThrownBy(() -> redis.restore("e", new byte[3], Expiration.from(1, HOURS)))
         .hasStackTraceContaining("DUMP payload version or checksum are wrong");
     assertThat(redis.renameIfAbsent("c", "d")).isFalse();
     assertThat(redis.opsForValue().get("d")).isEqualTo("1");

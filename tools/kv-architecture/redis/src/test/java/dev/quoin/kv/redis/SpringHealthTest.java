@@ -11,8 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.springframework.boot.actuate.data.redis.RedisHealthIndicator;
-import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.data.redis.health.DataRedisHealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 
 /** Spring Boot's Redis health indicator while nodes are dead. */
 @Tag("integration")
@@ -58,14 +58,14 @@ final class SpringHealthTest {
       await(before, Status.UP);
       servers.kill().accept(0);
 
-      assertThat(new RedisHealthIndicator(after.factory()).health().getStatus())
+      assertThat(new DataRedisHealthIndicator(after.factory()).health().getStatus())
           .isEqualTo(Status.DOWN);
     }
   }
 
   /** Each check asks a random node, so many in a row must get the status from a live one. */
   private static void await(Driver.Connections connections, Status status) throws Exception {
-    RedisHealthIndicator indicator = new RedisHealthIndicator(connections.factory());
+    DataRedisHealthIndicator indicator = new DataRedisHealthIndicator(connections.factory());
     Awaits.until(
         "the status " + status,
         () ->

@@ -13,19 +13,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.springframework.asm.ClassWriter;
 import org.springframework.asm.Opcodes;
-import org.springframework.boot.SpringBootVersion;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 
 /** Links the published jars against the libraries that Spring Boot and Spring Cloud select. */
 class LinkageTest {
-  /** Classes that Quoin loads only with the libraries of the other Spring Boot version. */
-  private static final Pattern NOT_LOADED =
-      Pattern.compile(
-          SpringBootVersion.getVersion().startsWith("3.")
-              ? "(Boot4Health|/EpollFix|netty/loop/SurvivingLoops)\\S*: "
-              : "Boot3Health\\S*: ");
-
   private final Linker linker = new Linker();
 
   @Test
@@ -41,7 +33,6 @@ class LinkageTest {
         problems.add(url.substring(url.lastIndexOf("dev/quoin/kv/")) + ": " + problem);
       }
     }
-    problems.removeIf(NOT_LOADED.asPredicate());
     assertTrue(problems.isEmpty(), String.join("\n", problems));
     assertEquals(Set.of(), unchecked, "published modules that this POM does not depend on");
   }
@@ -49,7 +40,7 @@ class LinkageTest {
   private static Set<String> publishedModules() throws IOException {
     Set<String> modules = new TreeSet<>();
     Pattern.compile("<artifactId>(kv-[a-z0-9-]+)<")
-        .matcher(Files.readString(Path.of("../../../kv-bom/pom.xml")))
+        .matcher(Files.readString(Path.of("../../kv-bom/pom.xml")))
         .results()
         .forEach(match -> modules.add(match.group(1)));
     assertTrue(modules.remove("kv-bom") && modules.contains("kv-client"));

@@ -1,25 +1,22 @@
 package dev.quoin.kv.spring;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.provider.MethodSource;
-import java.util.Base64;
-import java.nio.file.Files;
-import dev.quoin.kv.transport.netty.NettyTransport;
-import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.Kv;
-import dev.quoin.kv.Bytes;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spring.upgrade.Library;
 import dev.quoin.kv.tck.internal.ReleaseJars;
+import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.springframework.boot.SpringBootVersion;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs one application beside its previous release, and on what earlier ones have stored. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -36,7 +34,7 @@ import org.springframework.boot.SpringBootVersion;
 @Tag("compatibility")
 class UpgradeIT {
   private static final String LATEST_RELEASE = "85f17b771";
- private static final Path SAMPLES = Path.of("../src/test/resources/released");
+ private static final Path SAMPLES = Path.of("src/test/resources/released");
  private static final List<String> KEYS = List.of("text", "list", "pass", "shelf");
 
   @ParameterizedTest
@@ -152,12 +150,11 @@ void upgradedInstanceSharesEntriesSessionsAndLocksWithAnOldOne(
     return Stream.concat(Stream.of(ReleaseJars.of(release) + "/*"), libraries).toList();
   }
 
-  /** Leaves out what only the tests depend on: kv-json, and Jackson 2 under Spring Boot 4. */
+  /** Leaves out what only the tests depend on: kv-json and Jackson 2. */
   private static List<String> currentClassPath() {
     String jackson2 = ".*/com/fasterxml/jackson/(core/jackson-databind|datatype)/.*";
-    boolean hasJackson2 = SpringBootVersion.getVersion().startsWith("3.");
     return testClassPath()
-        .filter(part -> !part.contains("/kv-json") && (hasJackson2 || !part.matches(jackson2)))
+        .filter(part -> !part.contains("/kv-json") && !part.matches(jackson2))
         .toList();
   }
 

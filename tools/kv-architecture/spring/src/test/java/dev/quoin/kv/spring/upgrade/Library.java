@@ -1,12 +1,11 @@
 package dev.quoin.kv.spring.upgrade;
-import java.time.Duration;
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
 import java.time.DayOfWeek;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Objects;
@@ -73,7 +72,7 @@ public final class Library {
 
   private final org.springframework.cache.Cache books;
   private final SessionRepository<Session> sessions;
-  private final LockRegistry locks;
+  private final LockRegistry<?> locks;
   private final Cache<Object, Object> loans;
 
   @SuppressWarnings("unchecked") // The repository accepts the sessions that it has created.
