@@ -210,11 +210,10 @@
     <kotlin.version>2.5.0</kotlin.version>
     <eclipse-collections.version>13.0.0</eclipse-collections.version>
 
-    <!-- Static analysis and format. Newer releases of Error Prone (2.43) and of google-java-format
-         (1.29) need JDK 21 or later. -->
+    <!-- Static analysis and format. -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
     <jacoco.version>0.8.16</jacoco.version>
 
     <!-- All lint checks except those that are only noise here. For example, a try-with-resources guard is
@@ -1049,6 +1048,10 @@
                 <!-- The example applications have Spring Boot's parent, so kv-examples checks them. -->
                 <include>help-desk/src/**/*.java</include>
                 <include>spring-boot/src/**/*.java</include>
+                <!-- These modules are built only in some profiles, so kv-architecture checks them. -->
+                <include>redis/src/**/*.java</include>
+                <include>spring/src/**/*.java</include>
+                <include>windows/src/**/*.java</include>
               </includes>
               <googleJavaFormat>
                 <version>${google-java-format.version}</version>
