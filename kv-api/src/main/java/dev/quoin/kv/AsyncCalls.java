@@ -48,14 +48,13 @@ final class AsyncCalls {
     try {
       CompletableFuture<A> source = call.get();
       var unusedCompletion =
-          source.whenComplete(
-              (value, failure) -> {
-                if (failure == null) {
-                  complete(result, value, mapper);
-                } else {
-                  onFailure.accept(result, unwrap(failure));
-                }
-              });
+          source.whenComplete((value, failure) -> {
+            if (failure == null) {
+              complete(result, value, mapper);
+            } else {
+              onFailure.accept(result, unwrap(failure));
+            }
+          });
       var unusedCancellation = result.whenComplete((ignored, failure) -> source.cancel(false));
     } catch (KvException e) {
       onFailure.accept(result, e);

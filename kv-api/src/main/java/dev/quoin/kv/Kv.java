@@ -160,11 +160,10 @@ public interface Kv extends AutoCloseable {
   /** Like {@link #transact(Function)}, for a function without a result. */
   default void inTransaction(Consumer<Transaction> work) {
     var unused =
-        transact(
-            tx -> {
-              work.accept(tx);
-              return true;
-            });
+        transact(tx -> {
+          work.accept(tx);
+          return true;
+        });
   }
 
   /**

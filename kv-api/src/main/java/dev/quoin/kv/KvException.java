@@ -36,9 +36,8 @@ public class KvException extends RuntimeException {
     }
     return message
         .codePoints()
-        .mapToObj(
-            c ->
-                isControl(c) ? Bytes.utf8(Character.toString(c)).toString() : Character.toString(c))
+        .mapToObj(c ->
+            isControl(c) ? Bytes.utf8(Character.toString(c)).toString() : Character.toString(c))
         .collect(Collectors.joining());
   }
 

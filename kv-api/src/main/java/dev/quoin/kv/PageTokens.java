@@ -41,11 +41,10 @@ record PageTokens(String keyspace, Scan scan) {
         ? CompletableFuture.completedFuture(entries)
         : reader
             .apply(rest)
-            .thenCompose(
-                page -> {
-                  entries.addAll(page.entries());
-                  return collect(reader, page.next(), entries);
-                });
+            .thenCompose(page -> {
+              entries.addAll(page.entries());
+              return collect(reader, page.next(), entries);
+            });
   }
 
   private @Nullable Scan firstScan(int size, @Nullable String token) {

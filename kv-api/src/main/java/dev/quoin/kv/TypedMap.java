@@ -106,11 +106,10 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     }
     PutOptions condition =
         found == null ? PutOptions.ifAbsent() : PutOptions.ifVersion(found.version());
-    return tryConditionalWrite(
-        () -> {
-          putEncoded(keyspace.codecs().key(key), keyspace.codecs().value(value), condition);
-          return true;
-        });
+    return tryConditionalWrite(() -> {
+      putEncoded(keyspace.codecs().key(key), keyspace.codecs().value(value), condition);
+      return true;
+    });
   }
 
   private void putEncoded(Bytes key, Bytes value, PutOptions condition) {

@@ -243,9 +243,8 @@ final class TupleCodecTest {
         shared > 1 ? a.longitude() : orNull(this::real),
         shared > 2
             ? a.weight()
-            : orNull(
-                () ->
-                    random.nextBoolean() ? (float) real() : Float.intBitsToFloat(random.nextInt())),
+            : orNull(() ->
+                random.nextBoolean() ? (float) real() : Float.intBitsToFloat(random.nextInt())),
         shared > 3
             ? a.order()
             : orNull(() -> new OrderId(orNull(() -> "\0".repeat(random.nextInt(3))), number())),

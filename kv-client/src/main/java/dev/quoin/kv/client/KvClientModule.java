@@ -35,11 +35,10 @@ public final class KvClientModule extends AbstractModule {
     Supplier<KvClient> factory = clientFactory();
     // Not a Guice singleton, which Stage.PRODUCTION would create eagerly.
     Provider<KvClient> client =
-        new Once<>(
-                () -> {
-                  warnOfIgnored(injector.get());
-                  return factory.get();
-                })
+        new Once<>(() -> {
+          warnOfIgnored(injector.get());
+          return factory.get();
+        })
             ::get;
     bind(KvClient.class).toProvider(client);
     bind(Kv.class).to(KvClient.class);

@@ -47,11 +47,9 @@ class ClusterAdminTest {
                   (context, request, responder) -> answer(name, context, request, responder)));
     }
     Map<String, ShardMap.Node> nodes = new LinkedHashMap<>();
-    listeners.forEach(
-        (name, listener) ->
-            nodes.put(
-                name,
-                new ShardMap.Node(name, Map.of(LoopbackTransport.NAME, listener.endpoint()))));
+    listeners.forEach((name, listener) ->
+        nodes.put(
+            name, new ShardMap.Node(name, Map.of(LoopbackTransport.NAME, listener.endpoint()))));
     nodes.put("n4", new ShardMap.Node("n4", Map.of("grpc", new Endpoint("localhost", 1))));
     map = new ShardMap("c", 5, nodes, Map.of(), Map.of());
     client =

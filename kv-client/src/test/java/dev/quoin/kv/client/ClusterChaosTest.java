@@ -78,11 +78,10 @@ class ClusterChaosTest {
     private <T> void then(CompletableFuture<T> call, java.util.function.Consumer<T> next) {
       CompletableFuture<?> unused =
           call.thenAccept(next)
-              .exceptionally(
-                  failure -> {
-                    done.completeExceptionally(failure);
-                    return null;
-                  });
+              .exceptionally(failure -> {
+                done.completeExceptionally(failure);
+                return null;
+              });
     }
   }
 

@@ -95,10 +95,9 @@ public final class ClusterFixture {
 
   ShardMap map() {
     Map<String, ShardMap.Node> nodes = new TreeMap<>();
-    members.forEach(
-        name ->
-            nodes.put(
-                name, new ShardMap.Node(name, Map.of("scripted", Endpoint.parse(name + ":7400")))));
+    members.forEach(name ->
+        nodes.put(
+            name, new ShardMap.Node(name, Map.of("scripted", Endpoint.parse(name + ":7400")))));
     List<ShardMap.Shard> shards =
         IntStream.rangeClosed(1, GROUPS)
             .mapToObj(group -> new ShardMap.Shard(group, members, leaders.get((long) group)))

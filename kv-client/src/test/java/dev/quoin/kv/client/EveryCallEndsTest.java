@@ -161,20 +161,19 @@ class EveryCallEndsTest {
     List<FutureTask<Integer>> all = new ArrayList<>();
     for (int caller = 0; caller < CALLERS; caller++) {
       all.add(
-          callers.call(
-              () -> {
-                Thread.currentThread().interrupt();
-                int failures = 0;
-                for (int call = 0; call < CALLS; call++) {
-                  KvException failure = failureOf(() -> keyspace.put(KEY, VALUE));
-                  assertThat(failure.code()).isEqualTo(ErrorCode.CANCELLED);
-                  assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-                  assertThat(failure).hasMessageContaining("interrupted");
-                  assertThat(Thread.currentThread().isInterrupted()).isTrue();
-                  failures++;
-                }
-                return failures;
-              }));
+          callers.call(() -> {
+            Thread.currentThread().interrupt();
+            int failures = 0;
+            for (int call = 0; call < CALLS; call++) {
+              KvException failure = failureOf(() -> keyspace.put(KEY, VALUE));
+              assertThat(failure.code()).isEqualTo(ErrorCode.CANCELLED);
+              assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+              assertThat(failure).hasMessageContaining("interrupted");
+              assertThat(Thread.currentThread().isInterrupted()).isTrue();
+              failures++;
+            }
+            return failures;
+          }));
     }
     for (FutureTask<Integer> caller : all) {
       assertThat(await(caller)).isEqualTo(CALLS);
@@ -210,11 +209,10 @@ class EveryCallEndsTest {
     List<FutureTask<KvException>> all = new ArrayList<>();
     for (int caller = 0; caller < CALLERS; caller++) {
       all.add(
-          callers.call(
-              () -> {
-                threads.add(Thread.currentThread());
-                return failureOf(() -> keyspace.withTimeout(Duration.ofMinutes(5)).get(KEY));
-              }));
+          callers.call(() -> {
+            threads.add(Thread.currentThread());
+            return failureOf(() -> keyspace.withTimeout(Duration.ofMinutes(5)).get(KEY));
+          }));
     }
     assertThat(arrived.await(SLACK.toSeconds(), TimeUnit.SECONDS)).isTrue();
     for (int i = 0; i < 10; i++) {
@@ -279,13 +277,12 @@ class EveryCallEndsTest {
     Keyspace keyspace =
         open(
             node,
-            onEveryEvent(
-                () -> {
-                  if (events.incrementAndGet() % 2 == 0) {
-                    throw new IllegalStateException("thrown by a listener");
-                  }
-                  throw new NoSuchMethodError("thrown by a listener");
-                }));
+            onEveryEvent(() -> {
+              if (events.incrementAndGet() % 2 == 0) {
+                throw new IllegalStateException("thrown by a listener");
+              }
+              throw new NoSuchMethodError("thrown by a listener");
+            }));
     for (int call = 0; call < CALLS; call++) {
       assertThat(await(callers.call(() -> keyspace.put(KEY, VALUE)))).isNotNull();
       assertThat(await(keyspace.async().get(KEY))).isPresent();

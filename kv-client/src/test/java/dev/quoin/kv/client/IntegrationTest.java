@@ -188,11 +188,10 @@ class IntegrationTest {
             binder ->
                 binder
                     .bind(ClientTransport.class)
-                    .toProvider(
-                        () -> {
-                          created.incrementAndGet();
-                          return fixture.transport;
-                        }));
+                    .toProvider(() -> {
+                      created.incrementAndGet();
+                      return fixture.transport;
+                    }));
     assertThat(created).hasValue(0);
     injector.getInstance(Kv.class).close();
     assertThat(created).hasValue(1);

@@ -52,16 +52,15 @@ final class AsyncWrite<T> extends AsyncCall<T> {
       return;
     }
     long ticket = store.syncs.last();
-    store.asyncSyncs.add(
-        () -> {
-          try {
-            store.syncs.await(ticket);
-          } catch (RuntimeException | Error e) {
-            fail(e);
-            return;
-          }
-          end(completion, resultBytes);
-        });
+    store.asyncSyncs.add(() -> {
+      try {
+        store.syncs.await(ticket);
+      } catch (RuntimeException | Error e) {
+        fail(e);
+        return;
+      }
+      end(completion, resultBytes);
+    });
   }
 
   /** A refusal, such as a failed condition, may depend on a write that is not durable yet. */
@@ -72,15 +71,14 @@ final class AsyncWrite<T> extends AsyncCall<T> {
       return;
     }
     long ticket = store.syncs.last();
-    store.asyncSyncs.add(
-        () -> {
-          try {
-            store.syncs.await(ticket);
-          } catch (RuntimeException | Error e) {
-            failure.addSuppressed(e);
-          }
-          fail(failure);
-        });
+    store.asyncSyncs.add(() -> {
+      try {
+        store.syncs.await(ticket);
+      } catch (RuntimeException | Error e) {
+        failure.addSuppressed(e);
+      }
+      fail(failure);
+    });
   }
 
   @Override

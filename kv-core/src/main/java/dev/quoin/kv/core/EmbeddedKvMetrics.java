@@ -91,13 +91,11 @@ public final class EmbeddedKvMetrics implements AutoCloseable {
       this.engineEvents = listener(registry);
       this.gauges =
           StorageMetrics.STATISTICS.stream()
-              .map(
-                  each ->
-                      Gauge.builder(
-                              StorageMetrics.PREFIX + each.name(), engine, it -> read(it, each))
-                          .description(each.description())
-                          .tag("node", name)
-                          .register(registry))
+              .map(each ->
+                  Gauge.builder(StorageMetrics.PREFIX + each.name(), engine, it -> read(it, each))
+                      .description(each.description())
+                      .tag("node", name)
+                      .register(registry))
               .toList();
     }
 

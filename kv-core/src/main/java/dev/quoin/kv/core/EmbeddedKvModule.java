@@ -144,11 +144,10 @@ public final class EmbeddedKvModule extends AbstractModule {
         .getProvider()
         .get()
         .defaultDirectory()
-        .orElseThrow(
-            () ->
-                invalid(
-                    "%s chooses an engine without a directory, which EmbeddedKvModule needs; create the module or the factory with options, as in RocksOptions.at(directory)"
-                        .formatted(modules(factory).get(0))));
+        .orElseThrow(() ->
+            invalid(
+                "%s chooses an engine without a directory, which EmbeddedKvModule needs; create the module or the factory with options, as in RocksOptions.at(directory)"
+                    .formatted(modules(factory).get(0))));
   }
 
   private static void checkNothingIsIgnored(Injector injector) {

@@ -63,12 +63,11 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
             ? part.thenCompose(found -> awaitKeyspace(request, found))
             : respond(keyspace, part);
     var unused =
-        response.whenComplete(
-            (done, failure) -> {
-              if (response.isCancelled()) {
-                part.cancel(true);
-              }
-            });
+        response.whenComplete((done, failure) -> {
+          if (response.isCancelled()) {
+            part.cancel(true);
+          }
+        });
     return response;
   }
 
@@ -112,14 +111,13 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
             complete::run,
             EmbeddedWatches::logFailure);
     var unused =
-        part.whenComplete(
-            (found, failure) -> {
-              try {
-                complete.run();
-              } catch (Error e) {
-                retry.request();
-              }
-            });
+        part.whenComplete((found, failure) -> {
+          try {
+            complete.run();
+          } catch (Error e) {
+            retry.request();
+          }
+        });
     return response;
   }
 

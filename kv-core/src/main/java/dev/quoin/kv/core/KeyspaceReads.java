@@ -236,14 +236,13 @@ final class KeyspaceReads {
     long beganMillis = HybridLogicalClock.millis(time.last());
     LastEnd omitted = new LastEnd();
     Optional<T> result =
-        store.engine.readConsistently(
-            state -> {
-              long now = time.last();
-              // Starting over when the clock has just ticked is cheaper than a second pass.
-              return isFirst && HybridLogicalClock.millis(now) > beganMillis
-                  ? Optional.empty()
-                  : Optional.of(read.at(keyspace.reader().in(state, now).reporting(omitted), now));
-            });
+        store.engine.readConsistently(state -> {
+          long now = time.last();
+          // Starting over when the clock has just ticked is cheaper than a second pass.
+          return isFirst && HybridLogicalClock.millis(now) > beganMillis
+              ? Optional.empty()
+              : Optional.of(read.at(keyspace.reader().in(state, now).reporting(omitted), now));
+        });
     checkNotDropped(keyspace);
     if (omitted.millis > settledMillis) {
       store.expiryOrder.awaitSettled(omitted.millis, deadline);

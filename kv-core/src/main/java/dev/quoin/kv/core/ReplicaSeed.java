@@ -53,10 +53,9 @@ public record ReplicaSeed(
             Math.max(1, revisions.ceiling()),
             revisions.timestamp(),
             directory.routes().stream()
-                .map(
-                    route ->
-                        CapacityRecord.define(
-                            route, copy.get(meta, CapacityRecord.key(route.number()))))
+                .map(route ->
+                    CapacityRecord.define(
+                        route, copy.get(meta, CapacityRecord.key(route.number()))))
                 .toList(),
             directory.lastNumber());
     if (copy.tableNames().contains(StoreLayout.SESSIONS)) {

@@ -124,10 +124,8 @@ final class SalvagedMetadata {
 
   List<KeyspaceDefinition> definitions() {
     return routes().stream()
-        .map(
-            route ->
-                CapacityRecord.define(
-                    route, capacityRecords.get(CapacityRecord.key(route.number()))))
+        .map(route ->
+            CapacityRecord.define(route, capacityRecords.get(CapacityRecord.key(route.number()))))
         .toList();
   }
 

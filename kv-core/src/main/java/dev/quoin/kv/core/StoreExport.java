@@ -87,13 +87,12 @@ public final class StoreExport implements Export, AutoCloseable {
   /** Takes a snapshot while all earlier writes are within the layout's time, and no later one. */
   private <T> T betweenWrites(long afterMillis, Function<Layout, T> snapshot) {
     String identity = identity();
-    return withAllLocks(
-        () -> {
-          EngineExport.advance(store.revisions.time(), afterMillis);
-          Layout layout = layout(identity);
-          EngineExport.advance(store.revisions.time(), layout.millis());
-          return snapshot.apply(layout);
-        });
+    return withAllLocks(() -> {
+      EngineExport.advance(store.revisions.time(), afterMillis);
+      Layout layout = layout(identity);
+      EngineExport.advance(store.revisions.time(), layout.millis());
+      return snapshot.apply(layout);
+    });
   }
 
   @Override
@@ -210,11 +209,10 @@ public final class StoreExport implements Export, AutoCloseable {
     if (frozen != null) {
       return new Mark(0, frozen.layout().millis(), witness());
     }
-    return withAllLocks(
-        () -> {
-          EngineExport.advance(store.revisions.time(), millis);
-          return new Mark(store.feed.enable(), now(), witness());
-        });
+    return withAllLocks(() -> {
+      EngineExport.advance(store.revisions.time(), millis);
+      return new Mark(store.feed.enable(), now(), witness());
+    });
   }
 
   @Override

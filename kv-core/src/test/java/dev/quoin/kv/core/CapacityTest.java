@@ -152,12 +152,11 @@ class CapacityTest {
                       new Request.Many(
                           List.of(ServedStore.put("a" + i, ""), ServedStore.put("b" + i, "")))),
               i ->
-                  kv.transact(
-                      tx -> {
-                        tx.put("first", key(0), VALUE);
-                        tx.put("k", key(i), VALUE);
-                        return true;
-                      }));
+                  kv.transact(tx -> {
+                    tx.put("first", key(0), VALUE);
+                    tx.put("k", key(i), VALUE);
+                    return true;
+                  }));
       int next = 1;
       for (IntConsumer write : writes) {
         for (int i = 0; i < 400; i++) {

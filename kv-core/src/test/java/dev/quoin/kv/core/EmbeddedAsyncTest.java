@@ -90,12 +90,11 @@ class EmbeddedAsyncTest {
             .platform(Platform.system().withClock(clock).withScheduler(scheduler));
     try (EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory.resolve("e")), options)) {
       CompletableFuture<Boolean> late =
-          kv.transactAsync(
-              tx -> {
-                clock.advance(Duration.ofSeconds(6));
-                tx.put("k", utf8("a"), utf8("1"));
-                return true;
-              });
+          kv.transactAsync(tx -> {
+            clock.advance(Duration.ofSeconds(6));
+            tx.put("k", utf8("a"), utf8("1"));
+            return true;
+          });
       clock.advance(Duration.ofSeconds(6));
       scheduler.run();
       assertThat(codeOf(late)).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);

@@ -72,20 +72,19 @@ class EmbeddedConcurrencyTest {
       Keyspace keyspace = kv.keyspace("k");
       Bytes counter = utf8("counter");
       keyspace.put(counter, utf8("0"));
-      runConcurrently(
-          () -> {
-            int done = 0;
-            while (done < 200) {
-              Entry now = keyspace.get(counter).orElseThrow();
-              Bytes next = utf8(Long.toString(number(now) + 1));
-              done += keyspace.compareAndSet(counter, now.version(), next).isPresent() ? 1 : 0;
-              // Contend for other key locks too, with single puts and overlapping batches.
-              keyspace.put(utf8("x" + done), next);
-              keyspace.batch(
-                  Batch.builder().put(utf8("x" + done), next).put(utf8("y" + done), next).build());
-            }
-            return done;
-          });
+      runConcurrently(() -> {
+        int done = 0;
+        while (done < 200) {
+          Entry now = keyspace.get(counter).orElseThrow();
+          Bytes next = utf8(Long.toString(number(now) + 1));
+          done += keyspace.compareAndSet(counter, now.version(), next).isPresent() ? 1 : 0;
+          // Contend for other key locks too, with single puts and overlapping batches.
+          keyspace.put(utf8("x" + done), next);
+          keyspace.batch(
+              Batch.builder().put(utf8("x" + done), next).put(utf8("y" + done), next).build());
+        }
+        return done;
+      });
       assertThat(number(keyspace.get(counter).orElseThrow())).isEqualTo(200L * THREADS);
     }
   }
@@ -119,19 +118,18 @@ class EmbeddedConcurrencyTest {
     try (EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory.resolve("e")))) {
       Keyspace keyspace = kv.keyspace("k");
       keyspace.put(utf8("a"), utf8("0"));
-      runConcurrently(
-          () -> {
-            Version seen = new Version(0, 0);
-            for (int i = 0; i < 2000; i++) {
-              if (i % 3 == 0) {
-                keyspace.put(utf8("a"), utf8("" + i));
-              }
-              Version now = keyspace.get(utf8("a")).orElseThrow().version();
-              assertThat(now).isGreaterThanOrEqualTo(seen);
-              seen = now;
-            }
-            return seen;
-          });
+      runConcurrently(() -> {
+        Version seen = new Version(0, 0);
+        for (int i = 0; i < 2000; i++) {
+          if (i % 3 == 0) {
+            keyspace.put(utf8("a"), utf8("" + i));
+          }
+          Version now = keyspace.get(utf8("a")).orElseThrow().version();
+          assertThat(now).isGreaterThanOrEqualTo(seen);
+          seen = now;
+        }
+        return seen;
+      });
     }
   }
 
@@ -220,21 +218,20 @@ class EmbeddedConcurrencyTest {
     for (int i = 0; i < THREADS; i++) {
       Bytes key = utf8("k" + i);
       futures.add(
-          threads.submit(
-              () -> {
-                int acknowledged = 0;
-                while (true) {
-                  try {
-                    Bytes next = utf8("" + (acknowledged + 1));
-                    keyspace.batch(Batch.builder().put(key, next).put(key, next).build());
-                    acknowledged++;
-                    writing.countDown();
-                  } catch (KvException e) {
-                    assertThat(e.code()).isEqualTo(ErrorCode.CLOSED);
-                    return acknowledged;
-                  }
-                }
-              }));
+          threads.submit(() -> {
+            int acknowledged = 0;
+            while (true) {
+              try {
+                Bytes next = utf8("" + (acknowledged + 1));
+                keyspace.batch(Batch.builder().put(key, next).put(key, next).build());
+                acknowledged++;
+                writing.countDown();
+              } catch (KvException e) {
+                assertThat(e.code()).isEqualTo(ErrorCode.CLOSED);
+                return acknowledged;
+              }
+            }
+          }));
     }
     writing.await();
     kv.close();

@@ -39,13 +39,11 @@ class EmbeddedDurabilityTest {
     INCREMENT(kv -> kv.keyspace(KEYSPACE).increment(KEY, 1)),
     EXPIRE(kv -> kv.keyspace(KEYSPACE).expire(KEY, Expiry.after(Duration.ofDays(1)))),
     ASYNC_PUT(kv -> kv.keyspace(KEYSPACE).async().put(KEY, NEW).join()),
-    TRANSACTION(
-        kv ->
-            kv.transact(
-                tx -> {
-                  tx.put(KEYSPACE, KEY, NEW);
-                  return true;
-                }));
+    TRANSACTION(kv ->
+        kv.transact(tx -> {
+          tx.put(KEYSPACE, KEY, NEW);
+          return true;
+        }));
 
     @SuppressWarnings("ImmutableEnumChecker") // The lambdas have no state.
     private final Consumer<Kv> call;
@@ -87,12 +85,11 @@ class EmbeddedDurabilityTest {
 
   private Stream<State> statesAfterPowerLosses() {
     return IntStream.range(0, POWER_LOSSES)
-        .mapToObj(
-            seed -> {
-              try (Kv kv = open(disk.afterPowerLoss(seed), Durability.SYNC)) {
-                return State.of(kv);
-              }
-            });
+        .mapToObj(seed -> {
+          try (Kv kv = open(disk.afterPowerLoss(seed), Durability.SYNC)) {
+            return State.of(kv);
+          }
+        });
   }
 
   private static Kv open(CrashableFiles files, Durability durability) {

@@ -89,28 +89,26 @@ class EmbeddedTransactionsTest {
     Workers workers = new Workers();
     for (int t = 0; t < 4; t++) {
       Random random = new Random(seed + t);
-      workers.start(
-          () -> {
-            for (int i = 0; i < Seeds.rounds(300); i++) {
-              Bytes from = account(random.nextInt(ACCOUNTS));
-              Bytes to = account(random.nextInt(ACCOUNTS));
-              long amount = random.nextInt(50);
-              boolean done =
-                  kv.transact(
-                      tx -> {
-                        long left = number(tx.get("a", from)) - amount;
-                        if (left < 0) {
-                          return false;
-                        }
-                        tx.put("a", from, utf8(Long.toString(left)));
-                        tx.increment("a", to, amount);
-                        tx.increment("log", utf8("moves"), 1);
-                        return true;
-                      });
-              moved.addAndGet(done ? 1 : 0);
-              assertThat(kv.transact(EmbeddedTransactionsTest::sum)).isEqualTo(100L * ACCOUNTS);
-            }
-          });
+      workers.start(() -> {
+        for (int i = 0; i < Seeds.rounds(300); i++) {
+          Bytes from = account(random.nextInt(ACCOUNTS));
+          Bytes to = account(random.nextInt(ACCOUNTS));
+          long amount = random.nextInt(50);
+          boolean done =
+              kv.transact(tx -> {
+                long left = number(tx.get("a", from)) - amount;
+                if (left < 0) {
+                  return false;
+                }
+                tx.put("a", from, utf8(Long.toString(left)));
+                tx.increment("a", to, amount);
+                tx.increment("log", utf8("moves"), 1);
+                return true;
+              });
+          moved.addAndGet(done ? 1 : 0);
+          assertThat(kv.transact(EmbeddedTransactionsTest::sum)).isEqualTo(100L * ACCOUNTS);
+        }
+      });
     }
     workers.join();
     assertThat(number(kv.keyspace("log").get(utf8("moves")))).isEqualTo(moved.get());
@@ -127,49 +125,48 @@ class EmbeddedTransactionsTest {
         kv.keyspace("a").put(key, utf8("1"));
         model.put(key, 1L);
       }
-      kv.transact(
-          tx -> {
-            for (int i = 0; i < 12; i++) {
-              Bytes key = account(random.nextInt(9));
-              switch (random.nextInt(5)) {
-                case 0 -> {
-                  tx.put("a", key, utf8("7"));
-                  model.put(key, 7L);
-                }
-                case 1 -> {
-                  tx.delete("a", key);
-                  model.remove(key);
-                }
-                case 2 -> {
-                  tx.increment("a", key, 3);
-                  model.merge(key, 3L, Long::sum);
-                }
-                case 3 ->
-                    assertThat(tx.get("a", key).map(entry -> entry.value().toUtf8()))
-                        .isEqualTo(Optional.ofNullable(model.get(key)).map(String::valueOf));
-                default -> {
-                  Scan scan = Scan.all().limit(1 + random.nextInt(9));
-                  boolean reverse = random.nextBoolean();
-                  List<String> expected =
-                      (reverse ? model.descendingMap() : model)
-                          .entrySet().stream()
-                              .limit(scan.limit())
-                              .map(entry -> entry.getKey() + "=" + entry.getValue())
-                              .toList();
-                  List<String> found = new ArrayList<>();
-                  Scan next = reverse ? scan.reversed() : scan;
-                  while (next != null) {
-                    Page page = tx.scan("a", next);
-                    page.entries()
-                        .forEach(entry -> found.add(entry.key() + "=" + entry.value().toUtf8()));
-                    next = page.next();
-                  }
-                  assertThat(found).isEqualTo(expected);
-                }
-              }
+      kv.transact(tx -> {
+        for (int i = 0; i < 12; i++) {
+          Bytes key = account(random.nextInt(9));
+          switch (random.nextInt(5)) {
+            case 0 -> {
+              tx.put("a", key, utf8("7"));
+              model.put(key, 7L);
             }
-            return null;
-          });
+            case 1 -> {
+              tx.delete("a", key);
+              model.remove(key);
+            }
+            case 2 -> {
+              tx.increment("a", key, 3);
+              model.merge(key, 3L, Long::sum);
+            }
+            case 3 ->
+                assertThat(tx.get("a", key).map(entry -> entry.value().toUtf8()))
+                    .isEqualTo(Optional.ofNullable(model.get(key)).map(String::valueOf));
+            default -> {
+              Scan scan = Scan.all().limit(1 + random.nextInt(9));
+              boolean reverse = random.nextBoolean();
+              List<String> expected =
+                  (reverse ? model.descendingMap() : model)
+                      .entrySet().stream()
+                          .limit(scan.limit())
+                          .map(entry -> entry.getKey() + "=" + entry.getValue())
+                          .toList();
+              List<String> found = new ArrayList<>();
+              Scan next = reverse ? scan.reversed() : scan;
+              while (next != null) {
+                Page page = tx.scan("a", next);
+                page.entries()
+                    .forEach(entry -> found.add(entry.key() + "=" + entry.value().toUtf8()));
+                next = page.next();
+              }
+              assertThat(found).isEqualTo(expected);
+            }
+          }
+        }
+        return null;
+      });
       TreeMap<Bytes, Long> left = new TreeMap<>();
       kv.keyspace("a")
           .scan(Scan.all())
@@ -184,28 +181,25 @@ class EmbeddedTransactionsTest {
     AtomicInteger runs = new AtomicInteger();
     Keyspace keyspace = kv.keyspace("a");
     long seen =
-        kv.transact(
-            tx -> {
-              long count = tx.scan("a", Scan.all()).entries().size();
-              if (runs.getAndIncrement() == 0) {
-                keyspace.put(utf8("phantom"), utf8("1"));
-              }
-              tx.put("b", utf8("count"), utf8(Long.toString(count)));
-              return count;
-            });
+        kv.transact(tx -> {
+          long count = tx.scan("a", Scan.all()).entries().size();
+          if (runs.getAndIncrement() == 0) {
+            keyspace.put(utf8("phantom"), utf8("1"));
+          }
+          tx.put("b", utf8("count"), utf8(Long.toString(count)));
+          return count;
+        });
     assertThat(seen).isEqualTo(1);
     assertThat(runs).hasValue(2);
   }
 
   @Test
   void transactionThatThrowsWritesNothing() {
-    assertThatThrownBy(
-            () ->
-                kv.transact(
-                    tx -> {
-                      tx.put("a", utf8("k"), utf8("v"));
-                      throw new IllegalStateException("no");
-                    }))
+    assertThatThrownBy(() ->
+            kv.transact(tx -> {
+              tx.put("a", utf8("k"), utf8("v"));
+              throw new IllegalStateException("no");
+            }))
         .hasMessage("no");
     assertThat(kv.keyspace("a").get(utf8("k"))).isEmpty();
   }
@@ -217,16 +211,14 @@ class EmbeddedTransactionsTest {
         EmbeddedKv.open(
             Stores.engine(directory.resolve("short-timeout")),
             EmbeddedOptions.defaults().platform(Platform.system().withClock(clock)));
-    assertThatThrownBy(
-            () ->
-                store.transact(
-                    tx -> {
-                      tx.get("a", utf8("hot"));
-                      store.keyspace("a").put(utf8("hot"), utf8("other"));
-                      tx.put("a", utf8("x"), utf8("1"));
-                      clock.advance(Duration.ofSeconds(3));
-                      return null;
-                    }))
+    assertThatThrownBy(() ->
+            store.transact(tx -> {
+              tx.get("a", utf8("hot"));
+              store.keyspace("a").put(utf8("hot"), utf8("other"));
+              tx.put("a", utf8("x"), utf8("1"));
+              clock.advance(Duration.ofSeconds(3));
+              return null;
+            }))
         .isInstanceOfSatisfying(
             KvException.class,
             e -> {
@@ -242,15 +234,13 @@ class EmbeddedTransactionsTest {
     EmbeddedOptions options =
         EmbeddedOptions.defaults().platform(Platform.system().withClock(clock));
     try (Kv store = EmbeddedKv.open(Stores.engine(directory.resolve("slow")), options)) {
-      assertThatThrownBy(
-              () ->
-                  store.transact(
-                      tx -> {
-                        assertThat(tx.stream("a", Scan.all())).isEmpty();
-                        IntStream.range(0, 100).forEach(i -> tx.put("a", utf8("k" + i), utf8("1")));
-                        clock.advance(Duration.ofSeconds(11));
-                        return null;
-                      }))
+      assertThatThrownBy(() ->
+              store.transact(tx -> {
+                assertThat(tx.stream("a", Scan.all())).isEmpty();
+                IntStream.range(0, 100).forEach(i -> tx.put("a", utf8("k" + i), utf8("1")));
+                clock.advance(Duration.ofSeconds(11));
+                return null;
+              }))
           .isInstanceOfSatisfying(
               KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED))
           .hasMessageContaining("its timeout of PT10S");
@@ -282,14 +272,12 @@ class EmbeddedTransactionsTest {
   @Test
   void failedIncrementAbortsTheWholeTransaction() {
     kv.keyspace("a").put(utf8("word"), utf8("no number"));
-    assertThatThrownBy(
-            () ->
-                kv.transact(
-                    tx -> {
-                      tx.put("a", utf8("k"), utf8("v"));
-                      tx.increment("a", utf8("word"), 1);
-                      return null;
-                    }))
+    assertThatThrownBy(() ->
+            kv.transact(tx -> {
+              tx.put("a", utf8("k"), utf8("v"));
+              tx.increment("a", utf8("word"), 1);
+              return null;
+            }))
         .hasMessageContaining("not a 64-bit decimal integer");
     assertThat(kv.keyspace("a").get(utf8("k"))).isEmpty();
   }
@@ -303,19 +291,18 @@ class EmbeddedTransactionsTest {
     List<Bytes> keys = List.of(utf8("k"), utf8("sum"), utf8("gone"), utf8("new"), utf8("none"));
     AtomicInteger runs = new AtomicInteger();
     List<String> found =
-        kv.transact(
-            tx -> {
-              tx.increment("a", utf8("sum"), 40);
-              tx.delete("a", utf8("gone"));
-              tx.put("a", utf8("new"), utf8("4"));
-              Map<Bytes, Entry> entries = tx.getAll("a", keys);
-              if (runs.getAndIncrement() == 0) {
-                keyspace.put(utf8("k"), utf8("5"));
-              }
-              return entries.values().stream()
-                  .map(entry -> entry.key() + "=" + entry.value().toUtf8())
-                  .toList();
-            });
+        kv.transact(tx -> {
+          tx.increment("a", utf8("sum"), 40);
+          tx.delete("a", utf8("gone"));
+          tx.put("a", utf8("new"), utf8("4"));
+          Map<Bytes, Entry> entries = tx.getAll("a", keys);
+          if (runs.getAndIncrement() == 0) {
+            keyspace.put(utf8("k"), utf8("5"));
+          }
+          return entries.values().stream()
+              .map(entry -> entry.key() + "=" + entry.value().toUtf8())
+              .toList();
+        });
     assertThat(found).containsExactly("k=5", "sum=42", "new=4");
     assertThat(runs).hasValue(2);
   }
@@ -332,17 +319,16 @@ class EmbeddedTransactionsTest {
     for (Scan all : List.of(Scan.all(), Scan.all().reversed())) {
       List<Bytes> found = new ArrayList<>();
       AtomicInteger pages = new AtomicInteger();
-      kv.transact(
-          tx -> {
-            tx.put("a", utf8("a"), utf8("own"));
-            tx.delete("a", utf8("z"));
-            for (Scan next = all; next != null; pages.incrementAndGet()) {
-              Page page = tx.scan("a", next);
-              page.entries().forEach(entry -> found.add(entry.key()));
-              next = page.next();
-            }
-            return null;
-          });
+      kv.transact(tx -> {
+        tx.put("a", utf8("a"), utf8("own"));
+        tx.delete("a", utf8("z"));
+        for (Scan next = all; next != null; pages.incrementAndGet()) {
+          Page page = tx.scan("a", next);
+          page.entries().forEach(entry -> found.add(entry.key()));
+          next = page.next();
+        }
+        return null;
+      });
       List<Bytes> expected = new ArrayList<>(keys);
       expected.add(0, utf8("a"));
       if (all.isReverse()) {
@@ -359,17 +345,13 @@ class EmbeddedTransactionsTest {
     kv.keyspace("a").put(utf8("max"), utf8(Long.toString(Long.MAX_VALUE)));
     Map<String, ErrorCode> codes =
         Map.of("word", ErrorCode.CONDITION_FAILED, "max", ErrorCode.TOO_LARGE);
-    codes.forEach(
-        (key, code) ->
-            assertThatThrownBy(
-                    () ->
-                        kv.transact(
-                            tx -> {
-                              tx.increment("a", utf8(key), 1);
-                              return tx.get("a", utf8(key));
-                            }))
-                .isInstanceOfSatisfying(
-                    KvException.class, e -> assertThat(e.code()).isEqualTo(code)));
+    codes.forEach((key, code) ->
+        assertThatThrownBy(() ->
+                kv.transact(tx -> {
+                  tx.increment("a", utf8(key), 1);
+                  return tx.get("a", utf8(key));
+                }))
+            .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.code()).isEqualTo(code)));
   }
 
   @Test
@@ -383,14 +365,13 @@ class EmbeddedTransactionsTest {
   @Test
   void transactionalIncrementRejectsANumberWithLeadingZeros() {
     kv.keyspace("a").put(utf8("padded"), utf8("007"));
-    kv.transact(
-        tx -> {
-          tx.increment("a", utf8("padded"), 1);
-          assertThatThrownBy(() -> tx.get("a", utf8("padded")))
-              .hasMessageContaining("not a 64-bit decimal integer");
-          tx.put("a", utf8("padded"), utf8("8"));
-          return null;
-        });
+    kv.transact(tx -> {
+      tx.increment("a", utf8("padded"), 1);
+      assertThatThrownBy(() -> tx.get("a", utf8("padded")))
+          .hasMessageContaining("not a 64-bit decimal integer");
+      tx.put("a", utf8("padded"), utf8("8"));
+      return null;
+    });
     assertThat(number(kv.keyspace("a").get(utf8("padded")))).isEqualTo(8);
   }
 }

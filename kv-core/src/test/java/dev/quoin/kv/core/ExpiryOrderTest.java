@@ -219,11 +219,10 @@ class ExpiryOrderTest {
   /** Starts a call once the next write has read its entries, and they have then expired. */
   private <T> FutureTask<T> duringNextWrite(Callable<T> call) {
     FutureTask<T> task = new FutureTask<>(call);
-    beforeWrite.set(
-        () -> {
-          clock.advance(LIFETIME);
-          start(task);
-        });
+    beforeWrite.set(() -> {
+      clock.advance(LIFETIME);
+      start(task);
+    });
     return task;
   }
 
@@ -260,13 +259,12 @@ class ExpiryOrderTest {
   void readThatWaitsForAWriteEndsByItsDeadline() {
     putExpiring(A, false);
     Keyspace hasty = keyspace.withTimeout(Duration.ofMillis(1));
-    beforeWrite.set(
-        () -> {
-          clock.advance(LIFETIME);
-          KvException failure =
-              CompletableFuture.supplyAsync(() -> failureOf(() -> hasty.get(A))).join();
-          assertThat(failure.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
-        });
+    beforeWrite.set(() -> {
+      clock.advance(LIFETIME);
+      KvException failure =
+          CompletableFuture.supplyAsync(() -> failureOf(() -> hasty.get(A))).join();
+      assertThat(failure.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
+    });
     assertThat(keyspace.expire(A, Expiry.NEVER)).isTrue();
   }
 
@@ -275,11 +273,10 @@ class ExpiryOrderTest {
   void readDoesNotWaitForAWriteThatPrecedesOnlyLaterExpiries(Observer observer) {
     putExpiring(A, false);
     keyspace.put(B, utf8("1"), PutOptions.ALWAYS.expiresAfter(HOUR));
-    beforeWrite.set(
-        () -> {
-          clock.advance(LIFETIME);
-          assertThat(CompletableFuture.supplyAsync(() -> exists(observer)).join()).isFalse();
-        });
+    beforeWrite.set(() -> {
+      clock.advance(LIFETIME);
+      assertThat(CompletableFuture.supplyAsync(() -> exists(observer)).join()).isFalse();
+    });
     assertThat(keyspace.increment(B, 1)).isEqualTo(2);
   }
 
@@ -372,33 +369,30 @@ class ExpiryOrderTest {
   @Test
   void readDoesNotShowAnEntryTogetherWithAWriteThatFoundItExpired() {
     putExpiring(A, false);
-    beforeSnapshot.set(
-        () -> {
-          clock.advance(LIFETIME);
-          assertThat(runIf(List.of(is(A, null)), put("b", "1"))).isTrue();
-        });
+    beforeSnapshot.set(() -> {
+      clock.advance(LIFETIME);
+      assertThat(runIf(List.of(is(A, null)), put("b", "1"))).isTrue();
+    });
     assertThat(keyspace.getAll(List.of(A, B))).containsOnlyKeys(B);
   }
 
   @Test
   void readOfLeasedEntriesIgnoresWhatHappensToTheLeaseAfterItsSnapshot() {
     putExpiring(A, true);
-    afterSnapshot.set(
-        () -> {
-          keyspace.put(A, utf8("no longer leased"));
-          assertThat(renew(Duration.ZERO)).isTrue();
-        });
+    afterSnapshot.set(() -> {
+      keyspace.put(A, utf8("no longer leased"));
+      assertThat(renew(Duration.ZERO)).isTrue();
+    });
     assertThat(keyspace.getAll(List.of(A, B))).containsOnlyKeys(A);
   }
 
   @Test
   void getDoesNotMissAnEntryThatLeftItsLeaseBeforeTheEnd() {
     putExpiring(A, true);
-    afterLookup.set(
-        () -> {
-          keyspace.put(A, utf8("no longer leased"));
-          assertThat(renew(Duration.ZERO)).isTrue();
-        });
+    afterLookup.set(() -> {
+      keyspace.put(A, utf8("no longer leased"));
+      assertThat(renew(Duration.ZERO)).isTrue();
+    });
     assertThat(exists(Observer.REMOTE_GET)).isTrue();
   }
 
@@ -413,18 +407,17 @@ class ExpiryOrderTest {
 
   /** Extends A and lets its former expiry pass, after each snapshot that is taken without locks. */
   private void overtakeAfterSnapshot(AtomicInteger count) {
-    afterSnapshot.set(
-        () -> {
-          Keyspace hasty = keyspace.withTimeout(Duration.ofMillis(1));
-          Expiry later = Expiry.after(LIFETIME.multipliedBy(2));
-          if (CompletableFuture.supplyAsync(() -> hasty.expire(A, later))
-              .exceptionally(locked -> false)
-              .join()) {
-            clock.advance(LIFETIME);
-            assertThat(keyspace.get(A)).isPresent();
-            assertThat(count.incrementAndGet()).isLessThan(10);
-            overtakeAfterSnapshot(count);
-          }
-        });
+    afterSnapshot.set(() -> {
+      Keyspace hasty = keyspace.withTimeout(Duration.ofMillis(1));
+      Expiry later = Expiry.after(LIFETIME.multipliedBy(2));
+      if (CompletableFuture.supplyAsync(() -> hasty.expire(A, later))
+          .exceptionally(locked -> false)
+          .join()) {
+        clock.advance(LIFETIME);
+        assertThat(keyspace.get(A)).isPresent();
+        assertThat(count.incrementAndGet()).isLessThan(10);
+        overtakeAfterSnapshot(count);
+      }
+    });
   }
 }

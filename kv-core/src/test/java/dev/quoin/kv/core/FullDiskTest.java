@@ -218,15 +218,13 @@ class FullDiskTest {
 
   private static Stream<Arguments> onEveryRoute(Request... writes) {
     return Stream.of(writes)
-        .flatMap(
-            write ->
-                Stream.of(Route.values())
-                    .filter(
-                        route ->
-                            RequestType.isKeyWrite(write)
-                                || route == Route.ALONE
-                                || route == Route.IN_SESSION)
-                    .map(route -> Arguments.of(route, write)));
+        .flatMap(write ->
+            Stream.of(Route.values())
+                .filter(route ->
+                    RequestType.isKeyWrite(write)
+                        || route == Route.ALONE
+                        || route == Route.IN_SESSION)
+                .map(route -> Arguments.of(route, write)));
   }
 
   static Stream<Arguments> writesThatAddData() {

@@ -53,11 +53,10 @@ class InterruptedCallsTest {
       keyspace.put(utf8("a"), utf8("not interrupted"));
     }
     assertThat(failures)
-        .allSatisfy(
-            failure -> {
-              assertThat(((KvException) failure).code()).isEqualTo(ErrorCode.CANCELLED);
-              assertThat(failure).hasMessageContaining("interrupted");
-            });
+        .allSatisfy(failure -> {
+          assertThat(((KvException) failure).code()).isEqualTo(ErrorCode.CANCELLED);
+          assertThat(failure).hasMessageContaining("interrupted");
+        });
   }
 
   private static void writeInterrupted(Keyspace keyspace, List<Throwable> failures) {
@@ -90,16 +89,15 @@ class InterruptedCallsTest {
             keyspace
                 .async()
                 .get(utf8("a"))
-                .thenApply(
-                    found -> {
-                      boolean interrupted =
-                          Thread.currentThread().getName().startsWith("quoin")
-                              && Thread.currentThread().isInterrupted();
-                      if (Thread.currentThread().getName().startsWith("quoin")) {
-                        Thread.currentThread().interrupt();
-                      }
-                      return interrupted;
-                    }));
+                .thenApply(found -> {
+                  boolean interrupted =
+                      Thread.currentThread().getName().startsWith("quoin")
+                          && Thread.currentThread().isInterrupted();
+                  if (Thread.currentThread().getName().startsWith("quoin")) {
+                    Thread.currentThread().interrupt();
+                  }
+                  return interrupted;
+                }));
       }
       assertThat(seen).allSatisfy(one -> assertThat(one.join()).isFalse());
     }

@@ -41,21 +41,19 @@ class NestedTransactionsTest {
   }
 
   private static boolean increment(Kv store) {
-    return store.transact(
-        tx -> {
-          tx.increment("a", COUNT, 1);
-          return true;
-        });
+    return store.transact(tx -> {
+      tx.increment("a", COUNT, 1);
+      return true;
+    });
   }
 
   private void outer(Consumer<Transaction> work) {
-    kv.transact(
-        tx -> {
-          attempts++;
-          work.accept(tx);
-          tx.put("b", RESULT, utf8("done"));
-          return true;
-        });
+    kv.transact(tx -> {
+      attempts++;
+      work.accept(tx);
+      tx.put("b", RESULT, utf8("done"));
+      return true;
+    });
   }
 
   private void assertFailsSoon(Consumer<Transaction> work) {
@@ -73,11 +71,10 @@ class NestedTransactionsTest {
 
   @Test
   void parentFailsSoonIfItsChildChangesAKeyThatItHasRead() {
-    assertFailsSoon(
-        tx -> {
-          tx.get("a", COUNT);
-          increment(kv);
-        });
+    assertFailsSoon(tx -> {
+      tx.get("a", COUNT);
+      increment(kv);
+    });
   }
 
   @Test
@@ -86,21 +83,19 @@ class NestedTransactionsTest {
         TransactionRequest.builder()
             .then(TransactionRequest.Operation.increment("a", COUNT, 1))
             .build();
-    assertFailsSoon(
-        tx -> {
-          tx.scan("a", Scan.all());
-          kv.transact(inner -> kv.transact(request));
-        });
+    assertFailsSoon(tx -> {
+      tx.scan("a", Scan.all());
+      kv.transact(inner -> kv.transact(request));
+    });
   }
 
   @Test
   void childMayCreateWhatItsParentFoundMissing() {
-    outer(
-        tx -> {
-          if (tx.get("a", COUNT).isEmpty()) {
-            increment(kv);
-          }
-        });
+    outer(tx -> {
+      if (tx.get("a", COUNT).isEmpty()) {
+        increment(kv);
+      }
+    });
 
     assertThat(attempts).isEqualTo(2);
     assertThat(kv.keyspace("b").get(RESULT)).isPresent();
@@ -109,15 +104,14 @@ class NestedTransactionsTest {
   @Test
   void otherConflictsAreNotBlamedOnAnEarlierChildOrOneOfAnotherStore() {
     try (Kv mirror = EmbeddedKv.open(Stores.engine(directory.resolve("mirror")))) {
-      outer(
-          tx -> {
-            increment(kv);
-            tx.get("a", COUNT);
-            increment(mirror);
-            if (attempts < 6) {
-              kv.keyspace("a").increment(COUNT, 1);
-            }
-          });
+      outer(tx -> {
+        increment(kv);
+        tx.get("a", COUNT);
+        increment(mirror);
+        if (attempts < 6) {
+          kv.keyspace("a").increment(COUNT, 1);
+        }
+      });
     }
 
     assertThat(attempts).isEqualTo(6);
@@ -125,17 +119,15 @@ class NestedTransactionsTest {
   }
 
   private void fillUpTo(int size) {
-    outer(
-        tx -> {
-          int found = tx.scan("a", Scan.all().limit(size)).entries().size();
-          if (found < size) {
-            kv.transact(
-                inner -> {
-                  inner.put("a", utf8("key-" + found), COUNT);
-                  return true;
-                });
-          }
+    outer(tx -> {
+      int found = tx.scan("a", Scan.all().limit(size)).entries().size();
+      if (found < size) {
+        kv.transact(inner -> {
+          inner.put("a", utf8("key-" + found), COUNT);
+          return true;
         });
+      }
+    });
   }
 
   @Test
@@ -148,18 +140,16 @@ class NestedTransactionsTest {
 
   @Test
   void childThatDeletesNothingIsNotBlamedForOtherWriters() {
-    outer(
-        tx -> {
-          tx.scan("a", Scan.all());
-          kv.transact(
-              inner -> {
-                inner.delete("a", RESULT);
-                return true;
-              });
-          if (attempts < 6) {
-            CompletableFuture.runAsync(() -> increment(kv)).join();
-          }
-        });
+    outer(tx -> {
+      tx.scan("a", Scan.all());
+      kv.transact(inner -> {
+        inner.delete("a", RESULT);
+        return true;
+      });
+      if (attempts < 6) {
+        CompletableFuture.runAsync(() -> increment(kv)).join();
+      }
+    });
 
     assertThat(attempts).isEqualTo(6);
   }

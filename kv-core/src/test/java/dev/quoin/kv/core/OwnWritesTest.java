@@ -28,12 +28,11 @@ class OwnWritesTest {
               new EmbeddedTransactions(kv.store()),
               Platform.system().withClock(ahead),
               Duration.ofSeconds(10))
-          .run(
-              tx -> {
-                tx.put("a", key, utf8("5"), Expiry.at(end));
-                tx.increment("a", key, 1);
-                return null;
-              });
+          .run(tx -> {
+            tx.put("a", key, utf8("5"), Expiry.at(end));
+            tx.increment("a", key, 1);
+            return null;
+          });
 
       assertThat(kv.keyspace("a").get(key).orElseThrow().value()).isEqualTo(utf8("6"));
       assertThat(kv.keyspace("a").expiry(key)).contains(end);
@@ -46,12 +45,11 @@ class OwnWritesTest {
     try (EmbeddedKv kv = EmbeddedKv.open(Stores.engine(directory))) {
       kv.keyspace("a").put(key, utf8("-3"));
       Bytes seen =
-          kv.transact(
-              tx -> {
-                tx.increment("a", key, Long.MAX_VALUE);
-                tx.increment("a", key, 1);
-                return tx.get("a", key).orElseThrow().value();
-              });
+          kv.transact(tx -> {
+            tx.increment("a", key, Long.MAX_VALUE);
+            tx.increment("a", key, 1);
+            return tx.get("a", key).orElseThrow().value();
+          });
 
       assertThat(seen).isEqualTo(utf8(Long.toString(Long.MAX_VALUE - 2)));
       assertThat(kv.keyspace("a").get(key).orElseThrow().value()).isEqualTo(seen);

@@ -107,13 +107,11 @@ class PendingSyncsTest {
   @Test
   void writersOfOneKeyWaitForTheDiskTogether() throws Exception {
     for (int i = 0; i < 8; i++) {
-      startUntilSync(
-          () ->
-              kv.inTransaction(
-                  tx -> {
-                    tx.scan(NAME, Scan.all());
-                    tx.increment(NAME, KEY, 1);
-                  }));
+      startUntilSync(() ->
+          kv.inTransaction(tx -> {
+            tx.scan(NAME, Scan.all());
+            tx.increment(NAME, KEY, 1);
+          }));
     }
 
     assertThat(keyspace.get(KEY).orElseThrow().value()).isEqualTo(utf8("8"));
@@ -122,31 +120,27 @@ class PendingSyncsTest {
   /** Calls that change nothing, and whose answer reveals the write of {@link #KEY}. */
   enum Answer {
     FAILED_CONDITION(store -> store.kv.keyspace(NAME).putIfAbsent(KEY, VALUE)),
-    REFUSED_INCREMENT(
-        store ->
-            assertThatThrownBy(() -> store.kv.keyspace(NAME).increment(KEY, 1))
-                .isInstanceOf(KvException.class)),
+    REFUSED_INCREMENT(store ->
+        assertThatThrownBy(() -> store.kv.keyspace(NAME).increment(KEY, 1))
+            .isInstanceOf(KvException.class)),
     ASYNCHRONOUS_FAILED_CONDITION(
         store -> store.kv.keyspace(NAME).async().putIfAbsent(KEY, VALUE).join()),
-    ASYNCHRONOUS_REFUSAL(
-        store ->
-            assertThatThrownBy(() -> store.kv.keyspace(NAME).async().increment(KEY, 1).join())
-                .hasCauseInstanceOf(KvException.class)),
+    ASYNCHRONOUS_REFUSAL(store ->
+        assertThatThrownBy(() -> store.kv.keyspace(NAME).async().increment(KEY, 1).join())
+            .hasCauseInstanceOf(KvException.class)),
     TRANSACTION_WITH_ONE_READ(store -> store.kv.transact(tx -> tx.get(NAME, KEY))),
     TRANSACTION_WITH_TWO_READS(
         store -> store.kv.transact(tx -> tx.getAll(NAME, List.of(KEY, OTHER)))),
     TRANSACTION_WITH_A_SCAN(store -> store.kv.transact(tx -> tx.scan(NAME, Scan.all()))),
-    CHECK_OF_A_CLIENT(
-        store ->
-            store.execute(
-                new Request.Transact(
-                    List.of(new Check.Unchanged(NAME, KEY, null)), List.of(), List.of()))),
+    CHECK_OF_A_CLIENT(store ->
+        store.execute(
+            new Request.Transact(
+                List.of(new Check.Unchanged(NAME, KEY, null)), List.of(), List.of()))),
     CONDITION_IN_A_PIPELINE(
         store -> store.execute(new Request.Many(List.of(ServedStore.putIfAbsent("order", "1"))))),
-    REFUSAL_IN_A_PIPELINE(
-        store ->
-            store.execute(
-                new Request.Many(List.of(new Request.Update(NAME, KEY, new Edit.Increment(1)))))),
+    REFUSAL_IN_A_PIPELINE(store ->
+        store.execute(
+            new Request.Many(List.of(new Request.Update(NAME, KEY, new Edit.Increment(1)))))),
     BACKUP(store -> StoreExport.live(store.kv).seal(0, 0));
 
     @SuppressWarnings("ImmutableEnumChecker") // The lambdas have no state.
@@ -187,10 +181,9 @@ class PendingSyncsTest {
   void watchGetsWritesOnlyAfterTheirSync() throws Exception {
     try (Watch watch = keyspace.watch(KeyRange.all())) {
       startUntilSync(() -> keyspace.put(KEY, VALUE));
-      startUntilSync(
-          () ->
-              store.execute(
-                  new Request.Many(List.of(ServedStore.put("a", "1"), ServedStore.put("b", "1")))));
+      startUntilSync(() ->
+          store.execute(
+              new Request.Many(List.of(ServedStore.put("a", "1"), ServedStore.put("b", "1")))));
       assertThat(watch.next(Duration.ZERO)).isEmpty();
 
       finishSyncs();
@@ -394,13 +387,12 @@ class PendingSyncsTest {
   void watchDoesNotWaitForTheEndOfReplaceAll() {
     Map<Long, Long> view = numbers();
     try (Watch watch = kv.keyspace("map").watch(KeyRange.all())) {
-      view.replaceAll(
-          (key, value) -> {
-            if (key == 1) {
-              assertThat(watch.next(Duration.ofSeconds(30))).isPresent();
-            }
-            return -1L;
-          });
+      view.replaceAll((key, value) -> {
+        if (key == 1) {
+          assertThat(watch.next(Duration.ofSeconds(30))).isPresent();
+        }
+        return -1L;
+      });
     }
   }
 

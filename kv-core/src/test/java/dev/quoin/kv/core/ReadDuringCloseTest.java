@@ -40,16 +40,15 @@ class ReadDuringCloseTest {
         EmbeddedKv.open(Stores.engine(directory), EmbeddedOptions.defaults().platform(platform));
     kv.keyspace("a").put(utf8("k"), utf8("v"));
 
-    assertThatThrownBy(
-            () ->
-                kv.read(
-                    Set.of("a"),
-                    view -> {
-                      // A read looks at the clock once before it checks that the store is open, and
-                      // again after.
-                      onNextTick.set(() -> onNextTick.set(kv::close));
-                      return view.get("a", utf8("k"));
-                    }))
+    assertThatThrownBy(() ->
+            kv.read(
+                Set.of("a"),
+                view -> {
+                  // A read looks at the clock once before it checks that the store is open, and
+                  // again after.
+                  onNextTick.set(() -> onNextTick.set(kv::close));
+                  return view.get("a", utf8("k"));
+                }))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CLOSED));
   }

@@ -140,14 +140,13 @@ class SessionConcurrencyTest {
       List<Future<List<Response>>> writers = new ArrayList<>();
       for (int writer = 0; writer < 4; writer++) {
         writers.add(
-            threads.submit(
-                () -> {
-                  List<Response> responses = new ArrayList<>();
-                  for (int i = 1; i <= writes; i++) {
-                    responses.add(store.executeInSession(i, 0, putIfAbsent("k" + i, "1")));
-                  }
-                  return responses;
-                }));
+            threads.submit(() -> {
+              List<Response> responses = new ArrayList<>();
+              for (int i = 1; i <= writes; i++) {
+                responses.add(store.executeInSession(i, 0, putIfAbsent("k" + i, "1")));
+              }
+              return responses;
+            }));
       }
       List<Response> responses = writers.get(0).get();
       assertThat(responses).hasSize(writes).allMatch(Response.Written.class::isInstance);

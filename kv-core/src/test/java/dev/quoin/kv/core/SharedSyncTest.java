@@ -170,10 +170,9 @@ class SharedSyncTest {
       assertThat(store.value("k1")).as("applied before the sync ends").isEqualTo("v1");
       RequestContext now = RequestContext.until(System.nanoTime());
       KvException waited =
-          failureOf(
-              () ->
-                  store.service.execute(
-                      now.withSession(ServedStore.SESSION, 2, 0), putIfAbsent("k1", "v1")));
+          failureOf(() ->
+              store.service.execute(
+                  now.withSession(ServedStore.SESSION, 2, 0), putIfAbsent("k1", "v1")));
       assertThat(waited.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
       assertThat(waited.outcome()).isEqualTo(Outcome.IN_DOUBT);
       released.countDown();

@@ -21,21 +21,19 @@ class SharedTransactionTest {
   @Test
   void commitHasTheWritesOfAllThreads(@TempDir Path directory) {
     try (Kv kv = EmbeddedKv.open(Stores.engine(directory))) {
-      kv.transact(
-          tx -> {
-            Workers workers = new Workers();
-            for (String thread : List.of("a", "b", "c", "d")) {
-              workers.start(
-                  () -> {
-                    for (int i = 0; i < 2_000; i++) {
-                      tx.put("rows", utf8(thread + i), Bytes.EMPTY);
-                      tx.increment("totals", utf8("rows"), 1);
-                    }
-                  });
+      kv.transact(tx -> {
+        Workers workers = new Workers();
+        for (String thread : List.of("a", "b", "c", "d")) {
+          workers.start(() -> {
+            for (int i = 0; i < 2_000; i++) {
+              tx.put("rows", utf8(thread + i), Bytes.EMPTY);
+              tx.increment("totals", utf8("rows"), 1);
             }
-            workers.join();
-            return true;
           });
+        }
+        workers.join();
+        return true;
+      });
 
       assertThat(kv.keyspace("rows").count(KeyRange.all())).isEqualTo(8_000);
       assertThat(kv.keyspace("totals").get(utf8("rows")).map(Entry::value)).contains(utf8("8000"));

@@ -90,15 +90,14 @@ class StreamPagesTest {
   void findFirstInATransactionDoesNotConflictWithALaterKey() {
     AtomicInteger attempts = new AtomicInteger();
 
-    kv.transact(
-        tx -> {
-          Bytes first = tx.stream("jobs", Scan.all()).findFirst().orElseThrow().key();
-          if (attempts.incrementAndGet() == 1) {
-            CompletableFuture.runAsync(() -> jobs.put("0050", "changed")).join();
-          }
-          tx.delete("jobs", first);
-          return first;
-        });
+    kv.transact(tx -> {
+      Bytes first = tx.stream("jobs", Scan.all()).findFirst().orElseThrow().key();
+      if (attempts.incrementAndGet() == 1) {
+        CompletableFuture.runAsync(() -> jobs.put("0050", "changed")).join();
+      }
+      tx.delete("jobs", first);
+      return first;
+    });
 
     assertThat(attempts).hasValue(1);
   }
@@ -116,12 +115,11 @@ class StreamPagesTest {
     for (Consumer<Consumer<Object>> loop : loops) {
       jobs.put("2000", VALUE);
       AtomicInteger seen = new AtomicInteger();
-      loop.accept(
-          element -> {
-            if (seen.incrementAndGet() == 1) {
-              jobs.delete("2000");
-            }
-          });
+      loop.accept(element -> {
+        if (seen.incrementAndGet() == 1) {
+          jobs.delete("2000");
+        }
+      });
       assertThat(seen).hasValue(ENTRIES);
     }
   }
@@ -142,11 +140,10 @@ class StreamPagesTest {
     boolean found =
         jobs.asMap().values().stream()
             .limit(100)
-            .anyMatch(
-                value -> {
-                  jobs.put("0050", "changed");
-                  return value.equals("changed");
-                });
+            .anyMatch(value -> {
+              jobs.put("0050", "changed");
+              return value.equals("changed");
+            });
 
     assertThat(found).isTrue();
   }

@@ -75,13 +75,11 @@ class TransactionInstantTest {
   @MethodSource("failures")
   void failureReachesTheCallerOnlyIfItsReadsAreOfOneInstant(Throwable failure) {
     assertThat(kv.<Boolean>transact(tx -> seesTwoInstants(tx) && raise(failure))).isFalse();
-    assertThatThrownBy(
-            () ->
-                kv.transact(
-                    tx -> {
-                      tx.put("k", A, utf8("discarded"));
-                      return raise(failure);
-                    }))
+    assertThatThrownBy(() ->
+            kv.transact(tx -> {
+              tx.put("k", A, utf8("discarded"));
+              return raise(failure);
+            }))
         .isSameAs(failure);
     assertThat(kv.keyspace("k").get(A)).isEmpty();
   }
@@ -89,19 +87,18 @@ class TransactionInstantTest {
   @Test
   void scanThatFailsOnAnIncrementedEntryIsValidatedLikeAnyRead() {
     boolean sawTwoInstants =
-        kv.transact(
-            tx -> {
-              tx.increment("k", A, 1);
-              boolean existed = false;
-              try {
-                var unused = tx.scan("k", Scan.range(KeyRange.single(A)));
-              } catch (KvException notANumber) {
-                existed = true;
-              }
-              tx.delete("k", A);
-              clock.advance(LIFETIME);
-              return existed != tx.get("k", B).isPresent();
-            });
+        kv.transact(tx -> {
+          tx.increment("k", A, 1);
+          boolean existed = false;
+          try {
+            var unused = tx.scan("k", Scan.range(KeyRange.single(A)));
+          } catch (KvException notANumber) {
+            existed = true;
+          }
+          tx.delete("k", A);
+          clock.advance(LIFETIME);
+          return existed != tx.get("k", B).isPresent();
+        });
     assertThat(sawTwoInstants).isFalse();
   }
 }

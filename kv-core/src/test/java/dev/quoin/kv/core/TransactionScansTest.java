@@ -126,17 +126,16 @@ class TransactionScansTest {
     for (int gap = 1; gap < 20; gap += 2) {
       Bytes inserted = key(gap);
       AtomicInteger attempts = new AtomicInteger();
-      kv.transact(
-          tx -> {
-            drain(tx, Scan.all(), 0);
-            if (attempts.incrementAndGet() == 1) {
-              kv.keyspace(JOBS).async().put(inserted, VALUE).join();
-            }
-            for (int i = 0; i < 20; i += 2) {
-              tx.put(JOBS, key(i), VALUE);
-            }
-            return true;
-          });
+      kv.transact(tx -> {
+        drain(tx, Scan.all(), 0);
+        if (attempts.incrementAndGet() == 1) {
+          kv.keyspace(JOBS).async().put(inserted, VALUE).join();
+        }
+        for (int i = 0; i < 20; i += 2) {
+          tx.put(JOBS, key(i), VALUE);
+        }
+        return true;
+      });
       assertThat(attempts).hasValue(2);
       assertThat(kv.keyspace(JOBS).get(inserted)).isEmpty();
     }
@@ -153,14 +152,13 @@ class TransactionScansTest {
         model.put(key, VALUE);
       }
       AtomicInteger attempts = new AtomicInteger();
-      kv.transact(
-          tx -> {
-            assertThat(attempts.incrementAndGet()).isEqualTo(1);
-            for (int step = 0; step < 100; step++) {
-              step(tx, model, random);
-            }
-            return true;
-          });
+      kv.transact(tx -> {
+        assertThat(attempts.incrementAndGet()).isEqualTo(1);
+        for (int step = 0; step < 100; step++) {
+          step(tx, model, random);
+        }
+        return true;
+      });
     }
   }
 

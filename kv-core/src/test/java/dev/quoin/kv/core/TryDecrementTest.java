@@ -101,15 +101,14 @@ class TryDecrementTest {
   private int attempts(long before, long after, Consumer<Transaction> work) {
     stock.put(KEY, Codec.int64().encode(before));
     attempts = 0;
-    return transactions.run(
-        tx -> {
-          work.accept(tx);
-          tx.put(NAME, utf8("receipt"), KEY);
-          if (attempts++ == 0) {
-            stock.put(KEY, Codec.int64().encode(after));
-          }
-          return attempts;
-        });
+    return transactions.run(tx -> {
+      work.accept(tx);
+      tx.put(NAME, utf8("receipt"), KEY);
+      if (attempts++ == 0) {
+        stock.put(KEY, Codec.int64().encode(after));
+      }
+      return attempts;
+    });
   }
 
   private static void takeFive(Transaction tx) {
@@ -178,16 +177,15 @@ class TryDecrementTest {
 
   @Test
   void overflowBeforeADecrementIsReportedAlthoughADeleteFollows() {
-    assertThatThrownBy(
-            () ->
-                attempts(
-                    9,
-                    Long.MAX_VALUE,
-                    tx -> {
-                      tx.increment(NAME, KEY, 1);
-                      takeFive(tx);
-                      tx.delete(NAME, KEY);
-                    }))
+    assertThatThrownBy(() ->
+            attempts(
+                9,
+                Long.MAX_VALUE,
+                tx -> {
+                  tx.increment(NAME, KEY, 1);
+                  takeFive(tx);
+                  tx.delete(NAME, KEY);
+                }))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TOO_LARGE));
   }
@@ -195,11 +193,10 @@ class TryDecrementTest {
   @Test
   void ownPutThatExpiresBeforeTheCommitLeavesNoNegativeCounter() {
     boolean wasEnough =
-        transactions.run(
-            tx -> {
-              tx.put(NAME, KEY, utf8("9"), Expiry.at(Instant.ofEpochSecond(1)));
-              return tx.tryDecrement(NAME, KEY, 5);
-            });
+        transactions.run(tx -> {
+          tx.put(NAME, KEY, utf8("9"), Expiry.at(Instant.ofEpochSecond(1)));
+          return tx.tryDecrement(NAME, KEY, 5);
+        });
 
     assertThat(wasEnough).isTrue();
     assertThat(stock.get(KEY).map(Entry::value)).isEmpty();

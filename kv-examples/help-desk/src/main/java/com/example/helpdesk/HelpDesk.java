@@ -43,14 +43,13 @@ class HelpDesk {
   long open(@PathVariable String tenant, @RequestParam String email, @RequestParam String subject) {
     Tenant data = Tenant.of(kv, tenant);
     User user = data.user(email).orElseThrow(() -> new NoSuchElementException("no user " + email));
-    return kv.transact(
-        tx -> {
-          long number = data.numbers().in(tx).next();
-          data.tickets().in(tx).insert(number, new Ticket(user.email(), subject, Status.OPEN));
-          mails.in(tx).add(new Mail(user.email(), "We have received ticket " + number + "."));
-          escalations.in(tx).add(new Escalation(tenant, number), Duration.ofDays(1));
-          return number;
-        });
+    return kv.transact(tx -> {
+      long number = data.numbers().in(tx).next();
+      data.tickets().in(tx).insert(number, new Ticket(user.email(), subject, Status.OPEN));
+      mails.in(tx).add(new Mail(user.email(), "We have received ticket " + number + "."));
+      escalations.in(tx).add(new Escalation(tenant, number), Duration.ofDays(1));
+      return number;
+    });
   }
 
   @PostMapping("/tickets/{number}/close")

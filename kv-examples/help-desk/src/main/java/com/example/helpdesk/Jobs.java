@@ -48,15 +48,14 @@ class Jobs {
     String tenant = job.payload().tenant();
     long number = job.payload().ticket();
     Mail mail = new Mail(MANAGER, "Ticket " + number + " of " + tenant + " is overdue.");
-    kv.inTransaction(
-        tx -> {
-          job.complete(tx);
-          var tickets = Tenant.of(kv, tenant).tickets().in(tx);
-          if (tickets.get(number).filter(ticket -> ticket.status() == Status.OPEN).isPresent()) {
-            tickets.update(number, ticket -> ticket.with(Status.ESCALATED));
-            mails.in(tx).add(mail);
-          }
-        });
+    kv.inTransaction(tx -> {
+      job.complete(tx);
+      var tickets = Tenant.of(kv, tenant).tickets().in(tx);
+      if (tickets.get(number).filter(ticket -> ticket.status() == Status.OPEN).isPresent()) {
+        tickets.update(number, ticket -> ticket.with(Status.ESCALATED));
+        mails.in(tx).add(mail);
+      }
+    });
   }
 
   private void report(Job<Instant> job) {
@@ -64,10 +63,9 @@ class Jobs {
         Tenant.names(kv).stream()
             .map(name -> name + " " + Tenant.of(kv, name).count(Status.OPEN))
             .collect(Collectors.joining(", "));
-    kv.inTransaction(
-        tx -> {
-          job.complete(tx);
-          mails.in(tx).add(new Mail(MANAGER, "Open tickets: " + counts));
-        });
+    kv.inTransaction(tx -> {
+      job.complete(tx);
+      mails.in(tx).add(new Mail(MANAGER, "Open tickets: " + counts));
+    });
   }
 }

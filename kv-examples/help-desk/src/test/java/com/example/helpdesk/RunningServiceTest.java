@@ -66,9 +66,8 @@ class RunningServiceTest {
   private double metric(String name, String label) throws Exception {
     return get("/actuator/prometheus")
         .lines()
-        .filter(
-            line ->
-                line.startsWith(name + "{") && line.contains("\"mails\"") && line.contains(label))
+        .filter(line ->
+            line.startsWith(name + "{") && line.contains("\"mails\"") && line.contains(label))
         .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
         .findAny()
         .orElseThrow();

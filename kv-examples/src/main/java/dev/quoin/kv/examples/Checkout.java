@@ -40,44 +40,41 @@ final class Checkout {
 
   /** Returns whether the order exists now. A repetition with the same ID takes nothing more. */
   boolean reserve(String id, String customer, String item) {
-    return kv.transact(
-        tx -> {
-          if (orders.in(tx).get(id).isPresent()) {
-            return true;
-          }
-          if (bought.in(tx).get(customer) >= 2 || !stock.in(tx).tryDecrement(item, 1)) {
-            return false;
-          }
-          bought.in(tx).increment(customer, 1);
-          String timeoutId = timeouts.in(tx).add(id, Duration.ofMinutes(15));
-          orders.in(tx).insert(id, new Order(customer, item, State.RESERVED, timeoutId));
-          return true;
-        });
+    return kv.transact(tx -> {
+      if (orders.in(tx).get(id).isPresent()) {
+        return true;
+      }
+      if (bought.in(tx).get(customer) >= 2 || !stock.in(tx).tryDecrement(item, 1)) {
+        return false;
+      }
+      bought.in(tx).increment(customer, 1);
+      String timeoutId = timeouts.in(tx).add(id, Duration.ofMinutes(15));
+      orders.in(tx).insert(id, new Order(customer, item, State.RESERVED, timeoutId));
+      return true;
+    });
   }
 
   /** Returns false if the order has expired. */
   boolean pay(String id) {
-    return kv.transact(
-        tx -> {
-          Order order = orders.in(tx).get(id).orElseThrow();
-          if (order.state() == State.RESERVED) {
-            orders.in(tx).update(id, old -> old.with(State.PAID));
-            timeouts.in(tx).delete(order.timeoutId());
-          }
-          return order.state() != State.EXPIRED;
-        });
+    return kv.transact(tx -> {
+      Order order = orders.in(tx).get(id).orElseThrow();
+      if (order.state() == State.RESERVED) {
+        orders.in(tx).update(id, old -> old.with(State.PAID));
+        timeouts.in(tx).delete(order.timeoutId());
+      }
+      return order.state() != State.EXPIRED;
+    });
   }
 
   void expire(String id) {
-    kv.inTransaction(
-        tx -> {
-          Order order = orders.in(tx).get(id).orElseThrow();
-          if (order.state() == State.RESERVED) {
-            orders.in(tx).update(id, old -> old.with(State.EXPIRED));
-            stock.in(tx).increment(order.item(), 1);
-            bought.in(tx).increment(order.customer(), -1);
-          }
-        });
+    kv.inTransaction(tx -> {
+      Order order = orders.in(tx).get(id).orElseThrow();
+      if (order.state() == State.RESERVED) {
+        orders.in(tx).update(id, old -> old.with(State.EXPIRED));
+        stock.in(tx).increment(order.item(), 1);
+        bought.in(tx).increment(order.customer(), -1);
+      }
+    });
   }
 
   Workers startWorkers() {

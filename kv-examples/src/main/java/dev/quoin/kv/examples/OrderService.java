@@ -45,12 +45,11 @@ public final class OrderService {
 
   /** Stores an order or replaces it. One transaction keeps the stock in step. */
   public void save(OrderId id, Order order) {
-    kv.transact(
-        tx -> {
-          orders.in(tx).get(id).ifPresent(old -> addStock(tx, old.item(), old.quantity()));
-          orders.in(tx).put(id, order);
-          return addStock(tx, order.item(), -order.quantity());
-        });
+    kv.transact(tx -> {
+      orders.in(tx).get(id).ifPresent(old -> addStock(tx, old.item(), old.quantity()));
+      orders.in(tx).put(id, order);
+      return addStock(tx, order.item(), -order.quantity());
+    });
   }
 
   private long addStock(Transaction tx, String item, long quantity) {

@@ -55,11 +55,10 @@ public final class Outbox implements AutoCloseable {
    * @throws DuplicateException if the name or the address is taken
    */
   public void register(String name, String address) {
-    kv.transact(
-        tx -> {
-          users.in(tx).insert(name, new User(address, false));
-          return welcomes.in(tx).add(name);
-        });
+    kv.transact(tx -> {
+      users.in(tx).insert(name, new User(address, false));
+      return welcomes.in(tx).add(name);
+    });
   }
 
   /** Returns a user, or empty if the name is unknown. */
@@ -70,11 +69,10 @@ public final class Outbox implements AutoCloseable {
   private void welcome(Job<String> job) throws IOException {
     // A transaction function may run several times, so the mail is sent outside of it.
     mailer.send(job.id(), users.get(job.payload()).orElseThrow().address());
-    kv.transact(
-        tx -> {
-          job.complete(tx);
-          return users.in(tx).update(job.payload(), user -> new User(user.address(), true));
-        });
+    kv.transact(tx -> {
+      job.complete(tx);
+      return users.in(tx).update(job.payload(), user -> new User(user.address(), true));
+    });
   }
 
   @Override

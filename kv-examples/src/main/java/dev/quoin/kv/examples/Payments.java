@@ -35,22 +35,21 @@ final class Payments {
    */
   boolean pay(String idempotencyKey, Payment payment) {
     Id id = new Id(payment.payer(), idempotencyKey);
-    return kv.transact(
-        tx -> {
-          Optional<Line> earlier = statement.in(tx).get(id);
-          if (earlier.isPresent()) {
-            if (!earlier.get().payment().equals(payment)) {
-              throw new IllegalArgumentException(id + " was used for another payment");
-            }
-            return earlier.get().paid();
-          }
-          boolean paid = balances.in(tx).tryDecrement(payment.payer(), payment.cents());
-          if (paid) {
-            balances.in(tx).increment(payment.merchant(), payment.cents());
-            payouts.in(tx).add(payment);
-          }
-          statement.in(tx).insert(id, new Line(payment, paid));
-          return paid;
-        });
+    return kv.transact(tx -> {
+      Optional<Line> earlier = statement.in(tx).get(id);
+      if (earlier.isPresent()) {
+        if (!earlier.get().payment().equals(payment)) {
+          throw new IllegalArgumentException(id + " was used for another payment");
+        }
+        return earlier.get().paid();
+      }
+      boolean paid = balances.in(tx).tryDecrement(payment.payer(), payment.cents());
+      if (paid) {
+        balances.in(tx).increment(payment.merchant(), payment.cents());
+        payouts.in(tx).add(payment);
+      }
+      statement.in(tx).insert(id, new Line(payment, paid));
+      return paid;
+    });
   }
 }

@@ -41,21 +41,20 @@ public final class Recipes {
   public static String once(Kv kv, String key, String request, Function<Transaction, String> work) {
     Bytes responseKey = utf8("{shop}response/" + key);
     String digest = digest(request);
-    return kv.transact(
-        tx -> {
-          Optional<Entry> earlier = tx.get("shop", responseKey);
-          if (earlier.isPresent()) {
-            String stored = earlier.get().value().toUtf8();
-            if (!stored.startsWith(digest)) {
-              throw new IllegalArgumentException("key " + key + " was used for another request");
-            }
-            return stored.substring(digest.length());
-          }
-          String response = work.apply(tx);
-          Expiry day = Expiry.after(Duration.ofDays(1));
-          tx.put("shop", responseKey, utf8(digest + response), day);
-          return response;
-        });
+    return kv.transact(tx -> {
+      Optional<Entry> earlier = tx.get("shop", responseKey);
+      if (earlier.isPresent()) {
+        String stored = earlier.get().value().toUtf8();
+        if (!stored.startsWith(digest)) {
+          throw new IllegalArgumentException("key " + key + " was used for another request");
+        }
+        return stored.substring(digest.length());
+      }
+      String response = work.apply(tx);
+      Expiry day = Expiry.after(Duration.ofDays(1));
+      tx.put("shop", responseKey, utf8(digest + response), day);
+      return response;
+    });
   }
 
   private static String digest(String request) {

@@ -57,13 +57,12 @@ final class SingleVoterGroup implements ConsensusGroup {
   @Override
   public CompletableFuture<?> start() {
     CompletableFuture<Void> started = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          if (!isStopped) {
-            beginTerm();
-          }
-          started.complete(null);
-        });
+    loop.execute(() -> {
+      if (!isStopped) {
+        beginTerm();
+      }
+      started.complete(null);
+    });
     return started;
   }
 
@@ -79,16 +78,15 @@ final class SingleVoterGroup implements ConsensusGroup {
     term = storage.term();
     // After kill -9, the log may end with entries that were never synced.
     long first = append(Bytes.EMPTY);
-    loop.whenDurable(
-        () -> {
-          if (!isStopped) {
-            for (long index = snapshotIndex + 1; index <= first; index++) {
-              commit(index, storage.entry(index).data(), null);
-            }
-            isLeader = true;
-            machine.leaderChanged(config.self(), term);
-          }
-        });
+    loop.whenDurable(() -> {
+      if (!isStopped) {
+        for (long index = snapshotIndex + 1; index <= first; index++) {
+          commit(index, storage.entry(index).data(), null);
+        }
+        isLeader = true;
+        machine.leaderChanged(config.self(), term);
+      }
+    });
   }
 
   private long append(Bytes command) {
@@ -109,21 +107,19 @@ final class SingleVoterGroup implements ConsensusGroup {
   @Override
   public CompletableFuture<Bytes> propose(Bytes command, @Nullable Object attachment) {
     CompletableFuture<Bytes> result = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          if (!isLeader) {
-            result.completeExceptionally(notLeader());
-            return;
-          }
-          long index = append(command);
-          loop.whenDurable(
-              () -> {
-                result.complete(commit(index, command, attachment));
-                if (index - snapshotIndex >= config.snapshotEvery()) {
-                  takeSnapshot();
-                }
-              });
-        });
+    loop.execute(() -> {
+      if (!isLeader) {
+        result.completeExceptionally(notLeader());
+        return;
+      }
+      long index = append(command);
+      loop.whenDurable(() -> {
+        result.complete(commit(index, command, attachment));
+        if (index - snapshotIndex >= config.snapshotEvery()) {
+          takeSnapshot();
+        }
+      });
+    });
     return result;
   }
 
@@ -142,12 +138,11 @@ final class SingleVoterGroup implements ConsensusGroup {
 
   @Override
   public void compact(long index, Collection<NodeId> absent) {
-    loop.execute(
-        () -> {
-          if (isLeader && snapshotIndex < Math.min(index, commitIndex)) {
-            takeSnapshot();
-          }
-        });
+    loop.execute(() -> {
+      if (isLeader && snapshotIndex < Math.min(index, commitIndex)) {
+        takeSnapshot();
+      }
+    });
   }
 
   private void takeSnapshot() {
@@ -160,12 +155,11 @@ final class SingleVoterGroup implements ConsensusGroup {
   @Override
   public CompletableFuture<?> stop() {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          isStopped = true;
-          isLeader = false;
-          loop.whenDurable(() -> stopped.complete(null));
-        });
+    loop.execute(() -> {
+      isStopped = true;
+      isLeader = false;
+      loop.whenDurable(() -> stopped.complete(null));
+    });
     return stopped;
   }
 

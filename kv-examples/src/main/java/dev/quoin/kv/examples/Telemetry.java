@@ -67,9 +67,8 @@ public final class Telemetry implements AutoCloseable {
       createdDays.add(day);
     }
     readings(day)
-        .batch(
-            batch ->
-                readings.forEach((time, value) -> batch.put(new ReadingId(device, time), value)));
+        .batch(batch ->
+            readings.forEach((time, value) -> batch.put(new ReadingId(device, time), value)));
   }
 
   /** Returns the newest readings of a device on one day, which one shard answers. */

@@ -45,13 +45,12 @@ class OrderServiceTest {
   private static void check(OrderService service) {
     service.restock("apple", 1_000);
     CompletableFuture<Void> writer =
-        CompletableFuture.runAsync(
-            () -> {
-              for (long number = 1; number <= 30; number++) {
-                service.save(new OrderId("oslo", number), new Order("ann", "apple", number));
-                service.save(new OrderId("oslo2", number), new Order("bob", "apple", 1));
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (long number = 1; number <= 30; number++) {
+            service.save(new OrderId("oslo", number), new Order("ann", "apple", number));
+            service.save(new OrderId("oslo2", number), new Order("bob", "apple", 1));
+          }
+        });
     do {
       assertThat(service.units()).isEqualTo(1_000);
     } while (!writer.isDone());

@@ -42,16 +42,15 @@ class RecipesTest {
     Stream<String> responses =
         IntStream.range(0, 50)
             .parallel()
-            .mapToObj(
-                i ->
-                    Recipes.once(
-                        kv,
-                        "ann/1",
-                        "deposit 10",
-                        tx -> {
-                          tx.increment("accounts", utf8("ann"), 10);
-                          return "receipt " + i;
-                        }));
+            .mapToObj(i ->
+                Recipes.once(
+                    kv,
+                    "ann/1",
+                    "deposit 10",
+                    tx -> {
+                      tx.increment("accounts", utf8("ann"), 10);
+                      return "receipt " + i;
+                    }));
     assertThat(responses.distinct().count()).isOne();
     assertThat(kv.keyspace("accounts").increment(utf8("ann"), 0)).isEqualTo(10);
   }

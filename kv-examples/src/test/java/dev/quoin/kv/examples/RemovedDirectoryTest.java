@@ -54,14 +54,13 @@ class RemovedDirectoryTest {
     @Override
     public void execute(Runnable task) {
       running.incrementAndGet();
-      system.execute(
-          () -> {
-            try {
-              task.run();
-            } finally {
-              running.decrementAndGet();
-            }
-          });
+      system.execute(() -> {
+        try {
+          task.run();
+        } finally {
+          running.decrementAndGet();
+        }
+      });
     }
 
     @Override

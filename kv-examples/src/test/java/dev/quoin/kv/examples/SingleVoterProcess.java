@@ -39,12 +39,12 @@ final class SingleVoterProcess implements AutoCloseable {
 
   static String settings(String name, Path data, int port, String more) {
     return """
-        quoin.node.name = %1$s
-        quoin.store.data = "%2$s"
-        quoin.listeners.main.endpoint = "127.0.0.1:%3$s"
-        quoin.cluster.founders.%1$s = "127.0.0.1:%4$s"
-        %5$s
-        """
+    quoin.node.name = %1$s
+    quoin.store.data = "%2$s"
+    quoin.listeners.main.endpoint = "127.0.0.1:%3$s"
+    quoin.cluster.founders.%1$s = "127.0.0.1:%4$s"
+    %5$s
+    """
         .formatted(name, data.resolve(name).toString().replace('\\', '/'), port, port + 1, more);
   }
 

@@ -64,11 +64,10 @@ public final class KvMember implements AutoCloseable {
   /** Starts the checks of the node and the client, and reports their results. */
   void watch(MemberEvents events) {
     events.update(node(), state());
-    nodes.start(
-        () -> {
-          probe.checkIfDue(() -> isServing(node()));
-          events.update(node(), state());
-        });
+    nodes.start(() -> {
+      probe.checkIfDue(() -> isServing(node()));
+      events.update(node(), state());
+    });
   }
 
   private static boolean isServing(Node node) {

@@ -273,11 +273,10 @@ public final class KvMemberBuilder {
     return members.stream()
         .filter(member -> member.name().equals(own))
         .findFirst()
-        .orElseThrow(
-            () ->
-                invalid(
-                    "the member's name, %s, is not in the member list %s"
-                        .formatted(own, members.stream().map(MemberAddress::name).toList())));
+        .orElseThrow(() ->
+            invalid(
+                "the member's name, %s, is not in the member list %s"
+                    .formatted(own, members.stream().map(MemberAddress::name).toList())));
   }
 
   private static <T> T explained(MemberAddress self, Path data, Supplier<T> step) {

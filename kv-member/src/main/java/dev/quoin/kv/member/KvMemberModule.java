@@ -49,10 +49,9 @@ public final class KvMemberModule extends AbstractModule {
     Provider<Optional<ClientTransport>> transport = getProvider(new Key<>() {});
     // Not a Guice singleton, which Stage.PRODUCTION would create eagerly.
     Provider<KvMember> member =
-        new Once<>(
-                () ->
-                    builder.start(
-                        node.get(), () -> transport.get().orElse(null), listeners(injector.get())))
+        new Once<>(() ->
+            builder.start(
+                node.get(), () -> transport.get().orElse(null), listeners(injector.get())))
             ::get;
     Provider<KvClient> client = () -> member.get().kv();
     bind(KvMember.class).toProvider(member);

@@ -39,14 +39,13 @@ final class MemberSettings {
 
   void put(String path, String value) {
     String full = path.startsWith(ROOT) ? path : ROOT + path;
-    DERIVED.forEach(
-        (derived, source) -> {
-          if (full.equals(derived) || full.startsWith(derived + ".")) {
-            throw KvException.notApplied(
-                ErrorCode.INVALID_ARGUMENT,
-                "%s cannot be set, because it follows from %s".formatted(full, source));
-          }
-        });
+    DERIVED.forEach((derived, source) -> {
+      if (full.equals(derived) || full.startsWith(derived + ".")) {
+        throw KvException.notApplied(
+            ErrorCode.INVALID_ARGUMENT,
+            "%s cannot be set, because it follows from %s".formatted(full, source));
+      }
+    });
     given.put(full, value);
   }
 

@@ -114,12 +114,11 @@ abstract class KvLifeSuite {
       AsyncKeyspace items = kv.keyspace("items").async();
 
       calls.add(
-          kv.transactAsync(
-              tx -> {
-                closing.join();
-                tx.put("items", KEY, tx.get("paged", utf8("k0")).orElseThrow().value());
-                return true;
-              }));
+          kv.transactAsync(tx -> {
+            closing.join();
+            tx.put("items", KEY, tx.get("paged", utf8("k0")).orElseThrow().value());
+            return true;
+          }));
       for (int i = 0; i < 10_000; i++) {
         calls.add(items.put(utf8("k" + i), KEY));
       }
@@ -157,11 +156,10 @@ abstract class KvLifeSuite {
       items.put(KEY, utf8("no number"));
       assertThat(
               failureOf(
-                  kv.transactAsync(
-                      tx -> {
-                        tx.increment("items", KEY, 1);
-                        return true;
-                      })))
+                  kv.transactAsync(tx -> {
+                    tx.increment("items", KEY, 1);
+                    return true;
+                  })))
           .isInstanceOf(KvException.class);
     }
     assertAllFail(items, ErrorCode.CLOSED);

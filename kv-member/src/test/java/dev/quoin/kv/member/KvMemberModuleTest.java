@@ -75,10 +75,9 @@ final class KvMemberModuleTest {
     KvMemberBuilder builder =
         members
             .builder(home, 0, 1)
-            .client(
-                client ->
-                    client.timeout(
-                        isFirst.getAndSet(false) ? Duration.ofSeconds(-1) : Members.TIMEOUT));
+            .client(client ->
+                client.timeout(
+                    isFirst.getAndSet(false) ? Duration.ofSeconds(-1) : Members.TIMEOUT));
     Injector injector =
         Guice.createInjector(new KvMemberModule(builder), new NettyTransportModule());
     assertThatThrownBy(() -> injector.getInstance(Kv.class)).hasMessageContaining("timeout");

@@ -95,12 +95,11 @@ final class KvMemberTest {
     members.start(members.builder(home, 1, 2)).awaitCluster(Members.TIMEOUT);
 
     kv.keyspace("put").put(utf8("a"), utf8("1"));
-    kv.transact(
-        transaction -> {
-          transaction.put("transaction", utf8("a"), utf8("1"));
-          transaction.put("other", utf8("a"), utf8("1"));
-          return null;
-        });
+    kv.transact(transaction -> {
+      transaction.put("transaction", utf8("a"), utf8("1"));
+      transaction.put("other", utf8("a"), utf8("1"));
+      return null;
+    });
     kv.setCapacity("capacity", Capacity.ofEntries(1000));
 
     var routes = kv.admin().map().keyspaces();

@@ -51,15 +51,14 @@ class MemberLifecycleTest {
 
   private KvMember startWithFaults() throws Exception {
     FaultyFiles files = new FaultyFiles(Platform.system().files());
-    files.probe(
-        (operation, file) -> {
-          // The copy of the catalog, in the node's own directory, is only a cache and is rewritten.
-          boolean holdsData = file.getNameCount() > home.getNameCount() + 2;
-          if (operation == FileOperation.SYNC
-              && (failsSyncs || (holdsData && failsNextSync.getAndSet(false)))) {
-            throw new IOException("the device failed");
-          }
-        });
+    files.probe((operation, file) -> {
+      // The copy of the catalog, in the node's own directory, is only a cache and is rewritten.
+      boolean holdsData = file.getNameCount() > home.getNameCount() + 2;
+      if (operation == FileOperation.SYNC
+          && (failsSyncs || (holdsData && failsNextSync.getAndSet(false)))) {
+        throw new IOException("the device failed");
+      }
+    });
     KvMember member =
         members.start(
             members
@@ -72,15 +71,14 @@ class MemberLifecycleTest {
 
   private StorageEngineFactory failing() {
     return new MmapEngineFactory()
-        .decorate(
-            engine ->
-                new ForwardingStorageEngine(engine) {
-                  @Override
-                  public void write(WriteBatch batch, Durability durability) {
-                    Optional.ofNullable(faults.poll()).ifPresent(Runnable::run);
-                    super.write(batch, durability);
-                  }
-                });
+        .decorate(engine ->
+            new ForwardingStorageEngine(engine) {
+              @Override
+              public void write(WriteBatch batch, Durability durability) {
+                Optional.ofNullable(faults.poll()).ifPresent(Runnable::run);
+                super.write(batch, durability);
+              }
+            });
   }
 
   @Test
@@ -89,15 +87,13 @@ class MemberLifecycleTest {
     Node first = member.node();
     Keyspace users = member.kv().keyspace("users").withTimeout(Members.TIMEOUT);
     users.put(utf8("user:1"), utf8("Alice"));
-    faults.add(
-        () -> {
-          throw new OutOfMemoryError("injected");
-        });
+    faults.add(() -> {
+      throw new OutOfMemoryError("injected");
+    });
     assertThat(users.increment(utf8("visits"), 1)).isEqualTo(1);
-    Awaits.until(
-        () ->
-            states.lastIndexOf(MemberState.READY) > states.indexOf(MemberState.RESTARTING)
-                && states.contains(MemberState.RESTARTING));
+    Awaits.until(() ->
+        states.lastIndexOf(MemberState.READY) > states.indexOf(MemberState.RESTARTING)
+            && states.contains(MemberState.RESTARTING));
 
     assertThat(member.node()).isNotSameAs(first);
     assertThat(users.get(utf8("user:1"))).isPresent();
@@ -114,11 +110,10 @@ class MemberLifecycleTest {
     Node first = member.node();
     Keyspace users = member.kv().keyspace("users").withTimeout(Members.TIMEOUT);
     users.put(utf8("user:1"), utf8("Alice"));
-    faults.add(
-        () -> {
-          failsNextSync.set(true);
-          throw new OutOfMemoryError("injected");
-        });
+    faults.add(() -> {
+      failsNextSync.set(true);
+      throw new OutOfMemoryError("injected");
+    });
     var unused = users.withTimeout(Duration.ofSeconds(1)).async().increment(utf8("visits"), 1);
     Awaits.until(() -> states.contains(MemberState.FAILED));
 
@@ -134,14 +129,13 @@ class MemberLifecycleTest {
         members.start(
             members
                 .builder(home, 0, 1)
-                .listener(
-                    state -> {
-                      states.add(state);
-                      if (state == MemberState.READY) {
-                        entered.complete(true);
-                        released.join();
-                      }
-                    }));
+                .listener(state -> {
+                  states.add(state);
+                  if (state == MemberState.READY) {
+                    entered.complete(true);
+                    released.join();
+                  }
+                }));
     Awaits.until(entered::isDone);
 
     member.close();
@@ -195,17 +189,16 @@ class MemberLifecycleTest {
   void fullMemberWhoseDecoratorDropsTheDefaultMethodsRejectsOnlyNewKeys() {
     StorageEngineFactory forgetful =
         new MmapEngineFactory()
-            .decorate(
-                engine ->
-                    new ForwardingStorageEngine(engine) {
-                      @Override
-                      public void markAsReplica() {}
+            .decorate(engine ->
+                new ForwardingStorageEngine(engine) {
+                  @Override
+                  public void markAsReplica() {}
 
-                      @Override
-                      public IndexMemory indexMemory() {
-                        return IndexMemory.NONE;
-                      }
-                    });
+                  @Override
+                  public IndexMemory indexMemory() {
+                    return IndexMemory.NONE;
+                  }
+                });
     KvMember member =
         members.start(
             members

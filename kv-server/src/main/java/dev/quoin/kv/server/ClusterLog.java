@@ -126,15 +126,14 @@ final class ClusterLog {
     Map<String, Integer> counts = new TreeMap<>();
     leaders.values().forEach(node -> counts.merge(node, 1, Integer::sum));
     StringJoiner text = new StringJoiner(", ");
-    counts.forEach(
-        (node, count) ->
-            text.add(
-                (node.equals(NO_LEADER) ? "no node" : node)
-                    + " leads "
-                    + count
-                    + (node.equals(leaders.get(CatalogState.CATALOG_GROUP))
-                        ? " (with the catalog)"
-                        : "")));
+    counts.forEach((node, count) ->
+        text.add(
+            (node.equals(NO_LEADER) ? "no node" : node)
+                + " leads "
+                + count
+                + (node.equals(leaders.get(CatalogState.CATALOG_GROUP))
+                    ? " (with the catalog)"
+                    : "")));
     return text.toString();
   }
 }

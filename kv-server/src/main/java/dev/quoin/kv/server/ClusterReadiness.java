@@ -97,8 +97,7 @@ final class ClusterReadiness {
     Map<Long, ReplicaHealth> health = cluster.replicaHealth();
     return (own.isEmpty() ? all : own)
         .stream()
-            .anyMatch(
-                shard ->
-                    shard.leader() != null && health.get(shard.group()) != ReplicaHealth.STALLED);
+            .anyMatch(shard ->
+                shard.leader() != null && health.get(shard.group()) != ReplicaHealth.STALLED);
   }
 }

@@ -56,10 +56,9 @@ final class LayoutFacts {
     list(
         Facts.NODE_STATES,
         catalog.nodes().values().stream()
-            .filter(
-                node ->
-                    node.state() == CatalogState.NodeState.JOINING
-                        || node.state() == CatalogState.NodeState.DRAINING)
+            .filter(node ->
+                node.state() == CatalogState.NodeState.JOINING
+                    || node.state() == CatalogState.NodeState.DRAINING)
             .map(node -> node.name() + "=" + node.state().name().toLowerCase(Locale.ROOT)));
     list(
         Facts.ZONES,
@@ -96,28 +95,26 @@ final class LayoutFacts {
     Map<ReplicaHealth, List<Long>> groups = new EnumMap<>(ReplicaHealth.class);
     cluster
         .replicaHealth()
-        .forEach(
-            (group, health) -> {
-              health.write(group, facts);
-              groups.computeIfAbsent(health, none -> new ArrayList<>()).add(group);
-            });
-    groups.forEach(
-        (health, numbers) -> {
-          String advice =
-              switch (health) {
-                case HEALTHY, CATCHING_UP -> null;
-                case STALLED -> "check the node's disk and its log";
-                case DAMAGED ->
-                    "they are rebuilt if another replica is healthy; see entry 2 of docs/guides/operations.md";
-                case FULL -> "free disk space on the node";
-              };
-          if (advice != null) {
-            warn(
-                "replicas_" + health.text(),
-                "the replicas of groups %s on node %s are %s; %s"
-                    .formatted(numbers, cluster.node(), health.text(), advice));
-          }
+        .forEach((group, health) -> {
+          health.write(group, facts);
+          groups.computeIfAbsent(health, none -> new ArrayList<>()).add(group);
         });
+    groups.forEach((health, numbers) -> {
+      String advice =
+          switch (health) {
+            case HEALTHY, CATCHING_UP -> null;
+            case STALLED -> "check the node's disk and its log";
+            case DAMAGED ->
+                "they are rebuilt if another replica is healthy; see entry 2 of docs/guides/operations.md";
+            case FULL -> "free disk space on the node";
+          };
+      if (advice != null) {
+        warn(
+            "replicas_" + health.text(),
+            "the replicas of groups %s on node %s are %s; %s"
+                .formatted(numbers, cluster.node(), health.text(), advice));
+      }
+    });
   }
 
   private void addComparison() {
@@ -130,13 +127,12 @@ final class LayoutFacts {
     Map<Long, String> incomplete = new TreeMap<>();
     progress
         .verdicts()
-        .forEach(
-            (group, verdict) -> {
-              if (verdict.kind() != Verdict.Kind.EQUAL) {
-                (verdict.kind() == Verdict.Kind.INCOMPLETE ? incomplete : differing)
-                    .put(group, verdict.detail());
-              }
-            });
+        .forEach((group, verdict) -> {
+          if (verdict.kind() != Verdict.Kind.EQUAL) {
+            (verdict.kind() == Verdict.Kind.INCOMPLETE ? incomplete : differing)
+                .put(group, verdict.detail());
+          }
+        });
     new ComparisonFacts(
             progress.verdicts().size(), progress.shards(), progress.bytes(), differing, incomplete)
         .write(facts);
@@ -159,26 +155,23 @@ final class LayoutFacts {
   private void addMoves() {
     cluster
         .copies()
-        .forEach(
-            (group, progress) ->
-                note(
-                    "copy_" + group,
-                    "node %s is copying group %s: %s done"
-                        .formatted(cluster.node(), group, progress)));
+        .forEach((group, progress) ->
+            note(
+                "copy_" + group,
+                "node %s is copying group %s: %s done".formatted(cluster.node(), group, progress)));
     List<Long> stuck = cluster.health().withoutMajority();
     catalog
         .moves()
-        .forEach(
-            (group, active) -> {
-              Move move = active.move();
-              String step =
-                  active.stage() == CatalogState.Stage.ADDING
-                      ? "copying to " + move.add()
-                      : "removing from " + move.remove();
-              facts.put(
-                  Facts.MOVE + group,
-                  stuck.contains(group) ? step + ", stuck without a majority" : step);
-            });
+        .forEach((group, active) -> {
+          Move move = active.move();
+          String step =
+              active.stage() == CatalogState.Stage.ADDING
+                  ? "copying to " + move.add()
+                  : "removing from " + move.remove();
+          facts.put(
+              Facts.MOVE + group,
+              stuck.contains(group) ? step + ", stuck without a majority" : step);
+        });
     if (!stuck.isEmpty()) {
       warn(
           "majority",
@@ -222,10 +215,9 @@ final class LayoutFacts {
       boolean canGain =
           catalog.lineage().pending(pool.name()) == null
               && catalog.keyspaces().values().stream()
-                  .anyMatch(
-                      keyspace ->
-                          keyspace.pool().equals(pool.name())
-                              && !(keyspace.rule() instanceof RouteRule.Single));
+                  .anyMatch(keyspace ->
+                      keyspace.pool().equals(pool.name())
+                          && !(keyspace.rule() instanceof RouteRule.Single));
       if (canGain && nodes > pool.copies() && pool.groups().size() < nodes) {
         note(
             "split_" + pool.name(),
@@ -233,10 +225,9 @@ final class LayoutFacts {
                 .formatted(pool.name(), pool.groups().size(), nodes));
       } else if (canGain
           && replicas.stream()
-              .anyMatch(
-                  replica ->
-                      replica.dataBytes() > LARGE_SHARD_BYTES
-                          && pool.groups().contains(replica.group()))) {
+              .anyMatch(replica ->
+                  replica.dataBytes() > LARGE_SHARD_BYTES
+                      && pool.groups().contains(replica.group()))) {
         note(
             "split_" + pool.name(),
             "pool %1$s has shards above %2$s GiB, which are slow to move and repair; halve them with: kv pool split %1$s"
@@ -249,24 +240,23 @@ final class LayoutFacts {
     Map<Integer, Long> sizes = cluster.keyspaceBytes();
     catalog
         .keyspaces()
-        .forEach(
-            (name, keyspace) -> {
-              CatalogState.Quota quota = catalog.quotas().get(keyspace.number());
-              if (quota == null) {
-                return;
-              }
-              facts.put(Facts.QUOTA + name, Long.toString(quota.bytes()));
-              Long size = sizes.get(keyspace.number());
-              if (size != null) {
-                facts.put(Facts.SIZE + name, size.toString());
-              }
-              if (quota.isExceeded()) {
-                warn(
-                    "quota_" + name,
-                    "keyspace %s has reached its quota and rejects writes; delete entries, or raise the quota"
-                        .formatted(name));
-              }
-            });
+        .forEach((name, keyspace) -> {
+          CatalogState.Quota quota = catalog.quotas().get(keyspace.number());
+          if (quota == null) {
+            return;
+          }
+          facts.put(Facts.QUOTA + name, Long.toString(quota.bytes()));
+          Long size = sizes.get(keyspace.number());
+          if (size != null) {
+            facts.put(Facts.SIZE + name, size.toString());
+          }
+          if (quota.isExceeded()) {
+            warn(
+                "quota_" + name,
+                "keyspace %s has reached its quota and rejects writes; delete entries, or raise the quota"
+                    .formatted(name));
+          }
+        });
   }
 
   private void list(String fact, Stream<String> items) {

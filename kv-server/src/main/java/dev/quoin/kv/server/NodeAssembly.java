@@ -151,10 +151,9 @@ public final class NodeAssembly {
     RequestHandler traced = TracedRequests.before(dispatcher, parts.platform().tracer());
     if (config.cluster() == null && !isReadOnly) {
       // Covers users that are created while the node runs, and a start that is refused below.
-      closers.add(
-          () ->
-              StoredUsers.mark(
-                  platform.files(), config.store().data(), backend.exists(Identity.ACCOUNTS)));
+      closers.add(() ->
+          StoredUsers.mark(
+              platform.files(), config.store().data(), backend.exists(Identity.ACCOUNTS)));
     }
     RequestHandler access =
         config.security().enabled()

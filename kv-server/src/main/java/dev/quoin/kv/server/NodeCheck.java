@@ -70,10 +70,9 @@ public final class NodeCheck {
     check(this::checkEndpoints);
     ClusterConfig cluster = config.cluster();
     if (cluster != null) {
-      check(
-          () ->
-              ClusterNode.checkConsensus(
-                  parts.consensus().get(), config.name(), cluster.founders().keySet()));
+      check(() ->
+          ClusterNode.checkConsensus(
+              parts.consensus().get(), config.name(), cluster.founders().keySet()));
       check(() -> requireNonNull(parts.log().get()));
       check(() -> requireNonNull(parts.peers().get()));
       check(() -> checkPeers(cluster));
@@ -165,15 +164,14 @@ public final class NodeCheck {
     for (var listener : config.listeners()) {
       Endpoint endpoint = listener.options().endpoint();
       String name = "quoin.listeners." + listener.name();
-      taken.forEach(
-          (other, owner) -> {
-            if (collide(endpoint, other)) {
-              throw KvException.notApplied(
-                  ErrorCode.INVALID_ARGUMENT,
-                  "%s.endpoint: %s is also used by %s; choose another port"
-                      .formatted(name, endpoint, owner));
-            }
-          });
+      taken.forEach((other, owner) -> {
+        if (collide(endpoint, other)) {
+          throw KvException.notApplied(
+              ErrorCode.INVALID_ARGUMENT,
+              "%s.endpoint: %s is also used by %s; choose another port"
+                  .formatted(name, endpoint, owner));
+        }
+      });
       taken.put(endpoint, name);
     }
   }

@@ -158,10 +158,9 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
             .description("Time at which a certificate that the node uses expires")
             .tag("node", config.name())
             .register(registry);
-    beforeScrape.add(
-        () ->
-            expiry.register(
-                certificates.all().stream().map(PrometheusTelemetry::expiry).toList(), true));
+    beforeScrape.add(() ->
+        expiry.register(
+            certificates.all().stream().map(PrometheusTelemetry::expiry).toList(), true));
   }
 
   private static MultiGauge.Row<Number> expiry(NodeCertificates.Used used) {
@@ -262,21 +261,15 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
     }
 
     void set(List<ReplicaStatus> replicas) {
-      gauges.forEach(
-          (gauge, metric) ->
-              gauge.register(
-                  replicas.stream()
-                      .map(
-                          replica ->
-                              MultiGauge.Row.of(
-                                  Tags.of(
-                                      "group",
-                                      Long.toString(replica.group()),
-                                      "pool",
-                                      replica.pool()),
-                                  metric.applyAsLong(replica)))
-                      .toList(),
-                  true));
+      gauges.forEach((gauge, metric) ->
+          gauge.register(
+              replicas.stream()
+                  .map(replica ->
+                      MultiGauge.Row.of(
+                          Tags.of("group", Long.toString(replica.group()), "pool", replica.pool()),
+                          metric.applyAsLong(replica)))
+                  .toList(),
+              true));
     }
   }
 

@@ -72,15 +72,14 @@ final class StandaloneRequests implements RequestService {
     }
     if (!writes.isEmpty() && syncsWithoutThread(contexts.get(0), requests.get(0))) {
       PendingWrites pending = store.beginAll(contexts, requests);
-      syncs.add(
-          () -> {
-            try {
-              pending.sync();
-              answer(writes, pending.responses());
-            } catch (RuntimeException | Error e) {
-              writes.forEach(write -> write.fail(e));
-            }
-          });
+      syncs.add(() -> {
+        try {
+          pending.sync();
+          answer(writes, pending.responses());
+        } catch (RuntimeException | Error e) {
+          writes.forEach(write -> write.fail(e));
+        }
+      });
     } else {
       answer(writes, store.executeAll(contexts, requests));
     }
@@ -91,23 +90,22 @@ final class StandaloneRequests implements RequestService {
     PendingWrites pending = store.begin(context, request);
     CompletableFuture<@Nullable Void> synced = new CompletableFuture<>();
     List<Response> early = caller.holdUntil(synced) ? responses(request, pending) : null;
-    syncs.add(
-        () -> {
-          try {
-            KvException failure = pending.sync();
-            if (failure == null) {
-              synced.complete(null);
-            } else {
-              synced.completeExceptionally(failure);
-            }
-            if (early == null) {
-              answer(List.of(caller), responses(request, pending));
-            }
-          } catch (RuntimeException | Error e) {
-            synced.completeExceptionally(e);
-            caller.fail(e);
-          }
-        });
+    syncs.add(() -> {
+      try {
+        KvException failure = pending.sync();
+        if (failure == null) {
+          synced.complete(null);
+        } else {
+          synced.completeExceptionally(failure);
+        }
+        if (early == null) {
+          answer(List.of(caller), responses(request, pending));
+        }
+      } catch (RuntimeException | Error e) {
+        synced.completeExceptionally(e);
+        caller.fail(e);
+      }
+    });
     if (early != null) {
       answer(List.of(caller), early);
     }
@@ -134,16 +132,15 @@ final class StandaloneRequests implements RequestService {
     var unused =
         store
             .watch(context, watch)
-            .whenComplete(
-                (changes, failure) -> {
-                  if (failure == null) {
-                    caller.answer(
-                        new Response.Changes(
-                            changes.keyspace(), ResponseBudget.fit(changes.parts(), 0)));
-                  } else {
-                    caller.fail(Futures.unwrap(failure));
-                  }
-                });
+            .whenComplete((changes, failure) -> {
+              if (failure == null) {
+                caller.answer(
+                    new Response.Changes(
+                        changes.keyspace(), ResponseBudget.fit(changes.parts(), 0)));
+              } else {
+                caller.fail(Futures.unwrap(failure));
+              }
+            });
   }
 
   private Response executeTraced(RequestContext context, Request request) {

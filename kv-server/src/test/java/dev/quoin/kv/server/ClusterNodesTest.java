@@ -148,12 +148,11 @@ class ClusterNodesTest {
     ShardMap map = ((Response.Mapped) call("n1", new Request.GetShardMap(0))).map();
     assertThat(map.nodes()).containsOnlyKeys("n1", "n2", "n3");
     assertThat(map.clusterId()).isEqualTo(running.get("n2").facts().get("cluster"));
-    Awaits.until(
-        () ->
-            running.values().stream()
-                    .mapToInt(node -> Integer.parseInt(node.facts().get("groups_led")))
-                    .sum()
-                == 4);
+    Awaits.until(() ->
+        running.values().stream()
+                .mapToInt(node -> Integer.parseInt(node.facts().get("groups_led")))
+                .sum()
+            == 4);
   }
 
   /** Returns the response to a write in a session, or an empty list if it must be retried. */
@@ -194,11 +193,10 @@ class ClusterNodesTest {
     Request write = new Request.Put("users", utf8("a"), utf8("1"), PutOptions.ALWAYS);
     assertThat(call("n2", write)).isInstanceOf(Response.Written.class);
     for (String node : connections.keySet()) {
-      Awaits.until(
-          () -> {
-            Response names = call(node, new Request.ListKeyspaces());
-            return names.equals(new Response.Names(List.of("default", "users")));
-          });
+      Awaits.until(() -> {
+        Response names = call(node, new Request.ListKeyspaces());
+        return names.equals(new Response.Names(List.of("default", "users")));
+      });
     }
   }
 

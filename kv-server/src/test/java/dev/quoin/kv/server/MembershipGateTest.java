@@ -89,10 +89,9 @@ class MembershipGateTest {
 
     Nodes.call(member, admit);
     // The cluster has users, and this node has no security settings.
-    Awaits.until(
-        () ->
-            catchThrowable(() -> Nodes.call(applicant, Nodes.get("ready"))) instanceof KvException e
-                && e.getMessage().contains("quoin.security.enabled is not set"));
+    Awaits.until(() ->
+        catchThrowable(() -> Nodes.call(applicant, Nodes.get("ready"))) instanceof KvException e
+            && e.getMessage().contains("quoin.security.enabled is not set"));
     assertThat(Nodes.call(applicant, new Request.Describe()).toString())
         .contains("warning_security");
     assertThat(ClusterNodesTest.isReady(member)).isTrue();

@@ -100,11 +100,10 @@ class NodeModuleTest {
       bind(ServerTransportFactory.class).toInstance(nodes.new ListenerTransport());
       bind(PeerTransportFactory.class).toInstance(nodes.new LoopbackPeers());
       bind(PhysicalLogFactory.class)
-          .toInstance(
-              (at, platform) -> {
-                logs.add(at);
-                return new MmapLogFactory().open(at, platform);
-              });
+          .toInstance((at, platform) -> {
+            logs.add(at);
+            return new MmapLogFactory().open(at, platform);
+          });
       bind(StorageListener.class).toInstance(storage);
       bind(ClusterListener.class)
           .toInstance(

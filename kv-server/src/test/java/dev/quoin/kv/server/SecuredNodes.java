@@ -93,11 +93,10 @@ final class SecuredNodes implements AutoCloseable {
   }
 
   private void awaitAllowed(String user, Request request) throws Exception {
-    Awaits.until(
-        () ->
-            IntStream.range(0, all.size())
-                .noneMatch(
-                    node -> call(node, user, Nodes.context(), request) instanceof Response.Failed));
+    Awaits.until(() ->
+        IntStream.range(0, all.size())
+            .noneMatch(
+                node -> call(node, user, Nodes.context(), request) instanceof Response.Failed));
   }
 
   void put(String keyspace, String name, String value) {

@@ -117,10 +117,9 @@ class StandaloneSyncsTest {
     List<CompletableFuture<Response>> answers = write();
     disk.complete(false);
     assertThat(answers)
-        .allSatisfy(
-            answer ->
-                assertThatThrownBy(answer::join)
-                    .cause()
-                    .hasFieldOrPropertyWithValue("outcome", Outcome.IN_DOUBT));
+        .allSatisfy(answer ->
+            assertThatThrownBy(answer::join)
+                .cause()
+                .hasFieldOrPropertyWithValue("outcome", Outcome.IN_DOUBT));
   }
 }

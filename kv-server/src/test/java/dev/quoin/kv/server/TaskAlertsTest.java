@@ -115,16 +115,15 @@ class TaskAlertsTest {
     test.append(
         "evaluation_interval: %1$ss\ntests:\n- interval: %1$ss\n  input_series:\n"
             .formatted(scrapeSeconds));
-    series.forEach(
-        (name, values) ->
-            test.append(
-                "  - {series: '%s', values: '%s%s'}\n"
-                    .formatted(
-                        name,
-                        "_ ".repeat(values.firstKey()),
-                        values.values().stream()
-                            .map(String::valueOf)
-                            .collect(Collectors.joining(" ")))));
+    series.forEach((name, values) ->
+        test.append(
+            "  - {series: '%s', values: '%s%s'}\n"
+                .formatted(
+                    name,
+                    "_ ".repeat(values.firstKey()),
+                    values.values().stream()
+                        .map(String::valueOf)
+                        .collect(Collectors.joining(" ")))));
     test.append(
         """
           promql_expr_test:

@@ -138,9 +138,8 @@ final class Archiver {
             .max(Comparator.comparingLong(Timelines.Run::until));
     Manifest newest =
         run.map(each -> Collections.max(each.segments(), ManifestName.BY_END))
-            .flatMap(
-                name ->
-                    Repository.unlessDamaged(() -> repository.segment(name), repository.warnings))
+            .flatMap(name ->
+                Repository.unlessDamaged(() -> repository.segment(name), repository.warnings))
             .orElse(null);
     if (newest == null || !canContinue(newest, timelines)) {
       if (!hasGap && !timelines.runs().isEmpty()) {
@@ -163,10 +162,9 @@ final class Archiver {
   private boolean canContinue(Manifest segment, Timelines timelines) {
     return descendsFrom(segment)
         && timelines.backups().stream()
-            .filter(
-                name ->
-                    name.timeline().equals(segment.name().timeline())
-                        && name.until() >= segment.name().until())
+            .filter(name ->
+                name.timeline().equals(segment.name().timeline())
+                    && name.until() >= segment.name().until())
             .allMatch(name -> repository.intactBackup(name).filter(this::descendsFrom).isPresent());
   }
 

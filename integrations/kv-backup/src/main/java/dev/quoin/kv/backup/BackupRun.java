@@ -159,14 +159,13 @@ final class BackupRun {
     repository.newestOf(layout.store()).filter(last -> !full).ifPresent(this::buildOn);
     List<Manifest.Slice> slices = new ArrayList<>();
     for (KeyspaceRoute keyspace : layout.routes().values()) {
-      capture.acrossSplits(
-          () -> {
-            Layout now = capture.layout();
-            slices.addAll(
-                now.pool(keyspace).groups().stream()
-                    .map(group -> slice(SliceId.of(group, keyspace, now)))
-                    .toList());
-          });
+      capture.acrossSplits(() -> {
+        Layout now = capture.layout();
+        slices.addAll(
+            now.pool(keyspace).groups().stream()
+                .map(group -> slice(SliceId.of(group, keyspace, now)))
+                .toList());
+      });
     }
     slices.removeIf(slice -> slice.layers().isEmpty());
     Manifest manifest = capture.end().withSlices(slices);
@@ -202,10 +201,8 @@ final class BackupRun {
 
   private Manifest.Slice slice(SliceId id) {
     return Optional.ofNullable(reusable.get(id))
-        .flatMap(
-            layers ->
-                Repository.unlessDamaged(
-                    () -> new Comparison(id, layers).run(), repository.warnings))
+        .flatMap(layers ->
+            Repository.unlessDamaged(() -> new Comparison(id, layers).run(), repository.warnings))
         .orElseGet(() -> new Comparison(id, List.of()).run());
   }
 
@@ -215,10 +212,9 @@ final class BackupRun {
       polledNanos = clock.nanos();
     }
     long reached = capture.position(id.group());
-    return pace.page(
-        () ->
-            repository.retries.callNodes(
-                () -> source.scan(id.group(), id.keyspace(), from, since, reached)));
+    return pace.page(() ->
+        repository.retries.callNodes(
+            () -> source.scan(id.group(), id.keyspace(), from, since, reached)));
   }
 
   /** Compares a scan of a slice with its key index, advancing through both in key order. */

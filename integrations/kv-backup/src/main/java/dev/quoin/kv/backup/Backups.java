@@ -178,11 +178,10 @@ public final class Backups implements AutoCloseable {
     }
     timelines.runs().stream()
         .filter(run -> run.until() > latest.toEpochMilli())
-        .forEach(
-            run ->
-                repository.warnings.accept(
-                    "changes are archived until %s, but those right after %s are missing, so nothing later can be restored"
-                        .formatted(Instant.ofEpochMilli(run.until()), latest)));
+        .forEach(run ->
+            repository.warnings.accept(
+                "changes are archived until %s, but those right after %s are missing, so nothing later can be restored"
+                    .formatted(Instant.ofEpochMilli(run.until()), latest)));
     return Restore.plan(repository, timelines, latest);
   }
 

@@ -116,10 +116,9 @@ final class ChangeCapture {
    */
   static long floor(Repository repository, Layout layout) {
     return Stream.concat(repository.backups().stream(), repository.segments().stream())
-        .filter(
-            name ->
-                name.timeline().equals(layout.timeline())
-                    || !Timelines.isFuture(name.until(), repository.platform.clock()))
+        .filter(name ->
+            name.timeline().equals(layout.timeline())
+                || !Timelines.isFuture(name.until(), repository.platform.clock()))
         .mapToLong(ManifestName::until)
         .max()
         .orElse(0);
@@ -207,11 +206,10 @@ final class ChangeCapture {
 
   /** Fetches changes until none is left. {@code observer} sees each page, and may throw. */
   void poll(Consumer<Export.Changes> observer) {
-    acrossSplits(
-        () ->
-            layout
-                .orderedGroups()
-                .forEach(group -> fetch(group, Long.MAX_VALUE, position(group), observer)));
+    acrossSplits(() ->
+        layout
+            .orderedGroups()
+            .forEach(group -> fetch(group, Long.MAX_VALUE, position(group), observer)));
   }
 
   boolean hasUnsealed() {
@@ -230,9 +228,8 @@ final class ChangeCapture {
    */
   Optional<Manifest> endAtLastSeal() {
     return Optional.ofNullable(lastSeal)
-        .map(
-            last ->
-                new Manifest(last.layout(), from, continues, last.cut(), List.of(), rows.finish()));
+        .map(last ->
+            new Manifest(last.layout(), from, continues, last.cut(), List.of(), rows.finish()));
   }
 
   /**
@@ -253,15 +250,14 @@ final class ChangeCapture {
       refresh();
     } while (!witnesses.keySet().equals(Set.copyOf(layout.orderedGroups())));
     // A node may learn of a keyspace after its first write, so backdate the creation time.
-    firstChanges.forEach(
-        (number, millis) ->
-            keyspaces.computeIfPresent(
-                number,
-                (key, known) ->
-                    new Layout.Lifetime(
-                        known.definition(),
-                        Math.min(millis, known.createdMillis()),
-                        known.droppedMillis())));
+    firstChanges.forEach((number, millis) ->
+        keyspaces.computeIfPresent(
+            number,
+            (key, known) ->
+                new Layout.Lifetime(
+                    known.definition(),
+                    Math.min(millis, known.createdMillis()),
+                    known.droppedMillis())));
     captured = layout.withKeyspaces(keyspaces.values()).at(until);
     boolean hasSupplement = !LayoutSupplement.of(captured).equals(LayoutSupplement.NONE);
     lastSeal =
@@ -352,13 +348,12 @@ final class ChangeCapture {
     }
     // If the node does not list a keyspace, it was dropped at some time before the node started.
     // Whatever its clock says, that was after the last seal, which has seen the keyspace.
-    keyspaces.replaceAll(
-        (number, known) ->
-            known.droppedMillis() != Layout.Lifetime.NEVER
-                ? known
-                : new Layout.Lifetime(
-                    known.definition(),
-                    known.createdMillis(),
-                    Math.max(capturedMillis + 1, ends.getOrDefault(number, from))));
+    keyspaces.replaceAll((number, known) ->
+        known.droppedMillis() != Layout.Lifetime.NEVER
+            ? known
+            : new Layout.Lifetime(
+                known.definition(),
+                known.createdMillis(),
+                Math.max(capturedMillis + 1, ends.getOrDefault(number, from))));
   }
 }

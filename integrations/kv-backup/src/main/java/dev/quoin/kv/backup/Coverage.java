@@ -45,9 +45,8 @@ record Coverage(Timelines all, Timelines intact) {
         Timelines.of(
             repository,
             backups.stream()
-                .filter(
-                    name ->
-                        repository.intactBackup(name, problem -> {}).filter(isComplete).isPresent())
+                .filter(name ->
+                    repository.intactBackup(name, problem -> {}).filter(isComplete).isPresent())
                 .toList(),
             unmarked.stream().filter(name -> found.problems(name).isEmpty()).toList()));
   }

@@ -46,11 +46,10 @@ record Cut(Map<Long, Long> positions, Map<Long, Witness> witnesses, boolean hasS
 
   void write(BinaryWriter out) {
     Map<Long, Long> pairs = new TreeMap<>(positions);
-    witnesses.forEach(
-        (group, witness) -> {
-          pairs.put(INDEXES + group, witness.index());
-          pairs.put(TIMES + group, witness.time());
-        });
+    witnesses.forEach((group, witness) -> {
+      pairs.put(INDEXES + group, witness.index());
+      pairs.put(TIMES + group, witness.time());
+    });
     if (hasSupplement) {
       pairs.put(SUPPLEMENT, 1L);
     }
@@ -64,11 +63,9 @@ record Cut(Map<Long, Long> positions, Map<Long, Witness> witnesses, boolean hasS
     Map<Long, Witness> witnesses = new TreeMap<>();
     pairs
         .subMap(INDEXES, TIMES)
-        .forEach(
-            (key, index) ->
-                witnesses.put(
-                    key - INDEXES,
-                    new Witness(index, pairs.getOrDefault(key - INDEXES + TIMES, 0L))));
+        .forEach((key, index) ->
+            witnesses.put(
+                key - INDEXES, new Witness(index, pairs.getOrDefault(key - INDEXES + TIMES, 0L))));
     return new Cut(pairs.headMap(INDEXES), witnesses, pairs.containsKey(SUPPLEMENT));
   }
 }

@@ -59,9 +59,8 @@ public final class DroppedKeyspace {
     return found.map(last -> "; it was dropped after " + last.moment()).orElse("")
         + found
             .flatMap(last -> predecessor(repository, last.keyspace).find(MANY_SEGMENTS))
-            .map(
-                earlier ->
-                    "; an earlier keyspace of that name was dropped after " + earlier.moment())
+            .map(earlier ->
+                "; an earlier keyspace of that name was dropped after " + earlier.moment())
             .orElse("");
   }
 
@@ -77,11 +76,10 @@ public final class DroppedKeyspace {
         timelines.backups().stream()
             .filter(backup -> backup.until() < beforeMillis)
             .sorted(ManifestName.BY_END.reversed())
-            .flatMap(
-                backup ->
-                    atEndOf(backup)
-                        .map(start -> bisect(start, timelines.path(backup, beforeMillis)))
-                        .stream())
+            .flatMap(backup ->
+                atEndOf(backup)
+                    .map(start -> bisect(start, timelines.path(backup, beforeMillis)))
+                    .stream())
             .findFirst();
     // The bisection may have skipped a keyspace that took the name later.
     long after = afterBackup.map(Sighting::millis).orElse(Long.MIN_VALUE);

@@ -54,12 +54,11 @@ final class Inspection {
         names.stream().filter(name -> read.add(name.file())).toList(),
         (name, file) -> {
           Repository.unlessDamaged(file, problem -> damaged(name, problem))
-              .ifPresent(
-                  manifest -> {
-                    bytes += manifest.encode().length();
-                    manifest.changes().forEach(part -> owners.put(part, name));
-                    found.accept(name, manifest);
-                  });
+              .ifPresent(manifest -> {
+                bytes += manifest.encode().length();
+                manifest.changes().forEach(part -> owners.put(part, name));
+                found.accept(name, manifest);
+              });
           if (owners.size() >= ReadAhead.SEGMENTS_PER_STEP) {
             readChanges.run();
           }

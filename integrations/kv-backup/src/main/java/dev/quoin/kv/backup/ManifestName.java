@@ -33,10 +33,8 @@ record ManifestName(long from, long until, String timeline) {
     Matcher name = MANIFEST.matcher(file);
     return name.matches()
         ? millis(name.group(1))
-            .flatMap(
-                from ->
-                    millis(name.group(2))
-                        .map(until -> new ManifestName(from, until, name.group(3))))
+            .flatMap(from ->
+                millis(name.group(2)).map(until -> new ManifestName(from, until, name.group(3))))
         : Optional.empty();
   }
 

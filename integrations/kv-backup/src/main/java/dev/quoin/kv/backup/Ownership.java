@@ -290,13 +290,12 @@ final class Ownership {
             current == null ? 0 : current.millis() + (current.isManual() ? 0 : MAX_SKEW_MILLIS));
     return repository.segments().stream()
         .max(ManifestName.BY_END)
-        .filter(
-            last ->
-                last.until() > since
-                    && (current == null
-                        || current.isManual()
-                        || !last.timeline().equals(current.timeline()))
-                    && !wrote(last, layout))
+        .filter(last ->
+            last.until() > since
+                && (current == null
+                    || current.isManual()
+                    || !last.timeline().equals(current.timeline()))
+                && !wrote(last, layout))
         .map(
             last -> new Rival("store " + last.timeline(), Repository.LOG, last.toString(), timeout))
         .orElse(null);
@@ -359,16 +358,15 @@ final class Ownership {
   }
 
   private void write(String file, OwnerClaim claim) {
-    repository.retries.run(
-        () -> {
-          synchronized (this) {
-            if (!closed) {
-              repository.target.write(OwnerClaim.FOLDER, file, claim.encode());
-              accepted = file;
-              written = claim;
-            }
-          }
-        });
+    repository.retries.run(() -> {
+      synchronized (this) {
+        if (!closed) {
+          repository.target.write(OwnerClaim.FOLDER, file, claim.encode());
+          accepted = file;
+          written = claim;
+        }
+      }
+    });
   }
 
   /** Gives up the claim, if it is held, so that the next owner need not wait. */

@@ -58,11 +58,10 @@ record PrunePlan(Timelines all, Set<ManifestName> kept, Set<ManifestName> oldSeg
     }
     // Nothing else restores the moment of a backup in a gap of the archive.
     timelines.backups().stream()
-        .filter(
-            name ->
-                name.until() >= horizon
-                    && timelines.runOf(name).isEmpty()
-                    && !all.only(name.timeline()).runs().isEmpty())
+        .filter(name ->
+            name.until() >= horizon
+                && timelines.runOf(name).isEmpty()
+                && !all.only(name.timeline()).runs().isEmpty())
         .forEach(kept::add);
   }
 
@@ -121,19 +120,16 @@ record PrunePlan(Timelines all, Set<ManifestName> kept, Set<ManifestName> oldSeg
         name -> found.readSegments(intact.path(name, backup.until()), (segment, manifest) -> {}));
     Set<Manifest.Part> shared = new HashSet<>(requiredParts(backup, repository));
     earlier
-        .or(
-            () ->
-                intact.backups().stream()
-                    .filter(
-                        name ->
-                            kept.contains(name) && ManifestName.BY_END.compare(name, backup) > 0)
-                    .findFirst())
-        .ifPresent(
-            name ->
-                found.readParts(
-                    requiredParts(name, repository).stream()
-                        .filter(part -> !shared.contains(part))
-                        .toList()));
+        .or(() ->
+            intact.backups().stream()
+                .filter(
+                    name -> kept.contains(name) && ManifestName.BY_END.compare(name, backup) > 0)
+                .findFirst())
+        .ifPresent(name ->
+            found.readParts(
+                requiredParts(name, repository).stream()
+                    .filter(part -> !shared.contains(part))
+                    .toList()));
   }
 
   private boolean keepsWithArchive(ManifestName backup, Timelines intact) {

@@ -74,11 +74,10 @@ final class Pruner {
     Timelines timelines = plan.all();
     List<ManifestName> oldBackups = plan.oldBackups();
     Set<String> released = new HashSet<>();
-    oldBackups.forEach(
-        name ->
-            repository
-                .intactBackup(name)
-                .ifPresent(old -> old.parts().forEach(part -> released.add(part.name()))));
+    oldBackups.forEach(name ->
+        repository
+            .intactBackup(name)
+            .ifPresent(old -> old.parts().forEach(part -> released.add(part.name()))));
     remove(
         Repository.BACKUPS,
         file -> ManifestName.parse(file).filter(oldBackups::contains).isPresent());
@@ -90,12 +89,11 @@ final class Pruner {
         Repository.LOG,
         file ->
             ManifestName.parse(Repository.withoutMarker(file))
-                .filter(
-                    name ->
-                        oldSegments.contains(name)
-                            || (file.endsWith(Repository.DAMAGED)
-                                && !segments.contains(name)
-                                && name.until() < timelines.end()))
+                .filter(name ->
+                    oldSegments.contains(name)
+                        || (file.endsWith(Repository.DAMAGED)
+                            && !segments.contains(name)
+                            && name.until() < timelines.end()))
                 .isPresent());
     removeData(oldBackups, released);
 
@@ -113,10 +111,9 @@ final class Pruner {
         Repository.CHANGES,
         file ->
             ManifestName.originOf(file)
-                .filter(
-                    from ->
-                        !keptStarts.contains(from)
-                            && (removedStarts.contains(from) || from < abandoned))
+                .filter(from ->
+                    !keptStarts.contains(from)
+                        && (removedStarts.contains(from) || from < abandoned))
                 .isPresent());
     removeSupplements(oldBackups, oldSegments, abandoned);
 
@@ -156,9 +153,8 @@ final class Pruner {
     List<ManifestName> unreadable = new ArrayList<>();
     repository.backups().stream()
         .filter(name -> !oldBackups.contains(name))
-        .forEach(
-            name ->
-                repository.intactBackup(name).ifPresentOrElse(keep, () -> unreadable.add(name)));
+        .forEach(name ->
+            repository.intactBackup(name).ifPresentOrElse(keep, () -> unreadable.add(name)));
     // A manifest may become readable again, and can then need any older part.
     long unknownUntil =
         unreadable.stream().mapToLong(ManifestName::until).max().orElse(Long.MIN_VALUE);
@@ -177,15 +173,14 @@ final class Pruner {
   private void remove(String folder, Predicate<String> which) {
     repository
         .list(folder)
-        .forEach(
-            (file, length) -> {
-              if (which.test(file)) {
-                if (deletes) {
-                  repository.delete(folder, file);
-                }
-                files++;
-                bytes += length;
-              }
-            });
+        .forEach((file, length) -> {
+          if (which.test(file)) {
+            if (deletes) {
+              repository.delete(folder, file);
+            }
+            files++;
+            bytes += length;
+          }
+        });
   }
 }

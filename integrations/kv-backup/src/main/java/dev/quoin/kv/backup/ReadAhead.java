@@ -94,12 +94,11 @@ final class ReadAhead {
     }
 
     void start() {
-      scheduler.execute(
-          () -> {
-            if (!isTaken.get()) {
-              scheduler.executeBlocking(this::run);
-            }
-          });
+      scheduler.execute(() -> {
+        if (!isTaken.get()) {
+          scheduler.executeBlocking(this::run);
+        }
+      });
     }
 
     private void run() {

@@ -167,11 +167,10 @@ final class Replay {
                     found.damaged(name, problem);
                     avoidOrReport(problem, content);
                   })
-              .ifPresent(
-                  manifest -> {
-                    pending.addAll(sources(manifest.changes(), name, content, isDue));
-                    lastKeyspace = Math.max(known, manifest.layout().lastKeyspace());
-                  });
+              .ifPresent(manifest -> {
+                pending.addAll(sources(manifest.changes(), name, content, isDue));
+                lastKeyspace = Math.max(known, manifest.layout().lastKeyspace());
+              });
           reachedMillis = name.until();
           if (pending.size() >= ReadAhead.SEGMENTS_PER_STEP) {
             emit(pending);
@@ -194,12 +193,11 @@ final class Replay {
         sources,
         (source, file) ->
             Repository.unlessDamaged(file, problem -> damaged(source, problem))
-                .ifPresent(
-                    content -> {
-                      // Without the filter, which holds a part of a key index.
-                      emitted.add(new Source(source.part(), source.segment(), "", row -> true));
-                      forEachRow(source, content, sink);
-                    }));
+                .ifPresent(content -> {
+                  // Without the filter, which holds a part of a key index.
+                  emitted.add(new Source(source.part(), source.segment(), "", row -> true));
+                  forEachRow(source, content, sink);
+                }));
   }
 
   private void read(List<Source> sources, BiConsumer<Source, Supplier<Bytes>> consumer) {

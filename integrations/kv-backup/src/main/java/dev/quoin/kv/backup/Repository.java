@@ -146,16 +146,14 @@ final class Repository {
   Manifest segment(ManifestName name) {
     return find(LOG, name.file())
         .map(content -> decode(LOG, name.file(), content))
-        .or(
-            () ->
-                segments().stream()
-                    .filter(
-                        other ->
-                            other.timeline().equals(name.timeline())
-                                && other.from() == name.from()
-                                && other.until() > name.until())
-                    .max(ManifestName.BY_END)
-                    .map(this::segment))
+        .or(() ->
+            segments().stream()
+                .filter(other ->
+                    other.timeline().equals(name.timeline())
+                        && other.from() == name.from()
+                        && other.until() > name.until())
+                .max(ManifestName.BY_END)
+                .map(this::segment))
         .orElseThrow(() -> damaged(LOG, name.file(), "is missing"));
   }
 

@@ -28,9 +28,8 @@ record RestoredCopy(Repository repository, String id) {
    */
   private Optional<ManifestName> laterBackup() {
     Optional<String> own = has(ADMITTED) ? Optional.empty() : origin();
-    return own.flatMap(
-        file ->
-            Timelines.of(repository).newest().filter(newest -> origin(newest).compareTo(file) > 0));
+    return own.flatMap(file ->
+        Timelines.of(repository).newest().filter(newest -> origin(newest).compareTo(file) > 0));
   }
 
   /**
@@ -50,9 +49,8 @@ record RestoredCopy(Repository repository, String id) {
             && source instanceof RemoteExport
             && (current == null || !current.isManual() || current.copy().isEmpty());
     return laterBackup()
-        .filter(
-            backup ->
-                backup.until() > scheduledUntil && !backup.timeline().equals(layout.timeline()))
+        .filter(backup ->
+            backup.until() > scheduledUntil && !backup.timeline().equals(layout.timeline()))
         .filter(backup -> !mayBeOwn || !continuesVersions(source, backup));
   }
 

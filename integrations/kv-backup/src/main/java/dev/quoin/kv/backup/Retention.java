@@ -54,10 +54,9 @@ public record Retention(int last, int days, int weeks, int months, Duration log)
   private static List<ManifestName> onePer(
       List<ManifestName> newestFirst, int count, UnaryOperator<LocalDate> period) {
     Map<LocalDate, ManifestName> newest = new LinkedHashMap<>();
-    newestFirst.forEach(
-        backup ->
-            newest.putIfAbsent(
-                period.apply(LocalDate.ofInstant(backup.moment(), ZoneOffset.UTC)), backup));
+    newestFirst.forEach(backup ->
+        newest.putIfAbsent(
+            period.apply(LocalDate.ofInstant(backup.moment(), ZoneOffset.UTC)), backup));
     return newest.values().stream().limit(count).toList();
   }
 }

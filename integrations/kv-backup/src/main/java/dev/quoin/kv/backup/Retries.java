@@ -78,11 +78,10 @@ final class Retries {
   }
 
   void run(Runnable call) {
-    call(
-        () -> {
-          call.run();
-          return true;
-        });
+    call(() -> {
+      call.run();
+      return true;
+    });
   }
 
   void pause(Duration time) {

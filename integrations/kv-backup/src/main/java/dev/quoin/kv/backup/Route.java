@@ -39,12 +39,11 @@ record Route(Manifest base, List<ManifestName> path, Instant moment) {
     }
     Timelines own = timelines.only(writer);
     return first(repository, own, moment)
-        .orElseThrow(
-            () ->
-                repository.damaged(
-                    Repository.BACKUPS,
-                    own.basesOf(moment).get(0).file(),
-                    "and its copy are both unreadable"));
+        .orElseThrow(() ->
+            repository.damaged(
+                Repository.BACKUPS,
+                own.basesOf(moment).get(0).file(),
+                "and its copy are both unreadable"));
   }
 
   private static Optional<Route> first(Repository repository, Timelines timelines, Instant moment) {
@@ -60,11 +59,10 @@ record Route(Manifest base, List<ManifestName> path, Instant moment) {
       Timelines intact = Coverage.of(repository, found, keyspaces).intact();
       Optional<Route> other = first(repository, intact.only(base.name().timeline()), moment);
       int known = found.damage();
-      other.ifPresent(
-          route -> {
-            found.readParts(route.base.requiredParts(keyspaces));
-            found.readSegments(route.path, (name, manifest) -> {});
-          });
+      other.ifPresent(route -> {
+        found.readParts(route.base.requiredParts(keyspaces));
+        found.readSegments(route.path, (name, manifest) -> {});
+      });
       if (found.damage() == known) {
         return other;
       }

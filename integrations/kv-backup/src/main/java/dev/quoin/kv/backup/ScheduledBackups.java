@@ -183,9 +183,8 @@ public final class ScheduledBackups implements AutoCloseable {
       tasks.attempt(
           CLAIMING,
           () ->
-              withRoom(
-                  () ->
-                      ownership.renew(this::ownReport, previous -> inherit(previous, hasTrials))));
+              withRoom(() ->
+                  ownership.renew(this::ownReport, previous -> inherit(previous, hasTrials))));
     } else if (stepsDown) {
       OwnerClaim.Report last = ownReport();
       watch.update(last);
@@ -272,14 +271,12 @@ public final class ScheduledBackups implements AutoCloseable {
       refresh(now);
     }
     if (isDue(now)) {
-      withRoom(
-          () ->
-              BackupRun.reported(
-                  clock,
-                  this::log,
-                  () ->
-                      BackupRun.run(
-                          source, repository, schedule.rate(), needsFull, ownership::check)));
+      withRoom(() ->
+          BackupRun.reported(
+              clock,
+              this::log,
+              () ->
+                  BackupRun.run(source, repository, schedule.rate(), needsFull, ownership::check)));
       needsFull = false;
       refresh(now);
       tasks.attempt("pruning", () -> backups.prune(schedule.retention()));

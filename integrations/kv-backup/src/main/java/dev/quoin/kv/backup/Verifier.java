@@ -36,16 +36,14 @@ final class Verifier {
       for (ManifestName name : run.segments()) {
         inspection
             .problems(name)
-            .forEach(
-                problem ->
-                    problems.add(
-                        "%s; it holds changes from %s to %s"
-                            .formatted(problem, Instant.ofEpochMilli(name.from()), name.moment())));
+            .forEach(problem ->
+                problems.add(
+                    "%s; it holds changes from %s to %s"
+                        .formatted(problem, Instant.ofEpochMilli(name.from()), name.moment())));
       }
     }
-    damaged.forEach(
-        (part, problem) ->
-            problems.add(problem + ", needed by the backups of " + neededBy.get(part)));
+    damaged.forEach((part, problem) ->
+        problems.add(problem + ", needed by the backups of " + neededBy.get(part)));
     inspection.publish();
     if (!problems.isEmpty()) {
       List<Backups.Window> left =
@@ -71,9 +69,8 @@ final class Verifier {
           .ifPresent(copies::add);
     }
     String effect = copies.isEmpty() ? "is lost" : "can still be restored from the other copy";
-    found.forEach(
-        problem ->
-            problems.add("%s; the backup of %s %s".formatted(problem, name.moment(), effect)));
+    found.forEach(problem ->
+        problems.add("%s; the backup of %s %s".formatted(problem, name.moment(), effect)));
     if (copies.isEmpty()) {
       return;
     }

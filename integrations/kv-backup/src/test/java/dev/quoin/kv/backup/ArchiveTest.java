@@ -47,13 +47,12 @@ final class ArchiveTest extends BackupFixture {
     Random random = new Random(3);
     Map<Instant, Map<String, List<Entry>>> expected = new TreeMap<>();
     for (int i = 0; i < 40; i++) {
-      kv.transact(
-          tx -> {
-            tx.delete("users", key(random.nextInt(5)));
-            tx.increment("users", key(random.nextInt(5)), 1);
-            tx.increment("orders", key(random.nextInt(5)), 1);
-            return null;
-          });
+      kv.transact(tx -> {
+        tx.delete("users", key(random.nextInt(5)));
+        tx.increment("users", key(random.nextInt(5)), 1);
+        tx.increment("orders", key(random.nextInt(5)), 1);
+        return null;
+      });
       switch (random.nextInt(6)) {
         case 0 -> kv.dropKeyspace("orders");
         case 1 -> backUp();
@@ -210,14 +209,13 @@ final class ArchiveTest extends BackupFixture {
     fill(users, 2_000);
     Set<Integer> bursts = new HashSet<>();
     RemoteExport remote =
-        new RemoteExport(
-            call -> {
-              Bytes response = RemoteExport.serve(StoreExport.live(kv), call);
-              if (response.length() > Export.PAGE_BYTES / 2 && bursts.add(snapshots())) {
-                burst.run();
-              }
-              return response;
-            });
+        new RemoteExport(call -> {
+          Bytes response = RemoteExport.serve(StoreExport.live(kv), call);
+          if (response.length() > Export.PAGE_BYTES / 2 && bursts.add(snapshots())) {
+            burst.run();
+          }
+          return response;
+        });
     return BackupRun.run(remote, backups.repository(), Long.MAX_VALUE, false, () -> {});
   }
 
@@ -233,12 +231,11 @@ final class ArchiveTest extends BackupFixture {
     List<Map<String, List<Entry>>> afterBursts = new ArrayList<>();
 
     BackupInfo info =
-        backUpDuring(
-            () -> {
-              overflowHistory();
-              users.delete(key(1_990 + afterBursts.size()));
-              afterBursts.add(content(kv));
-            });
+        backUpDuring(() -> {
+          overflowHistory();
+          users.delete(key(1_990 + afterBursts.size()));
+          afterBursts.add(content(kv));
+        });
 
     assertThat(afterBursts).hasSize(2);
     assertThat(snapshots()).isZero();
@@ -249,17 +246,16 @@ final class ArchiveTest extends BackupFixture {
   void pointInTimeAfterABackupFromASnapshotIsExact() {
     Archiver archiver = archiver();
     Map<Instant, Map<String, List<Entry>>> expected = new TreeMap<>();
-    backUpDuring(
-        () -> {
-          if (snapshots() == 0) {
-            overflowHistory();
-            archiver.step(false);
-          } else {
-            users.delete(key(1_999));
-            users.put(key(1_998), utf8("after the snapshot"));
-            expected.put(moment(), content(kv));
-          }
-        });
+    backUpDuring(() -> {
+      if (snapshots() == 0) {
+        overflowHistory();
+        archiver.step(false);
+      } else {
+        users.delete(key(1_999));
+        users.put(key(1_998), utf8("after the snapshot"));
+        expected.put(moment(), content(kv));
+      }
+    });
     users.put(key(5), utf8("after the backup"));
     expected.put(moment(), content(kv));
     archiver.step(true);
@@ -274,11 +270,10 @@ final class ArchiveTest extends BackupFixture {
   @Test
   void backupWithoutABurstPinsNoSnapshot() {
     List<Integer> open = new ArrayList<>();
-    backUpDuring(
-        () -> {
-          users.put(key(1_999), utf8("changed"));
-          open.add(snapshots());
-        });
+    backUpDuring(() -> {
+      users.put(key(1_999), utf8("changed"));
+      open.add(snapshots());
+    });
 
     assertThat(open).containsExactly(0);
     assertThat(content(backups.latest())).isEqualTo(content(kv));

@@ -207,12 +207,11 @@ final class BackupTest extends BackupFixture {
     List<Bytes> keys = new ArrayList<>();
     backups
         .latest()
-        .replay(
-            row -> {
-              if (row.stored() != null) {
-                keys.add(row.key());
-              }
-            });
+        .replay(row -> {
+          if (row.stored() != null) {
+            keys.add(row.key());
+          }
+        });
     return keys;
   }
 

@@ -257,31 +257,29 @@ final class DamagedLocationTest extends BackupFixture {
     backups.prune(new Retention(1, 0, 0, 0, Duration.ofDays(1)));
     expected.put(backUp().moment(), content(kv));
     Set<Instant> lost = new HashSet<>();
-    expected.forEach(
-        (moment, entries) -> {
-          warnings.clear();
-          try (EmbeddedKv copy = restored(backups.at(moment))) {
-            assertThat(content(copy)).isEqualTo(entries);
-            if (!copy.capacity("users").equals(kv.capacity("users"))) {
-              assertThat(warnings.toString()).contains(file.getFileName().toString());
-            }
-          } catch (KvException e) {
-            assertThat(e)
-                .hasMessageContaining(
-                    e.code() == ErrorCode.DAMAGED
-                        ? file.getFileName().toString()
-                        : "do not cover " + moment);
-            lost.add(moment);
-          }
-        });
+    expected.forEach((moment, entries) -> {
+      warnings.clear();
+      try (EmbeddedKv copy = restored(backups.at(moment))) {
+        assertThat(content(copy)).isEqualTo(entries);
+        if (!copy.capacity("users").equals(kv.capacity("users"))) {
+          assertThat(warnings.toString()).contains(file.getFileName().toString());
+        }
+      } catch (KvException e) {
+        assertThat(e)
+            .hasMessageContaining(
+                e.code() == ErrorCode.DAMAGED
+                    ? file.getFileName().toString()
+                    : "do not cover " + moment);
+        lost.add(moment);
+      }
+    });
 
     List<Backups.Window> windows = backups.windows();
     assertThat(expected.keySet())
-        .filteredOn(
-            moment ->
-                windows.stream()
-                    .allMatch(
-                        window -> moment.isBefore(window.first()) || moment.isAfter(window.last())))
+        .filteredOn(moment ->
+            windows.stream()
+                .allMatch(
+                    window -> moment.isBefore(window.first()) || moment.isAfter(window.last())))
         .containsExactlyInAnyOrderElementsOf(lost);
     backUp();
     assertThat(content(backups.latest())).isEqualTo(content(kv));

@@ -63,11 +63,10 @@ final class OwnershipTest extends BackupFixture {
 
   /** Waits for a condition while the renewals of claims fall due. */
   private void await(BooleanSupplier condition) throws Exception {
-    Awaits.until(
-        () -> {
-          clock.advance(OwnerClaim.MIN_RENEWAL);
-          return condition.getAsBoolean();
-        });
+    Awaits.until(() -> {
+      clock.advance(OwnerClaim.MIN_RENEWAL);
+      return condition.getAsBoolean();
+    });
   }
 
   @Test
@@ -349,11 +348,10 @@ final class OwnershipTest extends BackupFixture {
   void pruneKeepsTheNewestBackupOfEachStore() {
     fill(users, 1);
     try (EmbeddedKv other = store(engine())) {
-      duringTheNextBackup(
-          () -> {
-            Backup.of(other).to(backups);
-            moment();
-          });
+      duringTheNextBackup(() -> {
+        Backup.of(other).to(backups);
+        moment();
+      });
       BackupRun.run(
           StoreExport.live(kv), backups.repository(), Backup.DEFAULT_RATE, false, () -> {});
     }

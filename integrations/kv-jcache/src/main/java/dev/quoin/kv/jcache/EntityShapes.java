@@ -164,12 +164,11 @@ final class EntityShapes {
 
     private static Stream<Annotation> annotations(AnnotatedElement element) {
       return Stream.of(element.getDeclaredAnnotations())
-          .filter(
-              each ->
-                  each.annotationType()
-                      .getName()
-                      .matches(
-                          "(jakarta|javax)\\.persistence\\..*|org\\.hibernate\\.annotations\\..*"));
+          .filter(each ->
+              each.annotationType()
+                  .getName()
+                  .matches(
+                      "(jakarta|javax)\\.persistence\\..*|org\\.hibernate\\.annotations\\..*"));
     }
 
     private static boolean has(AnnotatedElement element, String annotation) {

@@ -95,14 +95,13 @@ final class KeyLocks {
       }
       return action.get();
     } finally {
-      held.forEach(
-          (id, lock) -> {
-            if (lock.local.getHoldCount() == 1) {
-              due.addAll(lock.afterUnlock);
-              lock.afterUnlock.clear();
-            }
-            unlock(id, lock);
-          });
+      held.forEach((id, lock) -> {
+        if (lock.local.getHoldCount() == 1) {
+          due.addAll(lock.afterUnlock);
+          lock.afterUnlock.clear();
+        }
+        unlock(id, lock);
+      });
     }
   }
 
@@ -131,18 +130,15 @@ final class KeyLocks {
     try {
       if (shared != null && lock.local.getHoldCount() == 1) {
         lock.hold =
-            StoredEntries.call(
-                    () ->
-                        shared.tryLock(
-                            "jcache:" + ObjectKeys.digest(id.toByteArray()), STORE_TIMEOUT))
-                .orElseThrow(
-                    () ->
-                        new CacheException(
-                            "Another process has kept the key "
-                                + id
-                                + " locked for "
-                                + STORE_TIMEOUT.toSeconds()
-                                + " s"));
+            StoredEntries.call(() ->
+                    shared.tryLock("jcache:" + ObjectKeys.digest(id.toByteArray()), STORE_TIMEOUT))
+                .orElseThrow(() ->
+                    new CacheException(
+                        "Another process has kept the key "
+                            + id
+                            + " locked for "
+                            + STORE_TIMEOUT.toSeconds()
+                            + " s"));
       }
       return lock;
     } catch (RuntimeException e) {

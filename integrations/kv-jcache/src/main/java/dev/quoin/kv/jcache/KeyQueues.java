@@ -117,7 +117,9 @@ final class KeyQueues {
 
   private static boolean waitsForCaller(@Nullable Thread thread) {
     ThreadInfo info =
-        thread == null ? null : ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId());
+        thread == null
+            ? null
+            : ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId());
     // The caller also holds the monitor of the queues, but releases it while it waits.
     return info != null
         && info.getLockOwnerId() == Thread.currentThread().threadId()

@@ -144,12 +144,11 @@ final class Listeners<K, V> implements AutoCloseable {
           };
       if (registration.configuration().isSynchronous()) {
         synchronous.add(
-            new ListenerCall(
-                () -> {
-                  if (!registration.isClosed().get()) {
-                    call.run();
-                  }
-                }));
+            new ListenerCall(() -> {
+              if (!registration.isClosed().get()) {
+                call.run();
+              }
+            }));
       } else {
         asynchronous.add(call);
       }

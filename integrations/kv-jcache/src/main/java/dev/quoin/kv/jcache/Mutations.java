@@ -176,14 +176,13 @@ final class Mutations<K, V> {
 
   private void writeThrough(Mutation<K, V> mutation) {
     V value = mutation.peek();
-    integration.write(
-        writer -> {
-          if (value == null) {
-            writer.delete(mutation.getKey());
-          } else {
-            writer.write(new QuoinCacheEntry<>(mutation.getKey(), value));
-          }
-        });
+    integration.write(writer -> {
+      if (value == null) {
+        writer.delete(mutation.getKey());
+      } else {
+        writer.write(new QuoinCacheEntry<>(mutation.getKey(), value));
+      }
+    });
   }
 
   Expiry expiry(StoredEntries.Found<V> before, @Nullable Bytes value) {

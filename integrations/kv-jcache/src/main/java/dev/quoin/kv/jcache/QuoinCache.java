@@ -269,18 +269,17 @@ public final class QuoinCache<K, V> implements Cache<K, V> {
   public void putAll(Map<? extends K, ? extends V> map) {
     check(map);
     List<Entry<? extends K, ? extends V>> all = new ArrayList<>();
-    map.forEach(
-        (key, value) -> {
-          check(key, value);
-          if (integration.writesThrough()) {
-            // The writer must not get an entry that the cache is going to reject.
-            entries.encodeKey(key);
-            entries.encodeOrEvict(key, value);
-          }
-          all.add(
-              new QuoinCacheEntry<>(
-                  configuration.getKeyType().cast(key), configuration.getValueType().cast(value)));
-        });
+    map.forEach((key, value) -> {
+      check(key, value);
+      if (integration.writesThrough()) {
+        // The writer must not get an entry that the cache is going to reject.
+        entries.encodeKey(key);
+        entries.encodeOrEvict(key, value);
+      }
+      all.add(
+          new QuoinCacheEntry<>(
+              configuration.getKeyType().cast(key), configuration.getValueType().cast(value)));
+    });
     bulk.putAll(all);
   }
 

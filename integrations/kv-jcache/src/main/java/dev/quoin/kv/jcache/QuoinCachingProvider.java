@@ -117,11 +117,10 @@ public final class QuoinCachingProvider implements CachingProvider {
   }
 
   private void close(Predicate<Id> selected) {
-    managers.forEach(
-        (id, manager) -> {
-          if (selected.test(id)) {
-            manager.close();
-          }
-        });
+    managers.forEach((id, manager) -> {
+      if (selected.test(id)) {
+        manager.close();
+      }
+    });
   }
 }

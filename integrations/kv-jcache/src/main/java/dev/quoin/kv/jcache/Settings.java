@@ -110,11 +110,10 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
     if (given.containsKey(QuoinCachingProvider.KV)) {
       warn(
           names()
-              .filter(
-                  name ->
-                      StoreOpener.SETTINGS.contains(name)
-                          || name.startsWith(ENGINE_PREFIX)
-                          || Set.of("quoin.data", "quoin.endpoints").contains(name)),
+              .filter(name ->
+                  StoreOpener.SETTINGS.contains(name)
+                      || name.startsWith(ENGINE_PREFIX)
+                      || Set.of("quoin.data", "quoin.endpoints").contains(name)),
           "quoin.kv is a store that is already open");
     } else if (get("quoin.endpoints") == null) {
       warn(names().filter(StoreOpener.CLIENT_SETTINGS::contains), "quoin.endpoints is not set");
@@ -136,10 +135,9 @@ record Settings(URI uri, ClassLoader loader, Properties given, Properties file, 
   void warnOfDifferences(Properties later) {
     warn(
         later.entrySet().stream()
-            .filter(
-                each ->
-                    !each.getValue().equals(given.get(each.getKey()))
-                        && !each.getValue().equals(get(each.getKey().toString())))
+            .filter(each ->
+                !each.getValue().equals(given.get(each.getKey()))
+                    && !each.getValue().equals(get(each.getKey().toString())))
             .map(each -> each.getKey().toString()),
         "the manager " + uri + " is already open; use another URI, or quoin.private-manager=true");
   }

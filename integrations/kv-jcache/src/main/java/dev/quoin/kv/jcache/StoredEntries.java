@@ -81,19 +81,18 @@ final class StoredEntries<K, V> {
    */
   record Stored(long origin, long sequence, Bytes key, @Nullable Bytes value) {
     static Stored decode(Bytes bytes) {
-      return call(
-          () -> {
-            BinaryReader in = new BinaryReader(bytes, "cache entry");
-            in.format(FORMAT);
-            Stored stored =
-                new Stored(
-                    in.number(),
-                    in.number(),
-                    in.bytes("key", in.remaining()),
-                    in.optional("value", in.remaining()));
-            in.end();
-            return stored;
-          });
+      return call(() -> {
+        BinaryReader in = new BinaryReader(bytes, "cache entry");
+        in.format(FORMAT);
+        Stored stored =
+            new Stored(
+                in.number(),
+                in.number(),
+                in.bytes("key", in.remaining()),
+                in.optional("value", in.remaining()));
+        in.end();
+        return stored;
+      });
     }
 
     Bytes encode() {
@@ -443,11 +442,8 @@ final class StoredEntries<K, V> {
    */
   Iterator<Listed<K, V>> iterator(Consumer<Bytes> onOutdated) {
     ScanIterator entries = new ScanIterator(keyspace, Scan.prefix(prefix));
-    return Stream.generate(
-            () ->
-                call(
-                    () ->
-                        entries.hasNext() ? Optional.of(entries.next()) : Optional.<Entry>empty()))
+    return Stream.generate(() ->
+            call(() -> entries.hasNext() ? Optional.of(entries.next()) : Optional.<Entry>empty()))
         .takeWhile(Optional::isPresent)
         .flatMap(entry -> listed(entry.orElseThrow(), onOutdated).stream())
         .iterator();

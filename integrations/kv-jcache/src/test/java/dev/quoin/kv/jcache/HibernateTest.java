@@ -183,11 +183,9 @@ final class HibernateTest {
     }
 
     Object idOf(String property, long prefix) {
-      return factory.fromTransaction(
-          session ->
-              session.getIdentifier(
-                  session.find(
-                      book, Map.of(property, prefix, "suffix", -prefix), KeyType.NATURAL)));
+      return factory.fromTransaction(session ->
+          session.getIdentifier(
+              session.find(book, Map.of(property, prefix, "suffix", -prefix), KeyType.NATURAL)));
     }
 
     @Override

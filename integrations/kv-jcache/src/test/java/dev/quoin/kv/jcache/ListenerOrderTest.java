@@ -44,10 +44,8 @@ final class ListenerOrderTest {
           CacheEntryRemovedListener<String, Integer> {
     @Override
     public void onCreated(Iterable<CacheEntryEvent<? extends String, ? extends Integer>> all) {
-      all.forEach(
-          it ->
-              action.accept(
-                  it.getKey(), it.getEventType() == EventType.REMOVED ? -1 : it.getValue()));
+      all.forEach(it ->
+          action.accept(it.getKey(), it.getEventType() == EventType.REMOVED ? -1 : it.getValue()));
     }
 
     @Override
@@ -243,11 +241,10 @@ final class ListenerOrderTest {
         (key, value) -> onWriter.add(Thread.currentThread().getName().equals("w" + value)));
 
     IntStream.range(0, 3)
-        .mapToObj(
-            writer ->
-                CompletableFuture.runAsync(
-                    () -> IntStream.range(0, 50).forEach(i -> mine.put("k", writer)),
-                    task -> new Thread(task, "w" + writer).start()))
+        .mapToObj(writer ->
+            CompletableFuture.runAsync(
+                () -> IntStream.range(0, 50).forEach(i -> mine.put("k", writer)),
+                task -> new Thread(task, "w" + writer).start()))
         .toList()
         .forEach(CompletableFuture::join);
 
@@ -262,14 +259,13 @@ final class ListenerOrderTest {
     CompletableFuture<Boolean> release = new CompletableFuture<>();
     List<Integer> values = new CopyOnWriteArrayList<>();
     Listener slow =
-        new Listener(
-            (key, value) -> {
-              if (key.equals("k")) {
-                values.add(value);
-                entered.complete(true);
-                release.join();
-              }
-            });
+        new Listener((key, value) -> {
+          if (key.equals("k")) {
+            values.add(value);
+            entered.complete(true);
+            release.join();
+          }
+        });
     var registration =
         new MutableCacheEntryListenerConfiguration<String, Integer>(() -> slow, null, true, true);
     mine.registerCacheEntryListener(registration);
@@ -367,16 +363,15 @@ final class ListenerOrderTest {
     List<List<Integer>> seen = caches.stream().map(cache -> values(cache, true)).toList();
 
     IntStream.range(0, 4)
-        .mapToObj(
-            thread ->
-                CompletableFuture.runAsync(
-                    () -> {
-                      for (int i = 0; i < 50; i++) {
-                        int value = increment(caches.get(thread % 2));
-                        assertThat(seen.get(thread % 2)).contains(value);
-                      }
-                    },
-                    task -> new Thread(task).start()))
+        .mapToObj(thread ->
+            CompletableFuture.runAsync(
+                () -> {
+                  for (int i = 0; i < 50; i++) {
+                    int value = increment(caches.get(thread % 2));
+                    assertThat(seen.get(thread % 2)).contains(value);
+                  }
+                },
+                task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
 

@@ -131,20 +131,19 @@ final class SharedCacheTest {
 
   private static void incrementEverywhere(List<Cache<String, Long>> caches, int times) {
     caches.stream()
-        .map(
-            cache ->
-                CompletableFuture.runAsync(
-                    () -> {
-                      for (int i = 0; i < times; i++) {
-                        cache.invoke(
-                            "n",
-                            (entry, arguments) -> {
-                              entry.setValue(entry.exists() ? entry.getValue() + 1 : 1);
-                              return null;
-                            });
-                      }
-                    },
-                    task -> new Thread(task).start()))
+        .map(cache ->
+            CompletableFuture.runAsync(
+                () -> {
+                  for (int i = 0; i < times; i++) {
+                    cache.invoke(
+                        "n",
+                        (entry, arguments) -> {
+                          entry.setValue(entry.exists() ? entry.getValue() + 1 : 1);
+                          return null;
+                        });
+                  }
+                },
+                task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
   }
@@ -168,11 +167,9 @@ final class SharedCacheTest {
       assertThatThrownBy(() -> newManager(null, Map.of(name, "wrong")).createCache("c", counters()))
           .hasMessageContaining("wrong");
     }
-    assertThatThrownBy(
-            () ->
-                newManager(
-                    null,
-                    Map.of("quoin.endpoints", "localhost:1", "quoin.token-file", "missing.jwt")))
+    assertThatThrownBy(() ->
+            newManager(
+                null, Map.of("quoin.endpoints", "localhost:1", "quoin.token-file", "missing.jwt")))
         .hasMessageContaining("missing.jwt");
   }
 
@@ -204,14 +201,13 @@ final class SharedCacheTest {
         };
     for (boolean writesThrough : List.of(false, true)) {
       List<Cache<String, Long>> caches =
-          Stream.generate(
-                  () ->
-                      newManager(kv)
-                          .createCache(
-                              "c" + writesThrough,
-                              counters()
-                                  .setWriteThrough(writesThrough)
-                                  .setCacheWriterFactory(() -> writer)))
+          Stream.generate(() ->
+                  newManager(kv)
+                      .createCache(
+                          "c" + writesThrough,
+                          counters()
+                              .setWriteThrough(writesThrough)
+                              .setCacheWriterFactory(() -> writer)))
               .limit(3)
               .toList();
       incrementEverywhere(caches, 20);
@@ -232,16 +228,15 @@ final class SharedCacheTest {
 
     @Override
     public void onCreated(Iterable<CacheEntryEvent<? extends String, ? extends Long>> all) {
-      all.forEach(
-          event ->
-              events.add(
-                  event.getEventType()
-                      + " "
-                      + event.getKey()
-                      + " "
-                      + event.getOldValue()
-                      + " "
-                      + event.getValue()));
+      all.forEach(event ->
+          events.add(
+              event.getEventType()
+                  + " "
+                  + event.getKey()
+                  + " "
+                  + event.getOldValue()
+                  + " "
+                  + event.getValue()));
     }
 
     @Override
@@ -379,11 +374,10 @@ final class SharedCacheTest {
             "missing.pem",
             Map.<String, Object>of("quoin.kv", "text"),
             "must be a Kv")
-        .forEach(
-            (settings, message) ->
-                assertThatThrownBy(() -> newManager(null, settings))
-                    .isInstanceOf(CacheException.class)
-                    .hasMessageContaining(message));
+        .forEach((settings, message) ->
+            assertThatThrownBy(() -> newManager(null, settings))
+                .isInstanceOf(CacheException.class)
+                .hasMessageContaining(message));
     assertThatThrownBy(() -> newManager(URI.create("classpath:missing.properties"), Map.of()))
         .hasMessageContaining("Cannot find");
   }
@@ -709,10 +703,8 @@ final class SharedCacheTest {
 
   private static long holdingOldValues(Keyspace stored) {
     return stored.scan(Scan.all()).entries().stream()
-        .filter(
-            entry ->
-                new String(entry.value().toByteArray(), StandardCharsets.ISO_8859_1)
-                    .contains("euros"))
+        .filter(entry ->
+            new String(entry.value().toByteArray(), StandardCharsets.ISO_8859_1).contains("euros"))
         .count();
   }
 

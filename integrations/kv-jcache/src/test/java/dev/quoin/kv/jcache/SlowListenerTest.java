@@ -78,13 +78,12 @@ final class SlowListenerTest {
                         () -> listener, null, false, false)));
     AtomicInteger written = new AtomicInteger();
     Thread writer =
-        new Thread(
-            () -> {
-              while (written.get() < 100) {
-                cache.put(written.get(), new byte[EVENT_BYTES]);
-                written.incrementAndGet();
-              }
-            });
+        new Thread(() -> {
+          while (written.get() < 100) {
+            cache.put(written.get(), new byte[EVENT_BYTES]);
+            written.incrementAndGet();
+          }
+        });
 
     writer.start();
     while (writer.isAlive()

@@ -21,11 +21,10 @@ final class Allocation extends SimpleModule {
 
   @Override
   public void setupModule(SetupContext context) {
-    context.addValueInstantiators(
-        (config, bean, found) ->
-            found.canCreateUsingDefault() || !isAllocatable(bean.getBeanClass())
-                ? found
-                : new Allocator(bean.getBeanClass()));
+    context.addValueInstantiators((config, bean, found) ->
+        found.canCreateUsingDefault() || !isAllocatable(bean.getBeanClass())
+            ? found
+            : new Allocator(bean.getBeanClass()));
   }
 
   private static boolean isAllocatable(Class<?> type) {

@@ -47,15 +47,14 @@ final class ElementOrigins {
 
     Map<JsonNode, List<Integer>> left = byJson(old, i -> !taken.get(i));
     byJson(fresh, i -> origins[i] == NEW)
-        .forEach(
-            (json, copies) -> {
-              List<Integer> originals = left.getOrDefault(json, List.of());
-              if (originals.size() == copies.size()) {
-                for (int i = 0; i < copies.size(); i++) {
-                  origins[copies.get(i)] = originals.get(i);
-                }
-              }
-            });
+        .forEach((json, copies) -> {
+          List<Integer> originals = left.getOrDefault(json, List.of());
+          if (originals.size() == copies.size()) {
+            for (int i = 0; i < copies.size(); i++) {
+              origins[copies.get(i)] = originals.get(i);
+            }
+          }
+        });
     return origins;
   }
 

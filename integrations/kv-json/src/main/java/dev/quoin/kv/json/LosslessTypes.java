@@ -73,10 +73,8 @@ final class LosslessTypes {
               accessors.stream().map(Method::getReturnType).toArray(Class[]::new);
           return Stream.of(type.getDeclaredConstructors())
               .filter(it -> Arrays.equals(it.getParameterTypes(), parameters))
-              .filter(
-                  it ->
-                      it.trySetAccessible()
-                          && accessors.stream().allMatch(Method::trySetAccessible))
+              .filter(it ->
+                  it.trySetAccessible() && accessors.stream().allMatch(Method::trySetAccessible))
               .findFirst()
               .map(it -> new Shape(accessors, it));
         }
@@ -192,10 +190,9 @@ final class LosslessTypes {
     return Stream.concat(members, parameters)
             .flatMap(element -> Stream.of(element.getAnnotations()))
             .map(Annotation::annotationType)
-            .anyMatch(
-                it ->
-                    it.isAnnotationPresent(JacksonAnnotation.class)
-                        || it.isAnnotationPresent(JacksonAnnotationsInside.class))
+            .anyMatch(it ->
+                it.isAnnotationPresent(JacksonAnnotation.class)
+                    || it.isAnnotationPresent(JacksonAnnotationsInside.class))
         || Stream.of(type.getInterfaces()).anyMatch(LosslessTypes::isAnnotated);
   }
 }

@@ -69,9 +69,8 @@ final class LostProperties {
   void check(@Nullable Object value, @Nullable Object copy, Bytes json) {
     Map<Class<?>, List<Object>> copies = objectsIn(copy);
     objectsIn(value)
-        .forEach(
-            (type, originals) ->
-                compare(type, originals, copies.getOrDefault(type, List.of()), json));
+        .forEach((type, originals) ->
+            compare(type, originals, copies.getOrDefault(type, List.of()), json));
   }
 
   private void compare(Class<?> type, List<Object> originals, List<Object> copies, Bytes json) {
@@ -83,28 +82,26 @@ final class LostProperties {
         shape.unknownFields.stream()
             .filter(field -> !contents(field, originals).equals(contents(field, copies)))
             .toList();
-    shape.unsettable.forEach(
-        (name, getter) -> {
-          // A class without setters is unlikely to maintain a flag or a cache in an unknown field.
-          if (changed.stream()
-              .noneMatch(
-                  field ->
-                      !shape.hasSetter
-                          || isNamedAfter(field, name)
-                          || returnsUnsetField(getter, field, originals, copies))) {
-            return;
-          }
-          Object before = results(getter, originals);
-          // A custom serializer, a filter or a view may have left the property out.
-          if (!before.equals(results(getter, copies))
-              && before.equals(results(getter, originals))
-              && json.toUtf8().contains('"' + name + '"')) {
-            throw KvException.notApplied(
-                ErrorCode.INVALID_ARGUMENT,
-                "the property %1$s of %2$s would be lost when it is read back from JSON; add a setter, put @JsonProperty(\"%1$s\") on its field, or exclude the field with transient or @JsonIgnore"
-                    .formatted(name, type.getName()));
-          }
-        });
+    shape.unsettable.forEach((name, getter) -> {
+      // A class without setters is unlikely to maintain a flag or a cache in an unknown field.
+      if (changed.stream()
+          .noneMatch(field ->
+              !shape.hasSetter
+                  || isNamedAfter(field, name)
+                  || returnsUnsetField(getter, field, originals, copies))) {
+        return;
+      }
+      Object before = results(getter, originals);
+      // A custom serializer, a filter or a view may have left the property out.
+      if (!before.equals(results(getter, copies))
+          && before.equals(results(getter, originals))
+          && json.toUtf8().contains('"' + name + '"')) {
+        throw KvException.notApplied(
+            ErrorCode.INVALID_ARGUMENT,
+            "the property %1$s of %2$s would be lost when it is read back from JSON; add a setter, put @JsonProperty(\"%1$s\") on its field, or exclude the field with transient or @JsonIgnore"
+                .formatted(name, type.getName()));
+      }
+    });
   }
 
   private static boolean isNamedAfter(AnnotatedField field, String property) {
@@ -236,11 +233,10 @@ final class LostProperties {
     BeanDescription written = mapper.getSerializationConfig().introspect(type);
     boolean hasSetter =
         written.findProperties().stream()
-            .anyMatch(
-                each ->
-                    each.couldSerialize()
-                        && each.couldDeserialize()
-                        && !ignored.contains(each.getName()));
+            .anyMatch(each ->
+                each.couldSerialize()
+                    && each.couldDeserialize()
+                    && !ignored.contains(each.getName()));
     Shape shape = new Shape(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>(), hasSetter);
     Set<String> known = new HashSet<>(ignored);
     for (BeanPropertyDefinition property : written.findProperties()) {

@@ -119,11 +119,10 @@ final class LostSubclasses {
       AnnotatedField field = property.getField();
       boolean isAdded =
           FIELDS.get(written).stream()
-              .anyMatch(
-                  each ->
-                      each.getName()
-                              .equals(field == null ? property.getInternalName() : field.getName())
-                          && !each.getDeclaringClass().isAssignableFrom(read));
+              .anyMatch(each ->
+                  each.getName()
+                          .equals(field == null ? property.getInternalName() : field.getName())
+                      && !each.getDeclaringClass().isAssignableFrom(read));
       if (isAdded && property.couldSerialize()) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,

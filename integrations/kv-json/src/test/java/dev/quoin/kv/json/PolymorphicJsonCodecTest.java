@@ -295,13 +295,12 @@ final class PolymorphicJsonCodecTest {
             "Offer", List.of(new OfferA("lamp", 1)),
             "Cash", new Sale(new CashA(1)),
             "Label", new LabelA("text"))
-        .forEach(
-            (name, value) -> {
-              String json = codec.encode(value).toUtf8().replace(name + "A", name + "B");
-              assertThatThrownBy(() -> codec.decode(utf8(json)), json)
-                  .isInstanceOf(KvException.class)
-                  .hasMessageContaining("have changed");
-            });
+        .forEach((name, value) -> {
+          String json = codec.encode(value).toUtf8().replace(name + "A", name + "B");
+          assertThatThrownBy(() -> codec.decode(utf8(json)), json)
+              .isInstanceOf(KvException.class)
+              .hasMessageContaining("have changed");
+        });
   }
 
   @Test

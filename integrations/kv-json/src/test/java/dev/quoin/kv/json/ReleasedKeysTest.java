@@ -32,22 +32,20 @@ final class ReleasedKeysTest {
   @Test
   void keyWithoutLargeFloatingPointNumbersKeepsItsBytes() {
     SampleKeys.others()
-        .forEach(
-            (name, key) -> {
-              assertThat(codecOf(key).encode(key).toUtf8()).isEqualTo(STORED.get(name).toUtf8());
-              assertThat(codecOf(key).decode(STORED.get(name))).as(name).isEqualTo(key);
-            });
+        .forEach((name, key) -> {
+          assertThat(codecOf(key).encode(key).toUtf8()).isEqualTo(STORED.get(name).toUtf8());
+          assertThat(codecOf(key).decode(STORED.get(name))).as(name).isEqualTo(key);
+        });
   }
 
   /** The changelog's step relies on this: it decodes each key, and encodes it again. */
   @Test
   void keyWithOtherDigitsIsReadAsTheSameObject() {
     SampleKeys.withOtherDigits()
-        .forEach(
-            (name, key) -> {
-              assertThat(codecOf(key).encode(key)).as(name).isNotEqualTo(STORED.get(name));
-              assertThat(codecOf(key).decode(STORED.get(name))).as(name).isEqualTo(key);
-            });
+        .forEach((name, key) -> {
+          assertThat(codecOf(key).encode(key)).as(name).isNotEqualTo(STORED.get(name));
+          assertThat(codecOf(key).decode(STORED.get(name))).as(name).isEqualTo(key);
+        });
   }
 
   @Test

@@ -68,7 +68,8 @@ final class SampleKeys {
     keys.put("account", new Account("oslo", 17, true, new UUID(1, -2), DayOfWeek.MONDAY));
     keys.put(
         "amount",
-        new Amount(new BigDecimal("1.50E+30"), BigInteger.TEN.pow(30), Currency.getInstance("EUR")));
+        new Amount(
+            new BigDecimal("1.50E+30"), BigInteger.TEN.pow(30), Currency.getInstance("EUR")));
     keys.put(
         "times",
         new Times(

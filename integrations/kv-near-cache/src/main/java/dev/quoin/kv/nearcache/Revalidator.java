@@ -108,12 +108,11 @@ final class Revalidator {
         CompletableFuture.completedFuture(request)
             .thenCompose(it -> keyspace.sendInBackground(it, POLL_TIMEOUT))
             .thenAccept(response -> apply((Response.Invalidated) response, now))
-            .whenComplete(
-                (done, failure) -> {
-                  long pause = failure == null ? usualPause() : failed(Futures.unwrap(failure));
-                  long left = Math.max(0, now + pause - clock.nanos());
-                  keyspace.platform().scheduler().schedule(this::poll, Duration.ofNanos(left));
-                });
+            .whenComplete((done, failure) -> {
+              long pause = failure == null ? usualPause() : failed(Futures.unwrap(failure));
+              long left = Math.max(0, now + pause - clock.nanos());
+              keyspace.platform().scheduler().schedule(this::poll, Duration.ofNanos(left));
+            });
   }
 
   private long usualPause() {

@@ -104,12 +104,11 @@ final class Slots {
             .executor(Runnable::run)
             .maximumWeight(Math.min(maxEntries, heapBytes) * minWeight)
             .<Bytes, Slot>weigher((key, slot) -> (int) Math.max(minWeight, bytes(key, slot)))
-            .evictionListener(
-                (key, slot, cause) -> {
-                  keys.remove(key);
-                  evictions.increment();
-                  hasEvicted = true;
-                })
+            .evictionListener((key, slot, cause) -> {
+              keys.remove(key);
+              evictions.increment();
+              hasEvicted = true;
+            })
             .removalListener(this::removed)
             .build();
     this.account = budget.open(this);

@@ -75,13 +75,12 @@ final class CacheBudgetTest {
 
     IntStream.range(0, 60)
         .parallel()
-        .forEach(
-            i -> {
-              Slots slots = caches.get(turns.incrementAndGet() % caches.size());
-              read(slots, 90);
-              slots.reserve(Bytes.utf8("k" + i));
-              slots.invalidate(Bytes.utf8("k" + (i + 1)));
-            });
+        .forEach(i -> {
+          Slots slots = caches.get(turns.incrementAndGet() % caches.size());
+          read(slots, 90);
+          slots.reserve(Bytes.utf8("k" + i));
+          slots.invalidate(Bytes.utf8("k" + (i + 1)));
+        });
     caches.forEach(slots -> slots.invalidate(KeyRange.all()));
 
     assertThat(budget.usedBytes()).isZero();
@@ -97,11 +96,10 @@ final class CacheBudgetTest {
   void collectedCacheReturnsItsShare() throws Exception {
     Slots kept = cache();
     WeakReference<Slots> abandoned = abandonFullCache();
-    Awaits.until(
-        () -> {
-          System.gc();
-          return abandoned.refersTo(null);
-        });
+    Awaits.until(() -> {
+      System.gc();
+      return abandoned.refersTo(null);
+    });
 
     read(kept, 95);
 

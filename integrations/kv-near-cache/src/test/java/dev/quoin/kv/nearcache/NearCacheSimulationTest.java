@@ -229,9 +229,8 @@ class NearCacheSimulationTest {
             firstOf(arguments) instanceof Request.Revalidate poll
                 ? ((RemoteKeyspace) real)
                     .sendInBackground(poll, BOUND.dividedBy(3))
-                    .exceptionally(
-                        failure ->
-                            new Response.Invalidated(poll.token(), poll.ranges(), List.of(), false))
+                    .exceptionally(failure ->
+                        new Response.Invalidated(poll.token(), poll.ranges(), List.of(), false))
                 : method.invoke(real, arguments));
   }
 
@@ -254,21 +253,19 @@ class NearCacheSimulationTest {
             return ((RemoteKeyspace) real)
                 .sendInBackground(poll, (Duration) arguments[1])
                 .thenApply(Response.Invalidated.class::cast)
-                .thenApply(
-                    it ->
-                        new Response.Invalidated(
-                            it.token(),
-                            it.ranges(),
-                            it.keys().stream().filter(key -> !loading.contains(key)).toList(),
-                            it.all()));
+                .thenApply(it ->
+                    new Response.Invalidated(
+                        it.token(),
+                        it.ranges(),
+                        it.keys().stream().filter(key -> !loading.contains(key)).toList(),
+                        it.all()));
           } else if (firstOf(arguments) instanceof CallObserver observer) {
             return ((RemoteKeyspace) real)
-                .observe(
-                    (request, response) -> {
-                      if (!loading.contains(request.key())) {
-                        observer.ended(request, response);
-                      }
-                    });
+                .observe((request, response) -> {
+                  if (!loading.contains(request.key())) {
+                    observer.ended(request, response);
+                  }
+                });
           }
           return method.invoke(real, arguments);
         });

@@ -177,10 +177,9 @@ class NearCacheTest {
             () -> prices.expiry("apple"),
             () -> kv.transact(transaction -> prices.in(transaction).tryDecrement("apple", 1)),
             () ->
-                kv.transact(
-                    transaction ->
-                        prices.in(transaction).get("pear").isPresent()
-                            && prices.in(transaction).get("apple").isPresent()),
+                kv.transact(transaction ->
+                    prices.in(transaction).get("pear").isPresent()
+                        && prices.in(transaction).get("apple").isPresent()),
             () -> kv.read(Set.of("prices"), view -> prices.in(view).get("apple")),
             () -> second.get("apple"));
     awaitHit(second, "pear");
@@ -261,9 +260,8 @@ class NearCacheTest {
     accounts.putUser("ann", "another password", List.of("eu"));
     prices(admin).put("eu-apple", 1L);
     KvClient ann = open(builder(node).credentials("ann", "another password"));
-    Awaits.until(
-        () ->
-            prices(ann).async().get("eu-apple").handle((entry, failure) -> failure == null).join());
+    Awaits.until(() ->
+        prices(ann).async().get("eu-apple").handle((entry, failure) -> failure == null).join());
     NearCache<String, Long> near = near(ann, BOUND);
     awaitHit(near, "eu-apple");
 

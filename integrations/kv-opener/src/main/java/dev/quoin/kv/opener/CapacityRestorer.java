@@ -94,12 +94,11 @@ public final class CapacityRestorer implements AutoCloseable {
       return number != number();
     }
     return sample.stream()
-        .noneMatch(
-            before ->
-                kv.keyspace(keyspace)
-                    .get(before.key())
-                    .filter(now -> now.version().equals(before.version()))
-                    .isPresent());
+        .noneMatch(before ->
+            kv.keyspace(keyspace)
+                .get(before.key())
+                .filter(now -> now.version().equals(before.version()))
+                .isPresent());
   }
 
   private void restore() {

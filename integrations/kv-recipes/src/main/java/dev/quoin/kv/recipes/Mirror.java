@@ -242,19 +242,17 @@ public final class Mirror<K, V> implements AutoCloseable {
     heard();
     isComplete = true;
     settled.complete(true);
-    old.forEach(
-        (key, item) -> {
-          if (!listing.containsKey(key)) {
-            report(item, false);
-          }
-        });
-    listing.forEach(
-        (key, item) -> {
-          MirroredEntry<K, V> before = old.get(key);
-          if (before == null || !before.raw().equals(item.raw())) {
-            report(item, true);
-          }
-        });
+    old.forEach((key, item) -> {
+      if (!listing.containsKey(key)) {
+        report(item, false);
+      }
+    });
+    listing.forEach((key, item) -> {
+      MirroredEntry<K, V> before = old.get(key);
+      if (before == null || !before.raw().equals(item.raw())) {
+        report(item, true);
+      }
+    });
   }
 
   private void follow(Watch opened) {

@@ -46,14 +46,13 @@ class MirrorSearchTest {
       Mirror<Bytes, Bytes> mirror =
           Mirror.of(losingHistory(reader.kv().keyspace(NAME), random.split()), KeyRange.all())
               .platform(reader.platform())
-              .onChange(
-                  (key, value) -> {
-                    if (value.isPresent()) {
-                      replayed.put(key, value.get());
-                    } else if (replayed.remove(key) == null) {
-                      testbed.defect(new AssertionError("an absent key was removed: " + key));
-                    }
-                  })
+              .onChange((key, value) -> {
+                if (value.isPresent()) {
+                  replayed.put(key, value.get());
+                } else if (replayed.remove(key) == null) {
+                  testbed.defect(new AssertionError("an absent key was removed: " + key));
+                }
+              })
               .start();
       Kv kv = testbed.startProcess(transport -> transport).kv();
       AtomicBoolean isOver = new AtomicBoolean();

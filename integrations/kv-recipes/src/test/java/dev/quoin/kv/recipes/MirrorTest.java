@@ -27,11 +27,10 @@ class MirrorTest {
   private Mirror<String, Long> start(Kv kv) {
     Mirror<String, Long> mirror =
         Mirror.of(numbers(kv), KeyRange.prefix(utf8("n/")))
-            .onChange(
-                (key, value) -> {
-                  calls.add(key + "=" + value.map(String::valueOf).orElse("none"));
-                  throw new IllegalStateException("a listener's failure must not stop the mirror");
-                })
+            .onChange((key, value) -> {
+              calls.add(key + "=" + value.map(String::valueOf).orElse("none"));
+              throw new IllegalStateException("a listener's failure must not stop the mirror");
+            })
             .start();
     mirror.awaitComplete(Duration.ofSeconds(30));
     return mirror;

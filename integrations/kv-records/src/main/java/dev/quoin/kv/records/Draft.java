@@ -126,20 +126,16 @@ final class Draft {
       return true;
     }
     TransactionRequest.Builder request = TransactionRequest.builder();
-    known.forEach(
-        (key, entry) -> {
-          if (entry == null) {
-            request.ifAbsent(keyspace, key);
-          } else {
-            request.ifVersion(keyspace, key, entry.version());
-          }
-        });
-    writes.forEach(
-        (key, value) ->
-            request.then(
-                value == null
-                    ? Operation.delete(keyspace, key)
-                    : Operation.put(keyspace, key, value)));
+    known.forEach((key, entry) -> {
+      if (entry == null) {
+        request.ifAbsent(keyspace, key);
+      } else {
+        request.ifVersion(keyspace, key, entry.version());
+      }
+    });
+    writes.forEach((key, value) ->
+        request.then(
+            value == null ? Operation.delete(keyspace, key) : Operation.put(keyspace, key, value)));
     return kv.transact(request.build()).succeeded();
   }
 
@@ -155,14 +151,13 @@ final class Draft {
           return false;
         }
       }
-      writes.forEach(
-          (key, value) -> {
-            if (value == null) {
-              tx.delete(keyspace, key);
-            } else {
-              tx.put(keyspace, key, value);
-            }
-          });
+      writes.forEach((key, value) -> {
+        if (value == null) {
+          tx.delete(keyspace, key);
+        } else {
+          tx.put(keyspace, key, value);
+        }
+      });
       return true;
     }
   }

@@ -57,17 +57,16 @@ final class IndexCheck<V> {
         report(String.valueOf(e.getMessage()));
       }
     }
-    expected.forEach(
-        (row, keys) -> {
-          for (Bytes key : keys) {
-            KvException obstacle = indexer.obstacle(draft, key, row);
-            if (obstacle != null) {
-              report(String.valueOf(obstacle.getMessage()));
-            } else if (!row.id.equals(draft.get(key)) && !isNoted(row)) {
-              report(indexer.describe(row) + ": an index entry is missing");
-            }
-          }
-        });
+    expected.forEach((row, keys) -> {
+      for (Bytes key : keys) {
+        KvException obstacle = indexer.obstacle(draft, key, row);
+        if (obstacle != null) {
+          report(String.valueOf(obstacle.getMessage()));
+        } else if (!row.id.equals(draft.get(key)) && !isNoted(row)) {
+          report(indexer.describe(row) + ": an index entry is missing");
+        }
+      }
+    });
   }
 
   private void checkEntries(List<Entry> batch) {

@@ -77,12 +77,11 @@ record IndexList(@Nullable Entry entry, Map<IndexId, Item> items, boolean isNewT
 
   Bytes encode() {
     StringBuilder text = new StringBuilder().append(FORMAT);
-    items.forEach(
-        (id, item) ->
-            text.append(
-                "\n%s %s %s %s"
-                    .formatted(
-                        id.name(), id.version(), item.isUnique ? "unique" : "plain", item.state)));
+    items.forEach((id, item) ->
+        text.append(
+            "\n%s %s %s %s"
+                .formatted(
+                    id.name(), id.version(), item.isUnique ? "unique" : "plain", item.state)));
     return utf8(text.toString());
   }
 

@@ -341,22 +341,21 @@ final class IndexPass<V> {
         layout
             .context
             .kv()
-            .transact(
-                tx -> {
-                  RecordReads txReads = layout.context.reads(tx);
-                  IndexList list = layout.accept(txReads.get(layout.listKey));
-                  if (list.state(index) != State.NOTED
-                      || !txReads
-                          .list(Scan.range(Keys.under(indexer.notes)).keysOnly().limit(1))
-                          .isEmpty()) {
-                    return false;
-                  }
-                  tx.put(
-                      layout.context.keyspace().name(),
-                      layout.listKey,
-                      list.with(index, State.READY).encode());
-                  return true;
-                });
+            .transact(tx -> {
+              RecordReads txReads = layout.context.reads(tx);
+              IndexList list = layout.accept(txReads.get(layout.listKey));
+              if (list.state(index) != State.NOTED
+                  || !txReads
+                      .list(Scan.range(Keys.under(indexer.notes)).keysOnly().limit(1))
+                      .isEmpty()) {
+                return false;
+              }
+              tx.put(
+                  layout.context.keyspace().name(),
+                  layout.listKey,
+                  list.with(index, State.READY).encode());
+              return true;
+            });
   }
 
   /** Returns whether the index was found to need no further pass. */

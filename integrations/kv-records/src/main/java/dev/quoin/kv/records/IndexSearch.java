@@ -127,12 +127,11 @@ final class IndexSearch<V> {
     List<Bytes> ids =
         reads
             .idsUnder(prefix, prefix, max)
-            .orElseThrow(
-                () ->
-                    KvException.notApplied(
-                        ErrorCode.UNAVAILABLE,
-                        "%s %s; Table.awaitIndexes waits for it, and reports any obstacle"
-                            .formatted(indexer, otherwise)));
+            .orElseThrow(() ->
+                KvException.notApplied(
+                    ErrorCode.UNAVAILABLE,
+                    "%s %s; Table.awaitIndexes waits for it, and reports any obstacle"
+                        .formatted(indexer, otherwise)));
     reads.forEachValue(
         ids,
         layout::rowKey,

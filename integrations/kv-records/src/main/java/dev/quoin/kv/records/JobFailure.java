@@ -35,9 +35,8 @@ record JobFailure(List<Throwable> chain) {
   /** Returns the outermost exception by which the handler says what follows, or null. */
   private @Nullable Throwable decisive() {
     return chain.stream()
-        .filter(
-            each ->
-                each instanceof RetryLaterException || each instanceof PermanentFailureException)
+        .filter(each ->
+            each instanceof RetryLaterException || each instanceof PermanentFailureException)
         .findFirst()
         .orElse(null);
   }

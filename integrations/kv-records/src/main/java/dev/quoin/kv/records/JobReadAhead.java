@@ -46,11 +46,10 @@ final class JobReadAhead {
     if (covers(taken)) {
       for (Slot slot : taken) {
         requireNonNull(byJob.remove(slot))
-            .forEach(
-                (key, entry) -> {
-                  draft.expect(key, entry.orElse(null));
-                  keys.add(key);
-                });
+            .forEach((key, entry) -> {
+              draft.expect(key, entry.orElse(null));
+              keys.add(key);
+            });
       }
     } else if (!taken.isEmpty()) {
       List<Slot> next = upcoming.stream().limit((long) ROUNDS_AHEAD * taken.size()).toList();

@@ -220,11 +220,10 @@ final class QueueRound {
       return;
     }
     String error = "the worker stopped, or could not reach the store, during attempt " + attempts;
-    afterCommit.add(
-        () ->
-            LOG.log(
-                wasLast ? Level.ERROR : Level.WARNING,
-                "A job failed: " + layout.describe(slot.id()) + ": " + Escapes.of(error)));
+    afterCommit.add(() ->
+        LOG.log(
+            wasLast ? Level.ERROR : Level.WARNING,
+            "A job failed: " + layout.describe(slot.id()) + ": " + Escapes.of(error)));
     abandoned.add(
         new AttemptReport(
             layout.visibleId(slot.id(), draft.get(layout.payloadKey(slot.id()))),

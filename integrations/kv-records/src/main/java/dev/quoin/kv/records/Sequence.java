@@ -76,16 +76,15 @@ public final class Sequence {
     String keyspace = context.keyspace().name();
     return context
         .kv()
-        .transact(
-            own -> {
-              boolean isPast = own.tryDecrement(keyspace, key, used);
-              if (isPast) {
-                own.increment(keyspace, key, used);
-              } else {
-                own.put(keyspace, key, Codec.int64().encode(used));
-              }
-              return isPast;
-            });
+        .transact(own -> {
+          boolean isPast = own.tryDecrement(keyspace, key, used);
+          if (isPast) {
+            own.increment(keyspace, key, used);
+          } else {
+            own.put(keyspace, key, Codec.int64().encode(used));
+          }
+          return isPast;
+        });
   }
 
   private static long number(@Nullable Bytes stored) {

@@ -88,10 +88,8 @@ final class SingleQueueMetrics {
         TimeGauge.builder(
                 TASK_PREFIX + "running",
                 () ->
-                    status.taskValue(
-                        task ->
-                            (double)
-                                requireNonNullElse(task.runningFor(), Duration.ZERO).toMillis()),
+                    status.taskValue(task ->
+                        (double) requireNonNullElse(task.runningFor(), Duration.ZERO).toMillis()),
                 TimeUnit.MILLISECONDS)
             .description("How long the current attempt has been running, or 0")
             .tags(tags)

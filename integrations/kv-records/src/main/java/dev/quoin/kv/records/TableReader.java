@@ -47,13 +47,12 @@ public class TableReader<K, V> {
     keys.forEach(key -> rowKeys.put(key, layout.rowKey(layout.id(key))));
     Map<Bytes, Entry> found = reads.getAll(List.copyOf(rowKeys.values()));
     Map<K, V> rows = new LinkedHashMap<>();
-    rowKeys.forEach(
-        (key, rowKey) -> {
-          Entry entry = found.get(rowKey);
-          if (entry != null) {
-            rows.put(key, layout.stored(entry).value(null));
-          }
-        });
+    rowKeys.forEach((key, rowKey) -> {
+      Entry entry = found.get(rowKey);
+      if (entry != null) {
+        rows.put(key, layout.stored(entry).value(null));
+      }
+    });
     return rows;
   }
 

@@ -130,12 +130,11 @@ public class TableWriter<K, V> extends TableReader<K, V> {
           AtomicReference<V> row = new AtomicReference<>();
           change.replace(
               before,
-              before.rewrite(
-                  old -> {
-                    V changed = function.apply(old);
-                    row.set(changed);
-                    return changed;
-                  }));
+              before.rewrite(old -> {
+                V changed = function.apply(old);
+                row.set(changed);
+                return changed;
+              }));
           return Optional.of(requireNonNull(row.get()));
         });
   }

@@ -321,20 +321,19 @@ final class WorkerLoop {
     context
         .platform()
         .scheduler()
-        .executeBlocking(
-            () -> {
-              Thread thread = Thread.currentThread();
-              ClassLoader own = thread.getContextClassLoader();
-              thread.setContextClassLoader(applicationLoader);
-              try {
-                executor.execute(() -> attempt.run(work));
-              } catch (RuntimeException e) {
-                rejection.set(e);
-                attempt.decide(Result.RELEASED, null);
-              } finally {
-                thread.setContextClassLoader(own);
-              }
-            });
+        .executeBlocking(() -> {
+          Thread thread = Thread.currentThread();
+          ClassLoader own = thread.getContextClassLoader();
+          thread.setContextClassLoader(applicationLoader);
+          try {
+            executor.execute(() -> attempt.run(work));
+          } catch (RuntimeException e) {
+            rejection.set(e);
+            attempt.decide(Result.RELEASED, null);
+          } finally {
+            thread.setContextClassLoader(own);
+          }
+        });
   }
 
   /** Pauses after a failure of the store. Returns false if the workers should end instead. */

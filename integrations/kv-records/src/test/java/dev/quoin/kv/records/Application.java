@@ -73,17 +73,16 @@ final class Application implements AutoCloseable {
    * Repeats a task on a thread of this process while a condition holds. Any failure is a violation.
    */
   void repeat(int maxPauseMillis, BooleanSupplier condition, Runnable task) {
-    process.executeBlocking(
-        () -> {
-          while (condition.getAsBoolean()) {
-            try {
-              task.run();
-            } catch (AssertionError e) {
-              cluster.defect(e);
-            }
-            cluster.run(Duration.ofMillis(random.nextInt(1, maxPauseMillis)));
-          }
-        });
+    process.executeBlocking(() -> {
+      while (condition.getAsBoolean()) {
+        try {
+          task.run();
+        } catch (AssertionError e) {
+          cluster.defect(e);
+        }
+        cluster.run(Duration.ofMillis(random.nextInt(1, maxPauseMillis)));
+      }
+    });
   }
 
   /** Kills the process. */

@@ -124,12 +124,11 @@ class BusyTableTest {
     Runnable edit =
         () -> LongStream.range(1_980, 1_990).forEach(key -> notes.update(key, Order::next));
     Index<Order, Changed> editing =
-        changed(
-            () -> {
-              if (++rowsIndexed == 3_000) {
-                cluster.runOnThread("edit", edit);
-              }
-            });
+        changed(() -> {
+          if (++rowsIndexed == 3_000) {
+            cluster.runOnThread("edit", edit);
+          }
+        });
 
     long deleted =
         job.store

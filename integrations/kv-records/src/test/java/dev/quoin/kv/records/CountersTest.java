@@ -52,15 +52,14 @@ class CountersTest {
     balances.increment(1L, 10);
     AtomicInteger attempts = new AtomicInteger();
 
-    kv.inTransaction(
-        tx -> {
-          attempts.incrementAndGet();
-          assertThat(balances.in(tx).tryDecrement(1L, 7)).isTrue();
-          balances.in(tx).increment(2L, 7);
-          statements.in(tx).insert(1L, "paid");
-          payouts.in(tx).add("pay");
-          CompletableFuture.runAsync(() -> balances.increment(1L, 100)).join();
-        });
+    kv.inTransaction(tx -> {
+      attempts.incrementAndGet();
+      assertThat(balances.in(tx).tryDecrement(1L, 7)).isTrue();
+      balances.in(tx).increment(2L, 7);
+      statements.in(tx).insert(1L, "paid");
+      payouts.in(tx).add("pay");
+      CompletableFuture.runAsync(() -> balances.increment(1L, 100)).join();
+    });
 
     assertThat(attempts).hasValue(1);
     assertThat(balances.stream()).containsExactly(entry(1L, 103L), entry(2L, 7L));
@@ -74,18 +73,16 @@ class CountersTest {
     balances.increment(1L, 10);
     balances.increment(2L, 10);
 
-    assertThatThrownBy(
-            () ->
-                kv.inTransaction(
-                    tx -> {
-                      Counters<Long> own = balances.in(tx);
-                      own.delete(2L);
-                      own.increment(3L, 1);
-                      assertThat(own.tryDecrement(1L, 4)).isTrue();
-                      assertThat(own.get(1L)).isEqualTo(6);
-                      assertThat(own.stream()).containsExactly(entry(1L, 6L), entry(3L, 1L));
-                      throw new IllegalStateException("declined");
-                    }))
+    assertThatThrownBy(() ->
+            kv.inTransaction(tx -> {
+              Counters<Long> own = balances.in(tx);
+              own.delete(2L);
+              own.increment(3L, 1);
+              assertThat(own.tryDecrement(1L, 4)).isTrue();
+              assertThat(own.get(1L)).isEqualTo(6);
+              assertThat(own.stream()).containsExactly(entry(1L, 6L), entry(3L, 1L));
+              throw new IllegalStateException("declined");
+            }))
         .hasMessage("declined");
 
     assertThat(balances.stream()).containsExactly(entry(1L, 10L), entry(2L, 10L));

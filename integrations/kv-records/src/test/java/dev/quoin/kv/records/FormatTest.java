@@ -55,21 +55,19 @@ class FormatTest {
   /** Parses words of hexadecimal digits, and words of text that begin with an apostrophe. */
   private static Bytes bytes(String words) {
     return Stream.of(words.split(" "))
-        .map(
-            word ->
-                word.startsWith("'")
-                    ? utf8(word.substring(1))
-                    : Bytes.copyOf(HexFormat.of().parseHex(word)))
+        .map(word ->
+            word.startsWith("'")
+                ? utf8(word.substring(1))
+                : Bytes.copyOf(HexFormat.of().parseHex(word)))
         .reduce(Bytes.EMPTY, Bytes::concat);
   }
 
   private static Bytes tuple(Object... components) {
     return Stream.of(components)
-        .map(
-            each ->
-                each instanceof Number number
-                    ? Keys.NUMBER.encode(number.longValue())
-                    : Keys.TEXT.encode((String) each))
+        .map(each ->
+            each instanceof Number number
+                ? Keys.NUMBER.encode(number.longValue())
+                : Keys.TEXT.encode((String) each))
         .reduce(Bytes.EMPTY, Bytes::concat);
   }
 

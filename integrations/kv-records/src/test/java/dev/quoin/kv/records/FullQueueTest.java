@@ -97,13 +97,12 @@ class FullQueueTest {
               case "slow" -> cluster.run(Duration.ofSeconds(5));
               case "fails" -> throw new IOException("x".repeat(500));
               case "writes", "grows" ->
-                  application.kv.transact(
-                      tx -> {
-                        job.complete(tx);
-                        int bytes = job.payload().equals("grows") ? 100_000 : 100;
-                        tx.put(Application.KEYSPACE, utf8("{shop}row"), utf8("x".repeat(bytes)));
-                        return true;
-                      });
+                  application.kv.transact(tx -> {
+                    job.complete(tx);
+                    int bytes = job.payload().equals("grows") ? 100_000 : 100;
+                    tx.put(Application.KEYSPACE, utf8("{shop}row"), utf8("x".repeat(bytes)));
+                    return true;
+                  });
               default -> {}
             }
             ran.add(job.payload());

@@ -130,12 +130,11 @@ class FullTableTest {
     try (Kv embedded = EmbeddedKv.open(MmapEngine.open(options.build()))) {
       open(embedded, limit);
 
-      dropAndDelete(
-          () -> {
-            while (admits(ballastRow) || admits("")) {
-              assertThat(nextKey).isLessThan(1_000_000);
-            }
-          });
+      dropAndDelete(() -> {
+        while (admits(ballastRow) || admits("")) {
+          assertThat(nextKey).isLessThan(1_000_000);
+        }
+      });
 
       Awaits.until("writes to work again", () -> admits(ballastRow));
     }
@@ -161,14 +160,13 @@ class FullTableTest {
       }
       cluster.reach(limit, Application.KEYSPACE);
 
-      dropAndDelete(
-          () -> {
-            // Cleanup frees some disk space by itself.
-            if (admits("")) {
-              cluster.reach(limit, Application.KEYSPACE);
-              assertThat(admits("")).as("the cluster has room").isFalse();
-            }
-          });
+      dropAndDelete(() -> {
+        // Cleanup frees some disk space by itself.
+        if (admits("")) {
+          cluster.reach(limit, Application.KEYSPACE);
+          assertThat(admits("")).as("the cluster has room").isFalse();
+        }
+      });
 
       for (int second = 0; !admits(ballastRow); second++) {
         assertThat(second).as("seconds until writes work again").isLessThan(60);

@@ -189,12 +189,11 @@ class IndexChangeTest {
     }
     allStarted.complete(true);
 
-    Awaits.until(
-        () ->
-            kv.keyspace("shop").scan(Scan.all()).entries().stream()
-                    .filter(entry -> entry.value().equals(utf8("1\ntext 1 plain READY")))
-                    .count()
-                == 50);
+    Awaits.until(() ->
+        kv.keyspace("shop").scan(Scan.all()).entries().stream()
+                .filter(entry -> entry.value().equals(utf8("1\ntext 1 plain READY")))
+                .count()
+            == 50);
     assertThat(threads).hasSize(1);
   }
 

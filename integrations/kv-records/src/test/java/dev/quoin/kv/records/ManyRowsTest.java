@@ -154,17 +154,16 @@ class ManyRowsTest {
     Table<Long, Order> orders = orders(kv);
     orders.insert(900L, row(900).value());
 
-    kv.inTransaction(
-        tx -> {
-          TableWriter<Long, Order> own = orders.in(tx);
-          assertFails(
-              ErrorCode.CONDITION_FAILED, () -> own.insertAll(rows(0, 1_000).toList()), "key 900");
-          assertThat(own.count()).isOne();
-          own.insertAll(rows(0, 600).toList());
-          assertThat(own.by(CUSTOMER).equalTo("c1").deleteAll()).isEqualTo(200);
-          assertThat(own.by(CUSTOMER).all().count()).isEqualTo(401);
-          assertThat(orders.count()).isOne();
-        });
+    kv.inTransaction(tx -> {
+      TableWriter<Long, Order> own = orders.in(tx);
+      assertFails(
+          ErrorCode.CONDITION_FAILED, () -> own.insertAll(rows(0, 1_000).toList()), "key 900");
+      assertThat(own.count()).isOne();
+      own.insertAll(rows(0, 600).toList());
+      assertThat(own.by(CUSTOMER).equalTo("c1").deleteAll()).isEqualTo(200);
+      assertThat(own.by(CUSTOMER).all().count()).isEqualTo(401);
+      assertThat(orders.count()).isOne();
+    });
 
     assertThat(orders.count()).isEqualTo(401);
     assertThat(orders.verify()).isEmpty();
@@ -262,12 +261,10 @@ class ManyRowsTest {
     Sequence tickets = RecordStore.of(kv, "desk").sequence("tickets");
     assertThat(tickets.next()).isOne();
 
-    assertThatThrownBy(
-            () ->
-                kv.inTransaction(
-                    tx -> {
-                      throw new IllegalStateException("not " + tickets.in(tx).next());
-                    }))
+    assertThatThrownBy(() ->
+            kv.inTransaction(tx -> {
+              throw new IllegalStateException("not " + tickets.in(tx).next());
+            }))
         .hasMessage("not 2");
     List<Long> taken = kv.transact(tx -> List.of(tickets.in(tx).next(), tickets.in(tx).next()));
 

@@ -149,11 +149,10 @@ class QueueMonitoringTest {
     mails.add("a");
     mails.start(
         1,
-        WorkerOptions.DEFAULT.listener(
-            report -> {
-              reports.add(report);
-              throw new IllegalStateException("broken listener");
-            }),
+        WorkerOptions.DEFAULT.listener(report -> {
+          reports.add(report);
+          throw new IllegalStateException("broken listener");
+        }),
         job -> {});
     run(5);
     assertThat(reports).hasSize(1);

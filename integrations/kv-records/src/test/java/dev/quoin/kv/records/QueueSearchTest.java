@@ -132,12 +132,11 @@ class QueueSearchTest {
           default -> {}
         }
       }
-      application.kv.transact(
-          tx -> {
-            job.complete(tx);
-            tx.increment(TASKS, utf8("effect{tasks}" + millis), 1);
-            return true;
-          });
+      application.kv.transact(tx -> {
+        job.complete(tx);
+        tx.increment(TASKS, utf8("effect{tasks}" + millis), 1);
+        return true;
+      });
       occurrences.add(millis);
       if (random.nextInt(10) == 0) {
         throw new IOException("after the effect");
@@ -151,9 +150,8 @@ class QueueSearchTest {
       if (interval < 2_000) {
         assertThat(occurrences.last()).as("the last occurrence").isGreaterThan(now - 4_000);
       }
-      live.forEach(
-          application ->
-              cluster.runOnThread("close", requireNonNull(tasks.get(application))::close));
+      live.forEach(application ->
+          cluster.runOnThread("close", requireNonNull(tasks.get(application))::close));
       intervalMillis = 500;
       live.forEach(this::startTask);
       cluster.run(Duration.ofSeconds(8));
@@ -161,9 +159,8 @@ class QueueSearchTest {
           .hasSize(5);
       assertThat(occurrences.last()).isGreaterThan(live.get(0).process.wallMillis() - 1_500);
 
-      live.forEach(
-          application ->
-              cluster.runOnThread("close", requireNonNull(tasks.get(application))::close));
+      live.forEach(application ->
+          cluster.runOnThread("close", requireNonNull(tasks.get(application))::close));
       Map<Bytes, Bytes> contents = cluster.contents(TASKS);
       assertThat(contents.keySet())
           .containsAll(occurrences.stream().map(millis -> utf8("effect{tasks}" + millis)).toList());
@@ -177,20 +174,19 @@ class QueueSearchTest {
       dueMillis.put(number, application.process.wallMillis() + delay.toMillis());
       try {
         boolean wasAdded =
-            application.kv.transact(
-                tx -> {
-                  // A few IDs are used again and again, so that late workers meet a new job under
-                  // an old ID.
-                  if (random.nextBoolean()) {
-                    queue(application).in(tx).add(number, delay);
-                  } else if (!queue(application)
-                      .in(tx)
-                      .addIfAbsent("id" + random.nextInt(10), number, delay)) {
-                    return false;
-                  }
-                  tx.put(Application.KEYSPACE, counter(number), utf8("0"));
-                  return true;
-                });
+            application.kv.transact(tx -> {
+              // A few IDs are used again and again, so that late workers meet a new job under
+              // an old ID.
+              if (random.nextBoolean()) {
+                queue(application).in(tx).add(number, delay);
+              } else if (!queue(application)
+                  .in(tx)
+                  .addIfAbsent("id" + random.nextInt(10), number, delay)) {
+                return false;
+              }
+              tx.put(Application.KEYSPACE, counter(number), utf8("0"));
+              return true;
+            });
         if (wasAdded) {
           acknowledged.add(number);
         }
@@ -213,14 +209,12 @@ class QueueSearchTest {
         returned.add(number);
         return;
       }
-      application.kv.transact(
-          tx -> {
-            job.complete(tx);
-            cluster.run(
-                Duration.ofMillis(random.nextInt(random.nextInt(6) == 0 ? CLAIM_MILLIS : 2)));
-            tx.increment(Application.KEYSPACE, counter(number), 1);
-            return true;
-          });
+      application.kv.transact(tx -> {
+        job.complete(tx);
+        cluster.run(Duration.ofMillis(random.nextInt(random.nextInt(6) == 0 ? CLAIM_MILLIS : 2)));
+        tx.increment(Application.KEYSPACE, counter(number), 1);
+        return true;
+      });
       if (random.nextInt(10) == 0) {
         throw new IOException("after the effect");
       }
@@ -245,12 +239,11 @@ class QueueSearchTest {
           case 0 -> live.set(victim, start()).close();
           case 1 -> {
             live.set(victim, start());
-            application.process.executeBlocking(
-                () -> {
-                  requireNonNull(workers.get(application)).close();
-                  requireNonNull(tasks.get(application)).close();
-                  cluster.after(1, application::close);
-                });
+            application.process.executeBlocking(() -> {
+              requireNonNull(workers.get(application)).close();
+              requireNonNull(tasks.get(application)).close();
+              cluster.after(1, application::close);
+            });
           }
           default -> {
             application.process.pause();

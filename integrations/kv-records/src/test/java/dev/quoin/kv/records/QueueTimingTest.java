@@ -135,13 +135,11 @@ class QueueTimingTest {
     first.process.resume();
 
     Job<String> job = cluster.await(interrupted);
-    assertThatThrownBy(
-            () ->
-                first.kv.transact(
-                    tx -> {
-                      job.complete(tx);
-                      return true;
-                    }))
+    assertThatThrownBy(() ->
+            first.kv.transact(tx -> {
+              job.complete(tx);
+              return true;
+            }))
         .hasMessageContaining("the claim was lost");
   }
 
@@ -334,12 +332,11 @@ class QueueTimingTest {
               }
             });
     Application producer = start();
-    producer.kv.transact(
-        tx -> {
-          mails(producer).in(tx).add("slow");
-          cluster.run(Duration.ofSeconds(9));
-          return true;
-        });
+    producer.kv.transact(tx -> {
+      mails(producer).in(tx).add("slow");
+      cluster.run(Duration.ofSeconds(9));
+      return true;
+    });
     long committed = now();
     awaitStarts(1);
     assertThat(now() - committed).isLessThan(5_000);

@@ -64,11 +64,10 @@ class RecordCostTest {
           app,
           "insert and add in a transaction",
           () ->
-              app.kv.transact(
-                  tx -> {
-                    orders.get().in(tx).insert(3L, Order.of("ann", "f"));
-                    return mails.in(tx).add("x");
-                  }));
+              app.kv.transact(tx -> {
+                orders.get().in(tx).insert(3L, Order.of("ann", "f"));
+                return mails.in(tx).add("x");
+              }));
     }
     assertThat(String.join("\n", measured))
         .isEqualTo(
@@ -138,11 +137,10 @@ class RecordCostTest {
       orders.get().insert(0L, Order.of("ann", "a"));
       Runnable getAndPut =
           () ->
-              app.kv.inTransaction(
-                  tx -> {
-                    Order order = orders.get().in(tx).get(0L).orElseThrow();
-                    orders.get().in(tx).put(0L, order.next());
-                  });
+              app.kv.inTransaction(tx -> {
+                Order order = orders.get().in(tx).get(0L).orElseThrow();
+                orders.get().in(tx).put(0L, order.next());
+              });
 
       getAndPut.run();
 

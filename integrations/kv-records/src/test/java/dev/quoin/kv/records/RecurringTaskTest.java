@@ -41,9 +41,8 @@ class RecurringTaskTest {
         QueueLayout.ofTask(
             new StoreContext(kv, kv.keyspace("shop"), "shop", clock.platform()), "report");
     WorkQueue<?> job = new WorkQueue<>(layout, Codec.bytes());
-    Awaits.until(
-        () ->
-            job.get("task").flatMap(QueuedJob::dueTime).filter(clock.now()::isBefore).isPresent());
+    Awaits.until(() ->
+        job.get("task").flatMap(QueuedJob::dueTime).filter(clock.now()::isBefore).isPresent());
   }
 
   @ParameterizedTest

@@ -157,11 +157,10 @@ final class RepeatedJobs {
             OPTIONS,
             job -> {
               starts.merge(job.id(), 1, Integer::sum);
-              application.kv.inTransaction(
-                  tx -> {
-                    job.complete(tx);
-                    tx.put(job.payload(), utf8("{shop}" + job.id()), utf8("sent"));
-                  });
+              application.kv.inTransaction(tx -> {
+                job.complete(tx);
+                tx.put(job.payload(), utf8("{shop}" + job.id()), utf8("sent"));
+              });
               done.add(job.id());
             });
   }

@@ -80,9 +80,8 @@ final class RowHistory {
   /** Returns the keys whose rows have satisfied a condition from {@code began} until now. */
   List<Long> always(long began, Predicate<Order> condition) {
     return writes.keySet().stream()
-        .filter(
-            key ->
-                valuesSince(key, began).stream().allMatch(row -> row.filter(condition).isPresent()))
+        .filter(key ->
+            valuesSince(key, began).stream().allMatch(row -> row.filter(condition).isPresent()))
         .toList();
   }
 

@@ -54,20 +54,17 @@ class StoresTest {
     orders.awaitIndexes(MINUTE);
     JobHandler<Long> handler =
         job ->
-            kv.transact(
-                tx -> {
-                  job.complete(tx);
-                  return orders.in(tx).update(job.payload(), Order::next);
-                });
+            kv.transact(tx -> {
+              job.complete(tx);
+              return orders.in(tx).update(job.payload(), Order::next);
+            });
     try (Workers workers = mails.start(4, handler)) {
       LongStream.rangeClosed(1, 20)
-          .forEach(
-              id ->
-                  kv.transact(
-                      tx -> {
-                        orders.in(tx).insert(id, Order.of("ann", "r" + id));
-                        return mails.in(tx).add(id);
-                      }));
+          .forEach(id ->
+              kv.transact(tx -> {
+                orders.in(tx).insert(id, Order.of("ann", "r" + id));
+                return mails.in(tx).add(id);
+              }));
       Awaits.until(() -> mails.counts().equals(new QueueCounts(0, 0, 0)));
     }
     assertThat(orders.by(CUSTOMER).equalTo("ann").stream())
@@ -133,12 +130,11 @@ class StoresTest {
       AtomicLong writes = new AtomicLong();
       AtomicBoolean isOver = new AtomicBoolean();
       CompletableFuture<Void> writer =
-          CompletableFuture.runAsync(
-              () -> {
-                for (long i = 0; !isOver.get(); i = writes.incrementAndGet()) {
-                  orders.put(i % 5_000, Order.of("c" + i % 7, "r" + i));
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (long i = 0; !isOver.get(); i = writes.incrementAndGet()) {
+              orders.put(i % 5_000, Order.of("c" + i % 7, "r" + i));
+            }
+          });
       Awaits.until(() -> writes.get() > 5_000);
       Backup.of(kv).to(backups);
       isOver.set(true);

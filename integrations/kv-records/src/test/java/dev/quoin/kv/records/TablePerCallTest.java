@@ -83,14 +83,12 @@ class TablePerCallTest {
   @Test
   void listOfATransactionThatFailsIsNotRemembered() {
     IndexList before = orders(kv, CUSTOMER).layout.lastSeen();
-    assertThatThrownBy(
-            () ->
-                kv.inTransaction(
-                    tx -> {
-                      orders(kv, REFERENCE).in(tx).insert(3L, Order.of("ann", "c"));
-                      orders(kv, REFERENCE).in(tx).insert(4L, Order.of("ann", "d"));
-                      throw new IllegalStateException("rolled back");
-                    }))
+    assertThatThrownBy(() ->
+            kv.inTransaction(tx -> {
+              orders(kv, REFERENCE).in(tx).insert(3L, Order.of("ann", "c"));
+              orders(kv, REFERENCE).in(tx).insert(4L, Order.of("ann", "d"));
+              throw new IllegalStateException("rolled back");
+            }))
         .hasMessage("rolled back");
 
     assertThat(before.items()).containsOnlyKeys(CUSTOMER.id);

@@ -109,22 +109,20 @@ class TableSearchTest {
     }
 
     private void write(Kv kv, Table<Long, Order> orders) {
-      record(
-          writes -> {
-            if (random.nextInt(4) > 0) {
-              change(orders, key(), writes);
-              return;
-            }
-            kv.transact(
-                tx -> {
-                  writes.forEach(RowHistory.Write::withdraw);
-                  writes.clear();
-                  long key = key();
-                  change(orders.in(tx), key, writes);
-                  change(orders.in(tx), key ^ 1, writes);
-                  return true;
-                });
-          });
+      record(writes -> {
+        if (random.nextInt(4) > 0) {
+          change(orders, key(), writes);
+          return;
+        }
+        kv.transact(tx -> {
+          writes.forEach(RowHistory.Write::withdraw);
+          writes.clear();
+          long key = key();
+          change(orders.in(tx), key, writes);
+          change(orders.in(tx), key ^ 1, writes);
+          return true;
+        });
+      });
     }
 
     private void record(Consumer<List<RowHistory.Write>> call) {
@@ -308,11 +306,10 @@ class TableSearchTest {
       long key = ascendingKey++;
       Order order = new Order(letter(), "", "", ++numbers);
       history.begin(key, null).acknowledge();
-      record(
-          writes -> {
-            writes.add(history.begin(key, order));
-            orders.insert(key, order);
-          });
+      record(writes -> {
+        writes.add(history.begin(key, order));
+        orders.insert(key, order);
+      });
     }
 
     void search() {

@@ -129,11 +129,10 @@ class TableTest {
         };
 
     badWrites.accept(orders);
-    kv.transact(
-        tx -> {
-          badWrites.accept(orders.in(tx));
-          return true;
-        });
+    kv.transact(tx -> {
+      badWrites.accept(orders.in(tx));
+      return true;
+    });
     assertFails(
         ErrorCode.TOO_LARGE,
         () -> orders.put(2L, new Order("bob", "", "x".repeat(1 << 20), 0)),
@@ -259,11 +258,10 @@ class TableTest {
     Table<Long, Order> orders = orders(kv);
     orders.put(1L, Order.of("ann", ""));
     IntStream.range(0, 500).parallel().forEach(i -> orders.update(1L, Order::next));
-    kv.transact(
-        tx -> {
-          IntStream.range(0, 500).parallel().forEach(i -> orders.in(tx).update(1L, Order::next));
-          return true;
-        });
+    kv.transact(tx -> {
+      IntStream.range(0, 500).parallel().forEach(i -> orders.in(tx).update(1L, Order::next));
+      return true;
+    });
     assertThat(orders.get(1L).orElseThrow().number()).isEqualTo(1_000);
   }
 
@@ -272,15 +270,14 @@ class TableTest {
     Table<Long, Order> orders = orders(kv);
     orders.put(1L, Order.of("ann", ""));
     List<Integer> seen = new ArrayList<>();
-    kv.transact(
-        tx -> {
-          orders.in(tx).insert(2L, Order.of("ann", ""));
-          seen.add(keys(orders.in(tx).by(CUSTOMER).equalTo("ann")).size());
-          if (seen.size() == 1) {
-            CompletableFuture.runAsync(() -> orders.put(3L, Order.of("ann", ""))).join();
-          }
-          return true;
-        });
+    kv.transact(tx -> {
+      orders.in(tx).insert(2L, Order.of("ann", ""));
+      seen.add(keys(orders.in(tx).by(CUSTOMER).equalTo("ann")).size());
+      if (seen.size() == 1) {
+        CompletableFuture.runAsync(() -> orders.put(3L, Order.of("ann", ""))).join();
+      }
+      return true;
+    });
     assertThat(seen).containsExactly(2, 3);
   }
 
@@ -334,11 +331,10 @@ class TableTest {
   }
 
   private static void transact(Kv kv, Consumer<Transaction> work) {
-    kv.transact(
-        tx -> {
-          work.accept(tx);
-          return true;
-        });
+    kv.transact(tx -> {
+      work.accept(tx);
+      return true;
+    });
   }
 
   @Test
@@ -398,13 +394,12 @@ class TableTest {
         () -> shop.table("orders", Long.class, Codec.int64()).update(1L, number -> number),
         "key 1",
         "cannot decode");
-    assertThatThrownBy(
-            () ->
-                earlier.update(
-                    1L,
-                    old -> {
-                      throw new IllegalStateException("own");
-                    }))
+    assertThatThrownBy(() ->
+            earlier.update(
+                1L,
+                old -> {
+                  throw new IllegalStateException("own");
+                }))
         .hasMessage("own");
   }
 
@@ -443,12 +438,11 @@ class TableTest {
     // The warning is logged once for a keyspace, so no other test may use this one.
     Sequence numbers = RecordStore.of(kv, "escaped-numbers").sequence("orders");
     try (LoggedWarnings warnings = new LoggedWarnings()) {
-      kv.inTransaction(
-          tx -> {
-            assertThat(numbers.next()).isOne();
-            assertThat(warnings.messages()).isEmpty();
-            kv.keyspace("escaped-numbers").put(utf8("k"), utf8("v"));
-          });
+      kv.inTransaction(tx -> {
+        assertThat(numbers.next()).isOne();
+        assertThat(warnings.messages()).isEmpty();
+        kv.keyspace("escaped-numbers").put(utf8("k"), utf8("v"));
+      });
 
       assertThat(warnings.messages())
           .singleElement()

@@ -21,11 +21,10 @@ class TaskStatusTest {
         worker
             .store
             .task("report", Schedule.every(Duration.ofSeconds(1)))
-            .start(
-                job -> {
-                  hasBegun.set(true);
-                  cluster.run(Duration.ofHours(1));
-                });
+            .start(job -> {
+              hasBegun.set(true);
+              cluster.run(Duration.ofHours(1));
+            });
         cluster.until("a run", hasBegun::get);
         cluster.run(Duration.ofSeconds(70));
 

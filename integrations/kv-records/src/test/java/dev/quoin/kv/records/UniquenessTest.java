@@ -81,14 +81,13 @@ class UniquenessTest {
     LongStream.rangeClosed(1, 1_000).forEach(id -> old.insert(id, order("r" + id)));
     rowsIndexed = 0;
 
-    kv.transact(
-        tx -> {
-          orders.in(tx).delete(7L);
-          orders.in(tx).insert(-7L, order("r7"));
-          LongStream.range(2_000, 2_100).forEach(id -> orders.in(tx).insert(id, order("r" + id)));
-          CompletableFuture.runAsync(() -> old.put(5_000L, order("late"))).join();
-          return true;
-        });
+    kv.transact(tx -> {
+      orders.in(tx).delete(7L);
+      orders.in(tx).insert(-7L, order("r7"));
+      LongStream.range(2_000, 2_100).forEach(id -> orders.in(tx).insert(id, order("r" + id)));
+      CompletableFuture.runAsync(() -> old.put(5_000L, order("late"))).join();
+      return true;
+    });
 
     assertThat(rowsIndexed).isBetween(1_000, 1_500);
   }
@@ -153,12 +152,11 @@ class UniquenessTest {
     tenant.insert(10L, order("listed"));
     AtomicInteger runs = new AtomicInteger();
 
-    kv.inTransaction(
-        tx -> {
-          tenant.in(tx).insert(11L, order("new"));
-          long key = 20L + runs.incrementAndGet();
-          CompletableFuture.runAsync(() -> tenant.insert(key, order("other" + key))).join();
-        });
+    kv.inTransaction(tx -> {
+      tenant.in(tx).insert(11L, order("new"));
+      long key = 20L + runs.incrementAndGet();
+      CompletableFuture.runAsync(() -> tenant.insert(key, order("other" + key))).join();
+    });
 
     assertThat(runs).hasValue(1);
   }

@@ -162,15 +162,14 @@ class WorkQueueTest {
         kv,
         TWICE
             .claimTime(Duration.ofMillis(200))
-            .executor(
-                task -> {
-                  int call = calls.incrementAndGet();
-                  if (call == 1) {
-                    throw new RejectedExecutionException();
-                  } else if (call > 2) {
-                    task.run();
-                  }
-                }));
+            .executor(task -> {
+              int call = calls.incrementAndGet();
+              if (call == 1) {
+                throw new RejectedExecutionException();
+              } else if (call > 2) {
+                task.run();
+              }
+            }));
     assertThat(ran).containsExactly("a1");
   }
 

@@ -54,17 +54,16 @@ final class ExtraProperties extends AbstractBindHandler {
   /** Returns an opener that reads the environment, under any spelling that Spring Boot accepts. */
   static StoreOpener opener(QuoinProperties properties, Environment environment) {
     Binder binder = Binder.get(environment);
-    return new StoreOpener(
-        name ->
-            switch (name) {
-              case "quoin.username" -> Objects.requireNonNullElse(properties.username(), "");
-              case "quoin.password" -> Objects.requireNonNullElse(properties.password(), "");
-              case "quoin.token" -> Objects.requireNonNullElse(properties.token(), "");
-              case "quoin.timeout" -> properties.timeout();
+    return new StoreOpener(name ->
+        switch (name) {
+          case "quoin.username" -> Objects.requireNonNullElse(properties.username(), "");
+          case "quoin.password" -> Objects.requireNonNullElse(properties.password(), "");
+          case "quoin.token" -> Objects.requireNonNullElse(properties.token(), "");
+          case "quoin.timeout" -> properties.timeout();
 
-              case "quoin.engine" -> properties.engine();
-              default -> binder.bind(name, String.class).orElse("");
-            });
+          case "quoin.engine" -> properties.engine();
+          default -> binder.bind(name, String.class).orElse("");
+        });
   }
 
   @Override

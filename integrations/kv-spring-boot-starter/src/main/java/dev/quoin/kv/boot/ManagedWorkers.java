@@ -121,14 +121,13 @@ public final class ManagedWorkers
     AutoCloseable running = takeWorkers();
     Platform.system()
         .scheduler()
-        .executeBlocking(
-            () -> {
-              try {
-                close(running);
-              } finally {
-                callback.run();
-              }
-            });
+        .executeBlocking(() -> {
+          try {
+            close(running);
+          } finally {
+            callback.run();
+          }
+        });
   }
 
   private synchronized @Nullable AutoCloseable takeWorkers() {

@@ -64,9 +64,8 @@ final class MemberFactory {
     }
     properties
         .settings()
-        .forEach(
-            (path, value) ->
-                apply("settings." + path, value, unstripped -> builder.setting(path, value)));
+        .forEach((path, value) ->
+            apply("settings." + path, value, unstripped -> builder.setting(path, value)));
     return builder;
   }
 

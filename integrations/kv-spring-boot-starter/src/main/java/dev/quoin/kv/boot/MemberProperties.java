@@ -59,16 +59,14 @@ record MemberProperties(
     // One by one, because the binder would name only the map.
     new Binder(ConfigurationPropertySources.get(environment))
         .bind(prefix + ".settings", Bindable.mapOf(String.class, String.class))
-        .ifBound(
-            settings ->
-                settings.forEach(
-                    (path, value) -> {
-                      try {
-                        environment.resolveRequiredPlaceholders(value);
-                      } catch (IllegalArgumentException e) {
-                        throw unresolved(prefix + ".settings." + path);
-                      }
-                    }));
+        .ifBound(settings ->
+            settings.forEach((path, value) -> {
+              try {
+                environment.resolveRequiredPlaceholders(value);
+              } catch (IllegalArgumentException e) {
+                throw unresolved(prefix + ".settings." + path);
+              }
+            }));
   }
 
   /** Has no cause, because Spring's exception quotes the value, which may be a secret. */

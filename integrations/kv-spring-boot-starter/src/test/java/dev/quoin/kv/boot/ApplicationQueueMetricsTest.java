@@ -59,20 +59,17 @@ final class ApplicationQueueMetricsTest {
   void queuesHaveMetricsWithoutAnyCode() {
     runner()
         .withUserConfiguration(Queues.class)
-        .run(
-            context -> {
-              context.getBeanProvider(MeterBinder.class).forEach(each -> each.bindTo(registry));
-              assertThat(
-                      registry
-                          .get("quoin.queue.attempts")
-                          .tags("queue", "mails", "result", "dead")
-                          .timer())
-                  .isNotNull();
-              Awaits.until(
-                  () ->
-                      registry.get("quoin.queue.due.jobs").tag("queue", "invoices").gauge().value()
-                          == 1);
-            });
+        .run(context -> {
+          context.getBeanProvider(MeterBinder.class).forEach(each -> each.bindTo(registry));
+          assertThat(
+                  registry
+                      .get("quoin.queue.attempts")
+                      .tags("queue", "mails", "result", "dead")
+                      .timer())
+              .isNotNull();
+          Awaits.until(() ->
+              registry.get("quoin.queue.due.jobs").tag("queue", "invoices").gauge().value() == 1);
+        });
     assertThat(registry.find("quoin.queue.due.jobs").gauges()).isEmpty();
   }
 
@@ -81,9 +78,8 @@ final class ApplicationQueueMetricsTest {
     for (String missing : List.of("io.micrometer", "dev.quoin.kv.records")) {
       runner()
           .withClassLoader(new FilteredClassLoader(missing))
-          .run(
-              context ->
-                  assertThat(context).hasSingleBean(Kv.class).doesNotHaveBean("quoinQueueMetrics"));
+          .run(context ->
+              assertThat(context).hasSingleBean(Kv.class).doesNotHaveBean("quoinQueueMetrics"));
     }
   }
 }

@@ -92,11 +92,10 @@ final class AutoConfigurationTest {
     for (String property : List.of("quoin.session.keyspace", "quoin.lock.shedlock-keyspace")) {
       embedded()
           .withPropertyValues(property + "=shop")
-          .run(
-              context ->
-                  assertThat(context)
-                      .getFailure()
-                      .hasStackTraceContaining(property + " must not be evicted"));
+          .run(context ->
+              assertThat(context)
+                  .getFailure()
+                  .hasStackTraceContaining(property + " must not be evicted"));
     }
   }
 
@@ -109,42 +108,37 @@ final class AutoConfigurationTest {
             "quoin.cache.ttls.app/users.v2=5m",
             "quoin.cache.ttl=60",
             "server.servlet.session.timeout=90")
-        .run(
-            context -> {
-              assertThat(context)
-                  .hasSingleBean(LockRegistry.class)
-                  .hasSingleBean(LockProvider.class)
-                  .hasBean("springSessionRepositoryFilter");
-              MeterRegistry registry = new SimpleMeterRegistry();
-              context.getBean(MeterBinder.class).bindTo(registry);
-              assertThat(
-                      Stream.of("app/users.v2", "other")
-                          .map(context.getBean(QuoinProperties.class).cache()::ttlOf))
-                  .containsExactly(Duration.ofMinutes(5), Duration.ofMinutes(1));
-              Library library = context.getBean(Library.class);
-              for (int i = 0; i < 3; i++) {
-                assertThat(library.find("Emma", 1)).isEqualTo(new Book("Emma"));
-                assertThat(library.find("Emma", 0)).isNull();
-              }
-              assertThat(library.loads()).isEqualTo(2);
-              Keyspace cache = context.getBean(EmbeddedKv.class).keyspace("cache");
-              assertThat(cache.expiry(cache.scan(Scan.all()).entries().get(0).key()).orElseThrow())
-                  .isAfter(Instant.now().plus(Duration.ofDays(9)));
-              assertThat(
-                      registry
-                          .get("quoin.cache.gets")
-                          .tag("result", "hit")
-                          .functionCounter()
-                          .count())
-                  .isEqualTo(4);
-              assertThat(registry.get("quoin.storage.entries").gauge().value()).isPositive();
-              assertThat(
-                      context
-                          .getBean(QuoinSessionRepository.class)
-                          .createSession()
-                          .getMaxInactiveInterval())
-                  .hasSeconds(90);
-            });
+        .run(context -> {
+          assertThat(context)
+              .hasSingleBean(LockRegistry.class)
+              .hasSingleBean(LockProvider.class)
+              .hasBean("springSessionRepositoryFilter");
+          MeterRegistry registry = new SimpleMeterRegistry();
+          context.getBean(MeterBinder.class).bindTo(registry);
+          assertThat(
+                  Stream.of("app/users.v2", "other")
+                      .map(context.getBean(QuoinProperties.class).cache()::ttlOf))
+              .containsExactly(Duration.ofMinutes(5), Duration.ofMinutes(1));
+          Library library = context.getBean(Library.class);
+          for (int i = 0; i < 3; i++) {
+            assertThat(library.find("Emma", 1)).isEqualTo(new Book("Emma"));
+            assertThat(library.find("Emma", 0)).isNull();
+          }
+          assertThat(library.loads()).isEqualTo(2);
+          Keyspace cache = context.getBean(EmbeddedKv.class).keyspace("cache");
+          assertThat(cache.expiry(cache.scan(Scan.all()).entries().get(0).key()).orElseThrow())
+              .isAfter(Instant.now().plus(Duration.ofDays(9)));
+          assertThat(
+                  registry.get("quoin.cache.gets").tag("result", "hit").functionCounter().count())
+              .isEqualTo(4);
+          assertThat(registry.get("quoin.storage.entries").gauge().value()).isPositive();
+          assertThat(
+                  context
+                      .getBean(QuoinSessionRepository.class)
+                      .createSession()
+                      .getMaxInactiveInterval())
+              .hasSeconds(90);
+        });
   }
 
   @ConfigurationProperties("app")
@@ -162,22 +156,20 @@ final class AutoConfigurationTest {
             "quoin.cache.ttls.a=2 seconds",
             "quoin.cache.ttls.b=5M",
             "quoin.lock.lease=20 seconds")
-        .run(
-            context -> {
-              QuoinProperties properties = context.getBean(QuoinProperties.class);
-              assertThat(properties.timeout()).hasMillis(1500);
-              assertThat(properties.cache().ttl()).hasMinutes(90);
-              assertThat(properties.cache().ttlOf("a")).hasSeconds(2);
-              assertThat(properties.cache().ttlOf("b")).hasMinutes(5);
-              assertThat(properties.lock().lease()).hasSeconds(20);
-            });
+        .run(context -> {
+          QuoinProperties properties = context.getBean(QuoinProperties.class);
+          assertThat(properties.timeout()).hasMillis(1500);
+          assertThat(properties.cache().ttl()).hasMinutes(90);
+          assertThat(properties.cache().ttlOf("a")).hasSeconds(2);
+          assertThat(properties.cache().ttlOf("b")).hasMinutes(5);
+          assertThat(properties.lock().lease()).hasSeconds(20);
+        });
     for (String wrong : List.of("quoin.timeout=soon", "app.timeout=1.5s")) {
       embedded()
           .withUserConfiguration(App.class)
           .withPropertyValues(wrong)
-          .run(
-              context ->
-                  assertThat(context).getFailure().hasStackTraceContaining("not a valid duration"));
+          .run(context ->
+              assertThat(context).getFailure().hasStackTraceContaining("not a valid duration"));
     }
   }
 
@@ -191,39 +183,36 @@ final class AutoConfigurationTest {
                 "net.javacrumbs",
                 "io.micrometer.core",
                 "org.springframework.boot.health"))
-        .run(
-            context ->
-                assertThat(context)
-                    .hasSingleBean(Kv.class)
-                    .doesNotHaveBean("sessionRepository")
-                    .doesNotHaveBean("lockRegistry")
-                    .doesNotHaveBean("lockProvider")
-                    .doesNotHaveBean("cacheManager")
-                    .doesNotHaveBean("quoinHealthIndicator"));
+        .run(context ->
+            assertThat(context)
+                .hasSingleBean(Kv.class)
+                .doesNotHaveBean("sessionRepository")
+                .doesNotHaveBean("lockRegistry")
+                .doesNotHaveBean("lockProvider")
+                .doesNotHaveBean("cacheManager")
+                .doesNotHaveBean("quoinHealthIndicator"));
     embedded()
         .withUserConfiguration(Library.class)
         .withConfiguration(
             AutoConfigurations.of(
                 org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration.class))
         .withPropertyValues("spring.cache.type=simple", "quoin.session.enabled=false")
-        .run(
-            context ->
-                assertThat(context)
-                    .hasNotFailed()
-                    .doesNotHaveBean(QuoinCacheManager.class)
-                    .doesNotHaveBean(SessionRepository.class));
+        .run(context ->
+            assertThat(context)
+                .hasNotFailed()
+                .doesNotHaveBean(QuoinCacheManager.class)
+                .doesNotHaveBean(SessionRepository.class));
   }
 
   @Test
   void healthIndicatorIsUpUntilTheStoreIsClosed() {
     embedded()
-        .run(
-            context -> {
-              var indicator = context.getBean(HealthIndicator.class);
-              assertThat(indicator.health().getStatus().getCode()).isEqualTo("UP");
-              context.getBean(Kv.class).close();
-              assertThat(indicator.health().getStatus().getCode()).isEqualTo("DOWN");
-            });
+        .run(context -> {
+          var indicator = context.getBean(HealthIndicator.class);
+          assertThat(indicator.health().getStatus().getCode()).isEqualTo("UP");
+          context.getBean(Kv.class).close();
+          assertThat(indicator.health().getStatus().getCode()).isEqualTo("DOWN");
+        });
   }
 
   @Test
@@ -242,14 +231,12 @@ final class AutoConfigurationTest {
   private void assertExplained(String explanation, String... properties) {
     runner
         .withPropertyValues(properties)
-        .run(
-            context -> {
-              FailureAnalysis analysis =
-                  new StartupFailureAnalyzer().analyze(context.getStartupFailure());
-              assertThat(analysis).as("analysis of %s", context.getStartupFailure()).isNotNull();
-              assertThat(analysis.getDescription() + " " + analysis.getAction())
-                  .contains(explanation);
-            });
+        .run(context -> {
+          FailureAnalysis analysis =
+              new StartupFailureAnalyzer().analyze(context.getStartupFailure());
+          assertThat(analysis).as("analysis of %s", context.getStartupFailure()).isNotNull();
+          assertThat(analysis.getDescription() + " " + analysis.getAction()).contains(explanation);
+        });
   }
 
   @Test
@@ -277,12 +264,11 @@ final class AutoConfigurationTest {
         List.of("quoin.endpoint=a:1", "quoin.cache.ttls.a=-1", "quoin.lock.lease=1ms")) {
       embedded()
           .withPropertyValues(wrong)
-          .run(
-              context ->
-                  assertThat(context)
-                      .getFailure()
-                      .rootCause()
-                      .hasMessageContaining(wrong.substring(0, wrong.indexOf('='))));
+          .run(context ->
+              assertThat(context)
+                  .getFailure()
+                  .rootCause()
+                  .hasMessageContaining(wrong.substring(0, wrong.indexOf('='))));
     }
     runner
         .withPropertyValues(endpoints, "quoin.data=", "quoin.connect-at-startup=false")
@@ -299,15 +285,14 @@ final class AutoConfigurationTest {
           .withBean(
               QuoinConnectionDetails.class,
               () -> () -> List.of(node.endpoints().get("main").toString()))
-          .run(
-              context -> {
-                MeterRegistry registry = new SimpleMeterRegistry();
-                context.getBean(MeterBinder.class).bindTo(registry);
-                assertThat(StoreHealth.of(context.getBean(KvClient.class)))
-                    .isEqualTo(new StoreHealth(true, Map.of("store", "standalone")));
-                assertThat(registry.get("quoin.client.calls").timers())
-                    .anyMatch(timer -> timer.count() > 0);
-              });
+          .run(context -> {
+            MeterRegistry registry = new SimpleMeterRegistry();
+            context.getBean(MeterBinder.class).bindTo(registry);
+            assertThat(StoreHealth.of(context.getBean(KvClient.class)))
+                .isEqualTo(new StoreHealth(true, Map.of("store", "standalone")));
+            assertThat(registry.get("quoin.client.calls").timers())
+                .anyMatch(timer -> timer.count() > 0);
+          });
     }
   }
 
@@ -320,22 +305,20 @@ final class AutoConfigurationTest {
         runner.withPropertyValues("quoin.endpoints=" + endpoint, "quoin.connect-at-startup=false");
     var withBean = client.withBean(CircuitBreakerRegistry.class, () -> registry);
 
-    withBean.run(
-        context -> {
-          assertThat(context).hasSingleBean(KvClient.class);
-          assertThat(registry.getAllCircuitBreakers()).isEmpty();
-        });
+    withBean.run(context -> {
+      assertThat(context).hasSingleBean(KvClient.class);
+      assertThat(registry.getAllCircuitBreakers()).isEmpty();
+    });
     withBean
         .withPropertyValues(property)
         .run(context -> assertThat(registry.find("quoin-kv-" + endpoint)).isPresent());
     assertThat(registry.getAllCircuitBreakers()).isEmpty();
     client
         .withPropertyValues(property)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("no unique CircuitBreakerRegistry"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContaining("no unique CircuitBreakerRegistry"));
   }
 
   @Test
@@ -349,11 +332,10 @@ final class AutoConfigurationTest {
   void emptyValueUnsetsAnEnumOrADuration() {
     runner
         .withPropertyValues("quoin.data=" + directory, "quoin.durability=", "quoin.timeout=")
-        .run(
-            context -> {
-              QuoinProperties properties = context.getBean(QuoinProperties.class);
-              assertThat(properties.durability()).hasToString("SYNC");
-              assertThat(properties.timeout()).hasSeconds(10);
-            });
+        .run(context -> {
+          QuoinProperties properties = context.getBean(QuoinProperties.class);
+          assertThat(properties.durability()).hasToString("SYNC");
+          assertThat(properties.timeout()).hasSeconds(10);
+        });
   }
 }

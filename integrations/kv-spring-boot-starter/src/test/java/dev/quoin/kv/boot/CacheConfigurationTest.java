@@ -99,23 +99,21 @@ final class CacheConfigurationTest {
   void theJsonFormatCachesPlainRecordsAndTreatsTheOtherFormatAsAMiss() {
     with().run(context -> books(context).put("a", new Book("Emma")));
     with("quoin.cache.format=json")
-        .run(
-            context -> {
-              assertThat(books(context).get("a")).isNull();
-              books(context).put("a", List.of(new Plain("Emma")));
-              assertThat(books(context).get("a").get()).isEqualTo(List.of(new Plain("Emma")));
-              assertThat(context.getBean(Kv.class).keyspace("cache").scan(Scan.all()).entries())
-                  .singleElement()
-                  .matches(entry -> entry.value().toUtf8().contains("\"title\":\"Emma\""));
-            });
+        .run(context -> {
+          assertThat(books(context).get("a")).isNull();
+          books(context).put("a", List.of(new Plain("Emma")));
+          assertThat(books(context).get("a").get()).isEqualTo(List.of(new Plain("Emma")));
+          assertThat(context.getBean(Kv.class).keyspace("cache").scan(Scan.all()).entries())
+              .singleElement()
+              .matches(entry -> entry.value().toUtf8().contains("\"title\":\"Emma\""));
+        });
     with().run(context -> assertThat(books(context).get("a")).isNull());
   }
 
   private void assertCapacity(String keyspace, Capacity expected, String... properties) {
     with(properties)
-        .run(
-            context ->
-                assertThat(context.getBean(Kv.class).capacity(keyspace)).isEqualTo(expected));
+        .run(context ->
+            assertThat(context.getBean(Kv.class).capacity(keyspace)).isEqualTo(expected));
   }
 
   @Test
@@ -133,22 +131,20 @@ final class CacheConfigurationTest {
   @Test
   void aFullCacheEvictsItsOldestEntries() {
     with("quoin.cache.max-entries=10")
-        .run(
-            context -> {
-              for (int i = 0; i < 200; i++) {
-                books(context).put(i, "title");
-              }
-              assertThat(books(context).get(0)).isNull();
-              assertThat(books(context).get(199)).isNotNull();
-            });
+        .run(context -> {
+          for (int i = 0; i < 200; i++) {
+            books(context).put(i, "title");
+          }
+          assertThat(books(context).get(0)).isNull();
+          assertThat(books(context).get(199)).isNotNull();
+        });
   }
 
   @Test
   void aKeyspaceThatMayHoldOtherDataGetsNoDefaultCapacity() {
     with()
-        .run(
-            context ->
-                context.getBean(Kv.class).keyspace("orders").put(Bytes.utf8("a"), Bytes.EMPTY));
+        .run(context ->
+            context.getBean(Kv.class).keyspace("orders").put(Bytes.utf8("a"), Bytes.EMPTY));
     for (String keyspace : List.of("orders", "sessions", "shedlock", "default")) {
       assertThat(
               warnings(
@@ -161,23 +157,21 @@ final class CacheConfigurationTest {
           .contains("keyspace " + keyspace);
     }
     with("quoin.cache.keyspace=sessions", "quoin.cache.max-entries=5")
-        .run(
-            context ->
-                assertThat(context).getFailure().hasStackTraceContaining("must not be evicted"));
+        .run(context ->
+            assertThat(context).getFailure().hasStackTraceContaining("must not be evicted"));
   }
 
   @Test
   void theDefaultCapacityAppliesToEarlierCachesOnlyIfNoOtherEntryLiesAmongThem() {
     ApplicationContextRunner unbounded =
         with("quoin.cache.max-bytes=none", "quoin.cache.max-entries=none");
-    unbounded.run(
-        context -> {
-          for (String name : List.of("books", "films", "x".repeat(300))) {
-            Cache cache = context.getBean(CacheManager.class).getCache(name);
-            cache.put(1, null);
-            cache.put(new Book("Emma"), "title");
-          }
-        });
+    unbounded.run(context -> {
+      for (String name : List.of("books", "films", "x".repeat(300))) {
+        Cache cache = context.getBean(CacheManager.class).getCache(name);
+        cache.put(1, null);
+        cache.put(new Book("Emma"), "title");
+      }
+    });
     for (String name : List.of("!first", "sc", "sc\0s", "the last")) {
       Bytes key = Bytes.utf8(name);
       unbounded.run(context -> context.getBean(Kv.class).keyspace("cache").put(key, key));
@@ -207,23 +201,21 @@ final class CacheConfigurationTest {
       public void close() {}
     }
     with()
-        .run(
-            outer -> {
-              ApplicationContextRunner old =
-                  with().withBean(Kv.class, () -> new WithoutCapacities(outer.getBean(Kv.class)));
-              Runnable use =
-                  () ->
-                      old.run(
-                          context -> {
-                            books(context).put("a", "Emma");
-                            context.getBean(CacheManager.class).getCache("films").put("a", "Up");
-                            assertThat(books(context).get("a", String.class)).isEqualTo("Emma");
-                          });
-              assertThat(warnings(CacheCapacity.class, use))
-                  .singleElement()
-                  .asString()
-                  .contains("does not support");
-            });
+        .run(outer -> {
+          ApplicationContextRunner old =
+              with().withBean(Kv.class, () -> new WithoutCapacities(outer.getBean(Kv.class)));
+          Runnable use =
+              () ->
+                  old.run(context -> {
+                    books(context).put("a", "Emma");
+                    context.getBean(CacheManager.class).getCache("films").put("a", "Up");
+                    assertThat(books(context).get("a", String.class)).isEqualTo("Emma");
+                  });
+          assertThat(warnings(CacheCapacity.class, use))
+              .singleElement()
+              .asString()
+              .contains("does not support");
+        });
   }
 
   @Test
@@ -236,31 +228,28 @@ final class CacheConfigurationTest {
             "quoin.cache.max-entries=0",
             "quoin.cache.max-bytes=lots")) {
       with(wrong)
-          .run(
-              context ->
-                  assertThat(context)
-                      .getFailure()
-                      .hasStackTraceContaining(wrong.substring(0, wrong.indexOf('='))));
+          .run(context ->
+              assertThat(context)
+                  .getFailure()
+                  .hasStackTraceContaining(wrong.substring(0, wrong.indexOf('='))));
     }
   }
 
   @Test
   void theFallbackPropertyLetsAnApplicationRunWithoutItsStore() {
     with("quoin.cache.fallback=true", "quoin.cache.timeout=1.5 seconds")
-        .run(
-            context -> {
-              context.getBean(Kv.class).close();
-              assertThat(books(context).get("a", () -> "loaded")).isEqualTo("loaded");
-            });
+        .run(context -> {
+          context.getBean(Kv.class).close();
+          assertThat(books(context).get("a", () -> "loaded")).isEqualTo("loaded");
+        });
   }
 
   @Test
   void configuredCachesExistBeforeTheirFirstUse() {
     with("spring.cache.cache-names=a,b", "quoin.cache.ttls.c=1m")
-        .run(
-            context ->
-                assertThat(context.getBean(CacheManager.class).getCacheNames())
-                    .containsExactlyInAnyOrder("a", "b", "c"));
+        .run(context ->
+            assertThat(context.getBean(CacheManager.class).getCacheNames())
+                .containsExactlyInAnyOrder("a", "b", "c"));
   }
 
   @Test
@@ -279,24 +268,22 @@ final class CacheConfigurationTest {
   @Test
   void springBootsJCacheManagerUsesTheApplicationsStoreUnlessItHasItsOwn() {
     with()
-        .run(
-            context -> {
-              JCachePropertiesCustomizer customizer =
-                  context.getBean(JCachePropertiesCustomizer.class);
-              Properties settings = new Properties();
-              customizer.customize(settings);
-              try (var provider = new QuoinCachingProvider()) {
-                provider
-                    .getCacheManager(null, null, settings)
-                    .createCache("c", new MutableConfiguration<>())
-                    .put("a", new Book("Emma"));
-              }
-              assertThat(context.getBean(Kv.class).keyspaces()).contains("jcache");
-              Properties own = new Properties();
-              own.setProperty("quoin.data", "other");
-              customizer.customize(own);
-              assertThat(own).isEqualTo(Map.of("quoin.data", "other"));
-            });
+        .run(context -> {
+          JCachePropertiesCustomizer customizer = context.getBean(JCachePropertiesCustomizer.class);
+          Properties settings = new Properties();
+          customizer.customize(settings);
+          try (var provider = new QuoinCachingProvider()) {
+            provider
+                .getCacheManager(null, null, settings)
+                .createCache("c", new MutableConfiguration<>())
+                .put("a", new Book("Emma"));
+          }
+          assertThat(context.getBean(Kv.class).keyspaces()).contains("jcache");
+          Properties own = new Properties();
+          own.setProperty("quoin.data", "other");
+          customizer.customize(own);
+          assertThat(own).isEqualTo(Map.of("quoin.data", "other"));
+        });
     for (String other :
         List.of("spring.cache.jcache.provider=a.B", "spring.cache.jcache.config=c")) {
       with(other)
@@ -313,18 +300,17 @@ final class CacheConfigurationTest {
   @Test
   void springBootsJCacheManagerIsNotSharedWithLibrariesOrOtherContexts(@TempDir Path other) {
     withJCache()
-        .run(
-            first -> {
-              books(first).put("a", "Emma");
-              javax.cache.CacheManager boots = first.getBean(javax.cache.CacheManager.class);
-              try (var hibernates =
-                  boots.getCachingProvider().getCacheManager(null, boots.getClassLoader())) {
-                assertThat(hibernates.unwrap(Kv.class)).isNotSameAs(first.getBean(Kv.class));
-              }
-              withJCache("quoin.data=" + other)
-                  .run(second -> assertThat(books(second).get("a")).isNull());
-              assertThat(books(first).get("a", String.class)).isEqualTo("Emma");
-            });
+        .run(first -> {
+          books(first).put("a", "Emma");
+          javax.cache.CacheManager boots = first.getBean(javax.cache.CacheManager.class);
+          try (var hibernates =
+              boots.getCachingProvider().getCacheManager(null, boots.getClassLoader())) {
+            assertThat(hibernates.unwrap(Kv.class)).isNotSameAs(first.getBean(Kv.class));
+          }
+          withJCache("quoin.data=" + other)
+              .run(second -> assertThat(books(second).get("a")).isNull());
+          assertThat(books(first).get("a", String.class)).isEqualTo("Emma");
+        });
   }
 
   @Test
@@ -336,16 +322,15 @@ final class CacheConfigurationTest {
             "quoin.max-bytes=1MiB",
             "quoin.default-ttl-seconds=10m",
             "quoin.trusted-classes=java.io.File")
-        .run(
-            context -> {
-              books(context).put("a", List.of(new Book("Emma"), directory.toFile()));
-              Kv kv = context.getBean(Kv.class);
-              assertThat(kv.capacity("shop-bounded")).isEqualTo(new Capacity(10, 1 << 20));
-              Keyspace entries = kv.keyspace("shop-bounded");
-              assertThat(entries.scan(Scan.all()).entries()).hasSize(1);
-              assertThat(context.getBean(javax.cache.CacheManager.class).getProperties())
-                  .containsEntry("quoin.default-ttl-seconds", "10m");
-            });
+        .run(context -> {
+          books(context).put("a", List.of(new Book("Emma"), directory.toFile()));
+          Kv kv = context.getBean(Kv.class);
+          assertThat(kv.capacity("shop-bounded")).isEqualTo(new Capacity(10, 1 << 20));
+          Keyspace entries = kv.keyspace("shop-bounded");
+          assertThat(entries.scan(Scan.all()).entries()).hasSize(1);
+          assertThat(context.getBean(javax.cache.CacheManager.class).getProperties())
+              .containsEntry("quoin.default-ttl-seconds", "10m");
+        });
   }
 
   static class Lent {
@@ -367,34 +352,31 @@ final class CacheConfigurationTest {
             with(),
             dev.quoin.kv.jcache.QuoinCache.class,
             withJCache())
-        .forEach(
-            (logger, runner) ->
-                runner.run(
-                    context -> {
-                      Cache cache = books(context);
-                      cache.put("a", storable);
-                      assertThat(cache.get("a", Loan.class).reader).isEqualTo("bob");
-                      assertThat(warnings(logger, () -> cache.put("a", loan)))
-                          .singleElement()
-                          .asString()
-                          .contains(Loan.class.getName());
-                      assertThat(cache.get("a", () -> loan)).isSameAs(loan);
-                      assertThat(cache.get("a")).isNull();
-                    }));
+        .forEach((logger, runner) ->
+            runner.run(context -> {
+              Cache cache = books(context);
+              cache.put("a", storable);
+              assertThat(cache.get("a", Loan.class).reader).isEqualTo("bob");
+              assertThat(warnings(logger, () -> cache.put("a", loan)))
+                  .singleElement()
+                  .asString()
+                  .contains(Loan.class.getName());
+              assertThat(cache.get("a", () -> loan)).isSameAs(loan);
+              assertThat(cache.get("a")).isNull();
+            }));
   }
 
   @Test
   void warningEscapesControlCharactersInTheNameOfACache() {
     with()
-        .run(
-            context -> {
-              Cache cache = context.getBean(CacheManager.class).getCache("a\nb");
-              assertThat(warnings(cache.getClass(), () -> cache.put("k", new Plain("Emma"))))
-                  .singleElement()
-                  .asString()
-                  .contains("x0ab")
-                  .doesNotContain("\n");
-            });
+        .run(context -> {
+          Cache cache = context.getBean(CacheManager.class).getCache("a\nb");
+          assertThat(warnings(cache.getClass(), () -> cache.put("k", new Plain("Emma"))))
+              .singleElement()
+              .asString()
+              .contains("x0ab")
+              .doesNotContain("\n");
+        });
   }
 
   @Test
@@ -421,27 +403,26 @@ final class CacheConfigurationTest {
   @Test
   void cachesHaveMicrometersStandardMeters() {
     with()
-        .run(
-            context -> {
-              MeterRegistry registry = new SimpleMeterRegistry();
-              context.getBean(MeterBinder.class).bindTo(registry);
-              Cache books = books(context);
-              books.get("a", () -> "loaded");
-              books.put("b", "put");
-              books.get("a");
-              books.get("b");
-              books.get("b");
-              books.evict("b");
-              String[] tags = {"cache", "books", "name", "books", "cache.manager", "cacheManager"};
-              assertThat(
-                      List.of(
-                          registry.get("cache.gets").tag("result", "miss"),
-                          registry.get("cache.puts"),
-                          registry.get("cache.gets").tag("result", "hit"),
-                          registry.get("cache.removals")))
-                  .extracting(search -> search.tags(tags).functionCounter().count())
-                  .containsExactly(1.0, 2.0, 3.0, 1.0);
-            });
+        .run(context -> {
+          MeterRegistry registry = new SimpleMeterRegistry();
+          context.getBean(MeterBinder.class).bindTo(registry);
+          Cache books = books(context);
+          books.get("a", () -> "loaded");
+          books.put("b", "put");
+          books.get("a");
+          books.get("b");
+          books.get("b");
+          books.evict("b");
+          String[] tags = {"cache", "books", "name", "books", "cache.manager", "cacheManager"};
+          assertThat(
+                  List.of(
+                      registry.get("cache.gets").tag("result", "miss"),
+                      registry.get("cache.puts"),
+                      registry.get("cache.gets").tag("result", "hit"),
+                      registry.get("cache.removals")))
+              .extracting(search -> search.tags(tags).functionCounter().count())
+              .containsExactly(1.0, 2.0, 3.0, 1.0);
+        });
   }
 
   /** Runs Spring's transaction logic, with savepoints but without a resource, on one thread. */
@@ -496,62 +477,58 @@ final class CacheConfigurationTest {
   void aTransactionAwareCacheChangesOnlyAfterACommit() {
     TransactionTemplate transactions = new TransactionTemplate(new Transactions());
     with("quoin.cache.transaction-aware=true")
-        .run(
-            context -> {
-              Cache books = books(context);
-              List<String> keys = List.of("put", "loaded", "evicted", "evicted later");
-              books.put("evicted", "old");
-              books.put("evicted later", "old");
-              for (boolean commits : List.of(false, true)) {
-                transactions.executeWithoutResult(
-                    status -> {
-                      books.put("put", "new");
-                      books.get("loaded", () -> "new");
-                      books.evict("evicted");
-                      TransactionSynchronizationManager.registerSynchronization(
-                          new TransactionSynchronization() {
-                            @Override
-                            public void afterCommit() {
-                              books.evict("evicted later");
-                            }
-                          });
-                      if (!commits) {
-                        books.clear();
-                        status.setRollbackOnly();
-                      }
-                    });
-                assertThat(keys.stream().filter(key -> books.get(key) != null))
-                    .isEqualTo(commits ? keys.subList(0, 2) : keys.subList(2, 4));
+        .run(context -> {
+          Cache books = books(context);
+          List<String> keys = List.of("put", "loaded", "evicted", "evicted later");
+          books.put("evicted", "old");
+          books.put("evicted later", "old");
+          for (boolean commits : List.of(false, true)) {
+            transactions.executeWithoutResult(status -> {
+              books.put("put", "new");
+              books.get("loaded", () -> "new");
+              books.evict("evicted");
+              TransactionSynchronizationManager.registerSynchronization(
+                  new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                      books.evict("evicted later");
+                    }
+                  });
+              if (!commits) {
+                books.clear();
+                status.setRollbackOnly();
               }
             });
+            assertThat(keys.stream().filter(key -> books.get(key) != null))
+                .isEqualTo(commits ? keys.subList(0, 2) : keys.subList(2, 4));
+          }
+        });
   }
 
   @Test
   void aCommitDoesNotUndoAnEvictionOrAClearThatAnotherThreadMadeBeforeIt() {
     TransactionTemplate transactions = new TransactionTemplate(new Transactions());
     with("quoin.cache.transaction-aware=true")
-        .run(
-            context -> {
-              Cache books = books(context);
-              for (Runnable other :
-                  List.<Runnable>of(
-                      () -> List.of("loaded", "put", "put again").forEach(books::evict),
-                      books::clear)) {
-                transactions.executeWithoutResult(
-                    status -> {
-                      books.get("loaded", () -> "stale");
-                      books.put("put", "stale");
-                      books.put("put again", "stale");
-                      CompletableFuture.runAsync(other).join();
-                      books.put("put again", "new");
-                      books.evict("replaced");
-                      books.put("replaced", "new");
-                    });
-                assertThat(List.of("loaded", "put", "put again", "replaced"))
-                    .extracting(key -> books.get(key, String.class))
-                    .containsExactly(null, null, "new", "new");
-              }
+        .run(context -> {
+          Cache books = books(context);
+          for (Runnable other :
+              List.<Runnable>of(
+                  () -> List.of("loaded", "put", "put again").forEach(books::evict),
+                  books::clear)) {
+            transactions.executeWithoutResult(status -> {
+              books.get("loaded", () -> "stale");
+              books.put("put", "stale");
+              books.put("put again", "stale");
+              CompletableFuture.runAsync(other).join();
+              books.put("put again", "new");
+              books.evict("replaced");
+              books.put("replaced", "new");
             });
+            assertThat(List.of("loaded", "put", "put again", "replaced"))
+                .extracting(key -> books.get(key, String.class))
+                .containsExactly(null, null, "new", "new");
+          }
+        });
   }
 
   @Test
@@ -560,38 +537,34 @@ final class CacheConfigurationTest {
     TransactionTemplate nested = new TransactionTemplate(manager);
     nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
     with("quoin.cache.transaction-aware=true")
-        .run(
-            context -> {
-              Cache books = books(context);
-              Consumer<String> rolledBack =
-                  key ->
-                      nested.executeWithoutResult(
-                          status -> {
-                            nested.executeWithoutResult(inner -> books.put(key, "rolled back"));
-                            status.setRollbackOnly();
-                          });
-              new TransactionTemplate(manager)
-                  .executeWithoutResult(
-                      status -> {
-                        rolledBack.accept("first");
-                        books.put("outer", "kept");
-                        rolledBack.accept("outer");
-                        nested.executeWithoutResult(inner -> books.put("inner", "kept"));
-                      });
-              assertThat(List.of("first", "outer", "inner"))
-                  .extracting(key -> books.get(key, String.class))
-                  .containsExactly(null, "kept", "kept");
-            });
+        .run(context -> {
+          Cache books = books(context);
+          Consumer<String> rolledBack =
+              key ->
+                  nested.executeWithoutResult(status -> {
+                    nested.executeWithoutResult(inner -> books.put(key, "rolled back"));
+                    status.setRollbackOnly();
+                  });
+          new TransactionTemplate(manager)
+              .executeWithoutResult(status -> {
+                rolledBack.accept("first");
+                books.put("outer", "kept");
+                rolledBack.accept("outer");
+                nested.executeWithoutResult(inner -> books.put("inner", "kept"));
+              });
+          assertThat(List.of("first", "outer", "inner"))
+              .extracting(key -> books.get(key, String.class))
+              .containsExactly(null, "kept", "kept");
+        });
   }
 
   @Test
   void contextsWithTheSameDirectoryShareAStoreUntilTheLastOneCloses() {
     with()
-        .run(
-            first -> {
-              with().run(second -> books(second).put("a", "shared"));
-              assertThat(books(first).get("a", String.class)).isEqualTo("shared");
-            });
+        .run(first -> {
+          with().run(second -> books(second).put("a", "shared"));
+          assertThat(books(first).get("a", String.class)).isEqualTo("shared");
+        });
     StoreOpener opener = new StoreOpener(name -> null);
     try (Kv kv = opener.embed(directory, Map.of(), null).kv()) {
       assertThat(kv.keyspaces()).contains("cache");
@@ -612,50 +585,46 @@ final class CacheConfigurationTest {
   @Tag("integration")
   void capacityReturnsAfterTheKeyspaceIsDropped() {
     with()
-        .run(
-            context -> {
-              EmbeddedKv kv = (EmbeddedKv) context.getBean(Kv.class);
-              kv.dropKeyspace("cache");
-              books(context).put("a", "Emma");
-              Awaits.until(() -> kv.capacity("cache").equals(CacheCapacity.DEFAULT));
-            });
+        .run(context -> {
+          EmbeddedKv kv = (EmbeddedKv) context.getBean(Kv.class);
+          kv.dropKeyspace("cache");
+          books(context).put("a", "Emma");
+          Awaits.until(() -> kv.capacity("cache").equals(CacheCapacity.DEFAULT));
+        });
   }
 
   @Test
   void keyThatCannotBeStoredIsAMissAndFailsNoCall() {
     with()
-        .run(
-            context -> {
-              Cache books = books(context);
-              Object key = List.of(new Object());
-              books.put(key, "Emma");
-              assertThat(books.get(key)).isNull();
-              assertThat(books.get(key, () -> "loaded")).isEqualTo("loaded");
-              assertThat(books.retrieve(key).join()).isNull();
-              assertThat(books.retrieve(key, () -> CompletableFuture.completedFuture("loaded")))
-                  .isCompletedWithValue("loaded");
-              books.evict(key);
-              assertThat(books.evictIfPresent(key)).isFalse();
-            });
+        .run(context -> {
+          Cache books = books(context);
+          Object key = List.of(new Object());
+          books.put(key, "Emma");
+          assertThat(books.get(key)).isNull();
+          assertThat(books.get(key, () -> "loaded")).isEqualTo("loaded");
+          assertThat(books.retrieve(key).join()).isNull();
+          assertThat(books.retrieve(key, () -> CompletableFuture.completedFuture("loaded")))
+              .isCompletedWithValue("loaded");
+          books.evict(key);
+          assertThat(books.evictIfPresent(key)).isFalse();
+        });
   }
 
   @Test
   void commitStoresAResultAsItWasWhenTheMethodReturned() {
     with("quoin.cache.transaction-aware=true")
-        .run(
-            context -> {
-              Cache books = books(context);
-              new TransactionTemplate(new Transactions())
-                  .executeWithoutResult(
-                      status -> {
-                        List<String> result = new ArrayList<>(List.of("Emma"));
-                        books.put("put", result);
-                        books.get("loaded", () -> result);
-                        result.clear();
-                      });
-              assertThat(books.get("put").get()).isEqualTo(List.of("Emma"));
-              assertThat(books.get("loaded").get()).isEqualTo(List.of("Emma"));
-            });
+        .run(context -> {
+          Cache books = books(context);
+          new TransactionTemplate(new Transactions())
+              .executeWithoutResult(status -> {
+                List<String> result = new ArrayList<>(List.of("Emma"));
+                books.put("put", result);
+                books.get("loaded", () -> result);
+                result.clear();
+              });
+          assertThat(books.get("put").get()).isEqualTo(List.of("Emma"));
+          assertThat(books.get("loaded").get()).isEqualTo(List.of("Emma"));
+        });
   }
 
   @Test
@@ -663,19 +632,16 @@ final class CacheConfigurationTest {
     TransactionTemplate supports = new TransactionTemplate(new Transactions());
     supports.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
     with("quoin.cache.transaction-aware=true")
-        .run(
-            context -> {
-              books(context).put("a", "Emma");
-              assertThatThrownBy(
-                      () ->
-                          supports.executeWithoutResult(
-                              status -> {
-                                books(context).evict("a");
-                                throw new IllegalStateException("after the update");
-                              }))
-                  .hasMessage("after the update");
-              assertThat(books(context).get("a")).isNull();
-            });
+        .run(context -> {
+          books(context).put("a", "Emma");
+          assertThatThrownBy(() ->
+                  supports.executeWithoutResult(status -> {
+                    books(context).evict("a");
+                    throw new IllegalStateException("after the update");
+                  }))
+              .hasMessage("after the update");
+          assertThat(books(context).get("a")).isNull();
+        });
   }
 
   @ParameterizedTest
@@ -686,14 +652,13 @@ final class CacheConfigurationTest {
   })
   void aTimeToLiveOfZeroMeansNoExpiry(String property, boolean expires) {
     with(property)
-        .run(
-            context -> {
-              books(context).put("a", "Emma");
-              Keyspace keyspace = context.getBean(Kv.class).keyspace("cache");
-              assertThat(keyspace.scan(Scan.all()).entries())
-                  .singleElement()
-                  .matches(entry -> keyspace.expiry(entry.key()).isPresent() == expires);
-            });
+        .run(context -> {
+          books(context).put("a", "Emma");
+          Keyspace keyspace = context.getBean(Kv.class).keyspace("cache");
+          assertThat(keyspace.scan(Scan.all()).entries())
+              .singleElement()
+              .matches(entry -> keyspace.expiry(entry.key()).isPresent() == expires);
+        });
   }
 
   private static List<String> unused(ApplicationContextRunner runner) {

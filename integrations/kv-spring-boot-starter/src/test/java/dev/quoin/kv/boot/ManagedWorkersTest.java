@@ -61,23 +61,21 @@ final class ManagedWorkersTest {
     application.setWebApplicationType(WebApplicationType.NONE);
     application.setBannerMode(Banner.Mode.OFF);
     application.setRegisterShutdownHook(false);
-    application.addInitializers(
-        (GenericApplicationContext context) -> {
-          context.registerBean(ManagedWorkers.class, () -> ManagedWorkers.of(starter));
-          context.registerBean(Connection.class, Connection::new);
-          context.registerBean(ApplicationRunner.class, () -> arguments -> events.add("runner"));
-        });
+    application.addInitializers((GenericApplicationContext context) -> {
+      context.registerBean(ManagedWorkers.class, () -> ManagedWorkers.of(starter));
+      context.registerBean(Connection.class, Connection::new);
+      context.registerBean(ApplicationRunner.class, () -> arguments -> events.add("runner"));
+    });
     return application.run("--spring.main.lazy-initialization=true");
   }
 
   @Test
   void workersStartLastAndStopFirstAlsoAfterARestart() {
     try (ConfigurableApplicationContext context =
-        run(
-            () -> {
-              events.add("started");
-              return () -> events.add("closed");
-            })) {
+        run(() -> {
+          events.add("started");
+          return () -> events.add("closed");
+        })) {
       context.stop();
       context.start();
     }
@@ -88,12 +86,10 @@ final class ManagedWorkersTest {
 
   @Test
   void failureToStartStopsTheApplication() {
-    assertThatThrownBy(
-            () ->
-                run(
-                    () -> {
-                      throw new IllegalStateException("duplicates");
-                    }))
+    assertThatThrownBy(() ->
+            run(() -> {
+              throw new IllegalStateException("duplicates");
+            }))
         .hasStackTraceContaining("duplicates");
     assertThat(events).endsWith("disconnected");
   }
@@ -119,14 +115,13 @@ final class ManagedWorkersTest {
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(QuoinAutoConfiguration.class))
         .withPropertyValues("quoin.data=" + directory)
-        .withInitializer(
-            context -> {
-              GenericApplicationContext beans = (GenericApplicationContext) context;
-              beans.registerBean(Workers.class, () -> start(context.getBean(Kv.class), "plain"));
-              beans.registerBean(
-                  ManagedWorkers.class,
-                  () -> ManagedWorkers.of(() -> start(context.getBean(Kv.class), "managed")));
-            })
+        .withInitializer(context -> {
+          GenericApplicationContext beans = (GenericApplicationContext) context;
+          beans.registerBean(Workers.class, () -> start(context.getBean(Kv.class), "plain"));
+          beans.registerBean(
+              ManagedWorkers.class,
+              () -> ManagedWorkers.of(() -> start(context.getBean(Kv.class), "managed")));
+        })
         .run(context -> Awaits.until(() -> events.size() == 2));
     assertThat(events).containsExactlyInAnyOrder("plain", "managed");
   }

@@ -78,19 +78,17 @@ final class MemberConfigurationTest {
   @Test
   void memberIsABeanAndItsNodeHasMetrics() {
     member()
-        .run(
-            context -> {
-              MeterRegistry registry = new SimpleMeterRegistry();
-              context.getBean(QuoinMetrics.class).bindTo(registry);
-              KvMember member = context.getBean(KvMember.class);
+        .run(context -> {
+          MeterRegistry registry = new SimpleMeterRegistry();
+          context.getBean(QuoinMetrics.class).bindTo(registry);
+          KvMember member = context.getBean(KvMember.class);
 
-              assertThat(member.kv()).isSameAs(context.getBean(Kv.class));
-              assertThat(member.state()).isEqualTo(MemberState.STARTING);
-              assertThat(registry.get("quoin.server.connections").tag("node", "a").gauge().value())
-                  .isNotNaN();
-              assertThat(registry.get("quoin.raft.replicas").tag("node", "a").gauge().value())
-                  .isZero();
-            });
+          assertThat(member.kv()).isSameAs(context.getBean(Kv.class));
+          assertThat(member.state()).isEqualTo(MemberState.STARTING);
+          assertThat(registry.get("quoin.server.connections").tag("node", "a").gauge().value())
+              .isNotNaN();
+          assertThat(registry.get("quoin.raft.replicas").tag("node", "a").gauge().value()).isZero();
+        });
   }
 
   @Test
@@ -98,33 +96,29 @@ final class MemberConfigurationTest {
     member()
         .withUserConfiguration(AutoConfigurationTest.Library.class)
         .withPropertyValues("quoin.cache.ttls.books=1h")
-        .run(
-            context -> {
-              AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
-              ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
-              KvClient kv = context.getBean(KvClient.class);
-              Membership member = context.getBean(StoreFactory.Opened.class).membership();
-              assertThat(availability.getReadinessState())
-                  .isEqualTo(ReadinessState.REFUSING_TRAFFIC);
-              assertThat(StoreHealth.of(kv, member).isUp()).isFalse();
+        .run(context -> {
+          AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+          ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
+          KvClient kv = context.getBean(KvClient.class);
+          Membership member = context.getBean(StoreFactory.Opened.class).membership();
+          assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+          assertThat(StoreHealth.of(kv, member).isUp()).isFalse();
 
-              try (KvMember other = otherMember()) {
-                other.awaitCluster(TIMEOUT);
-                await().atMost(TIMEOUT).until(() -> StoreHealth.of(kv, member).isUp());
-                assertThat(StoreHealth.of(kv, member).details()).containsEntry("member", "a");
-                assertThat(availability.getReadinessState())
-                    .isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
-                context.getBean(AutoConfigurationTest.Library.class).find("Emma", 1);
-                saveSession((SessionRepository<?>) context.getBean(SessionRepository.class));
-                assertSpread(kv, "cache", "sessions");
-                await()
-                    .atMost(TIMEOUT)
-                    .until(() -> kv.capacity("cache").equals(CacheCapacity.DEFAULT));
-              }
-              await()
-                  .atMost(TIMEOUT)
-                  .until(() -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC);
-            });
+          try (KvMember other = otherMember()) {
+            other.awaitCluster(TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> StoreHealth.of(kv, member).isUp());
+            assertThat(StoreHealth.of(kv, member).details()).containsEntry("member", "a");
+            assertThat(availability.getReadinessState())
+                .isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
+            context.getBean(AutoConfigurationTest.Library.class).find("Emma", 1);
+            saveSession((SessionRepository<?>) context.getBean(SessionRepository.class));
+            assertSpread(kv, "cache", "sessions");
+            await().atMost(TIMEOUT).until(() -> kv.capacity("cache").equals(CacheCapacity.DEFAULT));
+          }
+          await()
+              .atMost(TIMEOUT)
+              .until(() -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC);
+        });
   }
 
   @Test
@@ -136,18 +130,17 @@ final class MemberConfigurationTest {
             "spring.cache.cache-names=books",
             "quoin.bounded-caches=books",
             "quoin.max-entries=500")
-        .run(
-            context -> {
-              KvClient kv = context.getBean(KvClient.class);
-              try (KvMember other = otherMember()) {
-                other.awaitCluster(TIMEOUT);
-                context.getBean(CacheManager.class).getCache("books").put("a", "b");
-                assertSpread(kv, "jcache-bounded");
-                await()
-                    .atMost(TIMEOUT)
-                    .until(() -> kv.capacity("jcache-bounded").equals(Capacity.ofEntries(500)));
-              }
-            });
+        .run(context -> {
+          KvClient kv = context.getBean(KvClient.class);
+          try (KvMember other = otherMember()) {
+            other.awaitCluster(TIMEOUT);
+            context.getBean(CacheManager.class).getCache("books").put("a", "b");
+            assertSpread(kv, "jcache-bounded");
+            await()
+                .atMost(TIMEOUT)
+                .until(() -> kv.capacity("jcache-bounded").equals(Capacity.ofEntries(500)));
+          }
+        });
   }
 
   /** With two members, the release needs this member's node. */
@@ -156,11 +149,10 @@ final class MemberConfigurationTest {
     WebApplicationContextRunner application = member().withPropertyValues("quoin.lock.lease=1h");
     try (KvMember other = otherMember()) {
       for (int start = 0; start < 2; start++) {
-        application.run(
-            context -> {
-              other.awaitCluster(TIMEOUT);
-              assertThat(context.getBean(LockRegistry.class).obtain("job").tryLock()).isTrue();
-            });
+        application.run(context -> {
+          other.awaitCluster(TIMEOUT);
+          assertThat(context.getBean(LockRegistry.class).obtain("job").tryLock()).isTrue();
+        });
       }
     }
   }
@@ -208,15 +200,14 @@ final class MemberConfigurationTest {
     member()
         .withPropertyValues(
             "quoin.member." + property + "=" + directory + "/sesame${NOT_SET_ANYWHERE}")
-        .run(
-            context -> {
-              assertThat(context).hasFailed();
-              StringWriter trace = new StringWriter();
-              context.getStartupFailure().printStackTrace(new PrintWriter(trace));
-              assertThat(trace.toString())
-                  .contains("quoin.member." + property + " has a placeholder")
-                  .doesNotContain("sesame");
-            });
+        .run(context -> {
+          assertThat(context).hasFailed();
+          StringWriter trace = new StringWriter();
+          context.getStartupFailure().printStackTrace(new PrintWriter(trace));
+          assertThat(trace.toString())
+              .contains("quoin.member." + property + " has a placeholder")
+              .doesNotContain("sesame");
+        });
     assertThat(directory).isEmptyDirectory();
   }
 
@@ -233,11 +224,10 @@ final class MemberConfigurationTest {
   void memberPropertiesWithoutTheModuleNameTheDependency() {
     member()
         .withClassLoader(new FilteredClassLoader(KvMember.class))
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("kv-member is not on the class path"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("kv-member is not on the class path"));
   }
 
   @Test

@@ -62,25 +62,20 @@ final class NearCacheConfigurationTest {
   void twoApplicationsSeeTheirOwnChangesAtOnceAndEachOthersSoon() {
     try (Node node = start()) {
       application(node)
-          .run(
-              one ->
-                  application(node)
-                      .run(
-                          other -> {
-                            MeterRegistry registry = new SimpleMeterRegistry();
-                            other.getBean(QuoinMetrics.class).bindTo(registry);
-                            books(one).put(1, "Emma");
-                            Awaits.until(
-                                () ->
-                                    "Emma".equals(books(other).get(1, String.class))
-                                        && hits(registry) > 0);
+          .run(one ->
+              application(node)
+                  .run(other -> {
+                    MeterRegistry registry = new SimpleMeterRegistry();
+                    other.getBean(QuoinMetrics.class).bindTo(registry);
+                    books(one).put(1, "Emma");
+                    Awaits.until(() ->
+                        "Emma".equals(books(other).get(1, String.class)) && hits(registry) > 0);
 
-                            books(one).put(1, "Persuasion");
-                            Awaits.until(
-                                () -> "Persuasion".equals(books(other).get(1, String.class)));
-                            books(other).clear();
-                            assertThat(books(other).get(1)).isNull();
-                          }));
+                    books(one).put(1, "Persuasion");
+                    Awaits.until(() -> "Persuasion".equals(books(other).get(1, String.class)));
+                    books(other).clear();
+                    assertThat(books(other).get(1)).isNull();
+                  }));
     }
   }
 
@@ -88,27 +83,23 @@ final class NearCacheConfigurationTest {
   void getAfterAPutIfAbsentThatLostReturnsTheWinnersValue() {
     try (Node node = start()) {
       application(node)
-          .run(
-              one ->
-                  application(node)
-                      .run(
-                          other -> {
-                            MeterRegistry registry = new SimpleMeterRegistry();
-                            other.getBean(QuoinMetrics.class).bindTo(registry);
-                            books(one).put(0, "Emma");
-                            for (int id = 1; id <= 5; id++) {
-                              int absent = id;
-                              double before = hits(registry);
-                              Awaits.until(
-                                  () ->
-                                      books(other).get(absent) == null && hits(registry) > before);
-                              books(one).put(id, "Persuasion");
+          .run(one ->
+              application(node)
+                  .run(other -> {
+                    MeterRegistry registry = new SimpleMeterRegistry();
+                    other.getBean(QuoinMetrics.class).bindTo(registry);
+                    books(one).put(0, "Emma");
+                    for (int id = 1; id <= 5; id++) {
+                      int absent = id;
+                      double before = hits(registry);
+                      Awaits.until(
+                          () -> books(other).get(absent) == null && hits(registry) > before);
+                      books(one).put(id, "Persuasion");
 
-                              assertThat(books(other).putIfAbsent(id, "Sanditon")).isNotNull();
-                              assertThat(books(other).get(id, String.class))
-                                  .isEqualTo("Persuasion");
-                            }
-                          }));
+                      assertThat(books(other).putIfAbsent(id, "Sanditon")).isNotNull();
+                      assertThat(books(other).get(id, String.class)).isEqualTo("Persuasion");
+                    }
+                  }));
     }
   }
 

@@ -100,13 +100,13 @@ final class SecureConnectionTest {
     createAdministrator();
     String settings =
         """
-    quoin.store.data = "%1$s/data"
-    quoin.security.enabled = true
-    quoin.listeners.main {
-      endpoint = "localhost:0"
-      tls { certificate = "%1$s/node.pem", key = "%1$s/node.key" }
-    }
-    """
+        quoin.store.data = "%1$s/data"
+        quoin.security.enabled = true
+        quoin.listeners.main {
+          endpoint = "localhost:0"
+          tls { certificate = "%1$s/node.pem", key = "%1$s/node.key" }
+        }
+        """
             .formatted(directory);
     try (Node node = Node.start(NodeConfig.parse(settings, "test", Map.of()))) {
       ApplicationContextRunner runner =
@@ -122,10 +122,8 @@ final class SecureConnectionTest {
                       + directory.resolve("node.pem"),
                   "quoin.username=admin",
                   "quoin.password=sesame");
-      runner.run(
-          context ->
-              assertThat(context.getBean(Kv.class).keyspace("users").increment(utf8("a"), 1))
-                  .isOne());
+      runner.run(context ->
+          assertThat(context.getBean(Kv.class).keyspace("users").increment(utf8("a"), 1)).isOne());
       Path password = Files.writeString(directory.resolve("password"), "outdated");
       String ca = "quoin.tls.ca=" + directory.resolve("node.pem");
       runner
@@ -135,11 +133,10 @@ final class SecureConnectionTest {
               "quoin.ssl.bundle=",
               ca,
               "quoin.connect-at-startup=false")
-          .run(
-              context -> {
-                Files.writeString(password, "sesame");
-                assertThat(context.getBean(Kv.class).keyspaces()).contains("users");
-              });
+          .run(context -> {
+            Files.writeString(password, "sesame");
+            assertThat(context.getBean(Kv.class).keyspaces()).contains("users");
+          });
       try (Kv kv = clientOfDeletedFile(node, "sesame")) {
         assertThat(kv.keyspaces()).contains("users");
       }
@@ -154,22 +151,16 @@ final class SecureConnectionTest {
           .run(context -> assertThat(context).getFailure().hasMessageContaining("Both"));
       runner
           .withPropertyValues("quoin.password=wrong")
-          .run(
-              context ->
-                  assertThat(
-                          new StartupFailureAnalyzer()
-                              .analyze(context.getStartupFailure())
-                              .getAction())
-                      .contains("quoin.password"));
+          .run(context ->
+              assertThat(
+                      new StartupFailureAnalyzer().analyze(context.getStartupFailure()).getAction())
+                  .contains("quoin.password"));
       runner
           .withPropertyValues("quoin.ssl.bundle=", "quoin.timeout=1s")
-          .run(
-              context ->
-                  assertThat(
-                          new StartupFailureAnalyzer()
-                              .analyze(context.getStartupFailure())
-                              .getAction())
-                      .contains("quoin.ssl.bundle"));
+          .run(context ->
+              assertThat(
+                      new StartupFailureAnalyzer().analyze(context.getStartupFailure()).getAction())
+                  .contains("quoin.ssl.bundle"));
     }
   }
 }

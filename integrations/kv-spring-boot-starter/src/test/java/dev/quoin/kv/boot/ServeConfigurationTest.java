@@ -34,32 +34,25 @@ final class ServeConfigurationTest {
   @Test
   void storeIsNotServedByDefault() {
     embedded()
-        .run(
-            context ->
-                assertThatThrownBy(() -> EmbeddedKv.open(directory))
-                    .hasMessageContaining("can serve"));
+        .run(context ->
+            assertThatThrownBy(() -> EmbeddedKv.open(directory)).hasMessageContaining("can serve"));
   }
 
   @Test
   void storeIsServedUntilItsLastContextCloses() {
     served()
-        .run(
-            first -> {
-              served()
-                  .run(
-                      second ->
-                          second.getBean(Kv.class).keyspace("a").put(utf8("key"), utf8("value")));
-              try (Kv client =
-                  KvClient.builder()
-                      .transport(NettyTransport.client())
-                      .endpoints(address)
-                      .build()) {
-                assertThat(client.keyspace("a").get(utf8("key"))).isPresent();
-              }
-              assertFails(
-                  served().withPropertyValues("quoin.serve.settings.node.name=other"),
-                  "with other quoin.serve.settings");
-            });
+        .run(first -> {
+          served()
+              .run(
+                  second -> second.getBean(Kv.class).keyspace("a").put(utf8("key"), utf8("value")));
+          try (Kv client =
+              KvClient.builder().transport(NettyTransport.client()).endpoints(address).build()) {
+            assertThat(client.keyspace("a").get(utf8("key"))).isPresent();
+          }
+          assertFails(
+              served().withPropertyValues("quoin.serve.settings.node.name=other"),
+              "with other quoin.serve.settings");
+        });
     EmbeddedKv.open(directory).close();
   }
 

@@ -40,23 +40,21 @@ final class ShutdownOrderTest {
             AutoConfigurations.of(QuoinAutoConfiguration.class, QuoinLockAutoConfiguration.class))
         .withBean(Jobs.class, Jobs::new)
         .withPropertyValues("quoin.data=" + directory)
-        .run(
-            context -> {
-              Jobs jobs = context.getBean(Jobs.class);
-              Kv kv = context.getBean(Kv.class);
-              Lock lock = context.getBean(LockRegistry.class).obtain("billing");
-              CompletableFuture<Boolean> locked = new CompletableFuture<>();
-              Future<Boolean> job =
-                  jobs.submit(
-                      () -> {
-                        locked.complete(lock.tryLock());
-                        jobs.shuttingDown.await();
-                        lock.unlock();
-                        return kv.keyspaces().contains("locks");
-                      });
-              assertThat(locked.join()).isTrue();
-              context.close();
-              assertThat(job.get()).isTrue();
-            });
+        .run(context -> {
+          Jobs jobs = context.getBean(Jobs.class);
+          Kv kv = context.getBean(Kv.class);
+          Lock lock = context.getBean(LockRegistry.class).obtain("billing");
+          CompletableFuture<Boolean> locked = new CompletableFuture<>();
+          Future<Boolean> job =
+              jobs.submit(() -> {
+                locked.complete(lock.tryLock());
+                jobs.shuttingDown.await();
+                lock.unlock();
+                return kv.keyspaces().contains("locks");
+              });
+          assertThat(locked.join()).isTrue();
+          context.close();
+          assertThat(job.get()).isTrue();
+        });
   }
 }

@@ -193,14 +193,13 @@ final class CallBatch extends StagedCall implements Reply {
       calls.forEach(call -> call.sendAlone(next));
     } else {
       // Each caller gets an exception of its own, to which it may add suppressed ones.
-      calls.forEach(
-          call ->
-              call.failed(
-                  new KvException(
-                      failure.code(),
-                      failure.outcome(),
-                      String.valueOf(failure.getMessage()),
-                      failure)));
+      calls.forEach(call ->
+          call.failed(
+              new KvException(
+                  failure.code(),
+                  failure.outcome(),
+                  String.valueOf(failure.getMessage()),
+                  failure)));
     }
   }
 }

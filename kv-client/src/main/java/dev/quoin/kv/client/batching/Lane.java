@@ -170,14 +170,12 @@ final class Lane implements Interceptor {
       waiting = new ArrayList<>();
     }
     // In one burst, the batches reach the node together, and so share a log entry or a read round.
-    Burst.run(
-        () ->
-            flights.forEach(
-                (batch, flight) -> {
-                  if (!batch.send(flight)) {
-                    flight.end();
-                  }
-                }));
+    Burst.run(() ->
+        flights.forEach((batch, flight) -> {
+          if (!batch.send(flight)) {
+            flight.end();
+          }
+        }));
   }
 
   @GuardedBy("this")

@@ -92,12 +92,11 @@ final class WriteOrder {
   /** Starts a call unless it has ended, and returns it if it now waits in its lane. */
   private static Optional<BatchedCall> start(WaitingCalls own, Interceptor chain) {
     AtomicReference<@Nullable Pending> started = new AtomicReference<>();
-    own.startFirst(
-        (context, request, reply) -> {
-          Pending pending = chain.call(context, request, reply);
-          started.set(pending);
-          return pending;
-        });
+    own.startFirst((context, request, reply) -> {
+      Pending pending = chain.call(context, request, reply);
+      started.set(pending);
+      return pending;
+    });
     return started.get() instanceof BatchedCall waiting ? Optional.of(waiting) : Optional.empty();
   }
 
@@ -105,12 +104,11 @@ final class WriteOrder {
       List<CompletableFuture<?>> earlier, Request write, @Nullable Thread writer) {
     for (Target target : targets(write, writer)) {
       if (target.key == null) {
-        delayed.forEach(
-            (other, free) -> {
-              if (other.keyspace.equals(target.keyspace) && Objects.equals(other.writer, writer)) {
-                addIfPending(earlier, free);
-              }
-            });
+        delayed.forEach((other, free) -> {
+          if (other.keyspace.equals(target.keyspace) && Objects.equals(other.writer, writer)) {
+            addIfPending(earlier, free);
+          }
+        });
       } else {
         addIfPending(earlier, delayed.get(target));
         addIfPending(earlier, delayed.get(new Target(target.keyspace, null, writer)));

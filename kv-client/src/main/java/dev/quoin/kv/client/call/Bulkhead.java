@@ -116,11 +116,10 @@ public final class Bulkhead implements Interceptor {
     // Many at once, because the search reads all calls.
     List<Admitted> stuck =
         calls.stream()
-            .filter(
-                call ->
-                    !call.shed
-                        && !RequestType.of(call.request).isLongPoll()
-                        && lacksLeader.test(call.request))
+            .filter(call ->
+                !call.shed
+                    && !RequestType.of(call.request).isLongPoll()
+                    && lacksLeader.test(call.request))
             .limit(Math.max(1, options.maxCalls() / 8))
             .toList();
     mayShed = !stuck.isEmpty();

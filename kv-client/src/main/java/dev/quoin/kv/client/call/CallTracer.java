@@ -35,10 +35,9 @@ public final class CallTracer {
       span = RequestSpan.begin(tracer, Span.Kind.CLIENT, request, null);
       trace = span.context();
     } catch (Throwable e) {
-      guard.tell(
-          () -> {
-            throw new IllegalStateException("cannot begin a span", e);
-          });
+      guard.tell(() -> {
+        throw new IllegalStateException("cannot begin a span", e);
+      });
       return chain.call(context, request, reply);
     }
     return span == Span.NONE

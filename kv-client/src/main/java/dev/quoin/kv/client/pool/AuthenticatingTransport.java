@@ -31,12 +31,10 @@ public record AuthenticatingTransport(
   @Override
   public CompletableFuture<Connection> connect(Endpoint endpoint, Duration timeout) {
     return fetch(credentials, timeout)
-        .thenCompose(
-            first ->
-                delegate
-                    .connect(endpoint, timeout, first)
-                    .exceptionallyCompose(
-                        failure -> loginAgain(endpoint, timeout, first, failure)));
+        .thenCompose(first ->
+            delegate
+                .connect(endpoint, timeout, first)
+                .exceptionallyCompose(failure -> loginAgain(endpoint, timeout, first, failure)));
   }
 
   /** Logs in once more if the credentials have changed, as a token can expire while connecting. */

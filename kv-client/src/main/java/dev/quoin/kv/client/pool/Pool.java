@@ -439,24 +439,23 @@ final class Pool implements Interceptor {
             ? () -> {}
             : platform.scheduler().schedule(() -> markSlow(attempt), options.pingTimeout());
     CompletableFuture<Connection> unused =
-        attempt.whenComplete(
-            (connection, failure) -> {
-              timer.cancel();
-              synchronized (this) {
-                slow = false;
-              }
-              if (failure == null) {
-                connected(connection, isForRenewals);
-              } else {
-                connectFailed(asKvException(failure), platform.clock().nanos() - startNanos);
-              }
-              if (isForRenewals) {
-                synchronized (this) {
-                  isConnectingForRenewals = false;
-                }
-                renewals.startAll(this::callRenewal);
-              }
-            });
+        attempt.whenComplete((connection, failure) -> {
+          timer.cancel();
+          synchronized (this) {
+            slow = false;
+          }
+          if (failure == null) {
+            connected(connection, isForRenewals);
+          } else {
+            connectFailed(asKvException(failure), platform.clock().nanos() - startNanos);
+          }
+          if (isForRenewals) {
+            synchronized (this) {
+              isConnectingForRenewals = false;
+            }
+            renewals.startAll(this::callRenewal);
+          }
+        });
   }
 
   private static KvException asKvException(Throwable thrown) {

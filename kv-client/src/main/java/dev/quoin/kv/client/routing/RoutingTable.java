@@ -73,19 +73,17 @@ final class RoutingTable {
     this.nodes = Map.copyOf(nodes);
     Map<String, List<ReplicaGroup>> pools = new HashMap<>();
     map.pools()
-        .forEach(
-            (name, pool) ->
-                pools.put(name, pool.shards().stream().map(it -> updateGroup(it, group)).toList()));
+        .forEach((name, pool) ->
+            pools.put(name, pool.shards().stream().map(it -> updateGroup(it, group)).toList()));
     map.keyspaces()
-        .forEach(
-            (name, keyspace) ->
-                keyspaces.put(
-                    name,
-                    new Route(
-                        keyspace.number(),
-                        keyspace.rule(),
-                        pools.getOrDefault(keyspace.pool(), List.of()),
-                        Objects.requireNonNull(map.pools().get(keyspace.pool())).time() != 0)));
+        .forEach((name, keyspace) ->
+            keyspaces.put(
+                name,
+                new Route(
+                    keyspace.number(),
+                    keyspace.rule(),
+                    pools.getOrDefault(keyspace.pool(), List.of()),
+                    Objects.requireNonNull(map.pools().get(keyspace.pool())).time() != 0)));
   }
 
   private ReplicaGroup updateGroup(ShardMap.Shard shard, LongFunction<ReplicaGroup> known) {

@@ -155,11 +155,10 @@ public final class ShardMaps {
   }
 
   private void releaseWaiting() {
-    waiting.startAll(
-        (context, request, reply) -> {
-          reply.answered(Response.Done.INSTANCE);
-          return Pending.ENDED;
-        });
+    waiting.startAll((context, request, reply) -> {
+      reply.answered(Response.Done.INSTANCE);
+      return Pending.ENDED;
+    });
   }
 
   /**
@@ -274,13 +273,12 @@ public final class ShardMaps {
     adoptedNanos = platform.clock().nanos();
     Map<String, Node> reachable = new HashMap<>();
     map.nodes()
-        .forEach(
-            (name, node) -> {
-              Endpoint endpoint = node.endpoints().get(transportName);
-              if (endpoint != null) {
-                reachable.put(name, nodes.at(endpoint));
-              }
-            });
+        .forEach((name, node) -> {
+          Endpoint endpoint = node.endpoints().get(transportName);
+          if (endpoint != null) {
+            reachable.put(name, nodes.at(endpoint));
+          }
+        });
     nodes.update(reachable.values());
     table =
         new RoutingTable(

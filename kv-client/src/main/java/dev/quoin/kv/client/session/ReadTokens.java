@@ -69,14 +69,13 @@ public final class ReadTokens {
     Bytes token(Collection<Long> targets, LongPredicate isRelevant) {
       boolean isComplete = complete == null || complete.containsAll(targets);
       Map<Long, Long> token = new HashMap<>(4);
-      seen.forEach(
-          (group, index) -> {
-            // A node returns the positions of a valid token, which must not pass for complete.
-            boolean mayReturn = complete == null || !isComplete || complete.contains(group);
-            if (mayReturn && isRelevant.test(group)) {
-              token.put(group, index);
-            }
-          });
+      seen.forEach((group, index) -> {
+        // A node returns the positions of a valid token, which must not pass for complete.
+        boolean mayReturn = complete == null || !isComplete || complete.contains(group);
+        if (mayReturn && isRelevant.test(group)) {
+          token.put(group, index);
+        }
+      });
       if (history != ReadToken.NO_HISTORY) {
         token.put(ReadToken.HISTORY_GROUP, isComplete ? history : UNKNOWN_HISTORY);
       }
@@ -189,12 +188,11 @@ public final class ReadTokens {
     }
     token
         .seen()
-        .forEach(
-            (group, index) -> {
-              if (group != ReadToken.HISTORY_GROUP) {
-                known.advance(group, index);
-              }
-            });
+        .forEach((group, index) -> {
+          if (group != ReadToken.HISTORY_GROUP) {
+            known.advance(group, index);
+          }
+        });
     return true;
   }
 }

@@ -302,11 +302,10 @@ class BatcherTest {
     assertThat(fixture.node.calls)
         .filteredOn(call -> call.request instanceof Request.WriteAll)
         .singleElement()
-        .satisfies(
-            again -> {
-              assertThat(again.request).isEqualTo(batch.request);
-              assertThat(again.context.sequence()).isEqualTo(batch.context.sequence());
-            });
+        .satisfies(again -> {
+          assertThat(again.request).isEqualTo(batch.request);
+          assertThat(again.context.sequence()).isEqualTo(batch.context.sequence());
+        });
     assertThat(fixture.listener.count("retried PUT UNAVAILABLE")).isEqualTo(3);
   }
 
@@ -395,12 +394,11 @@ class BatcherTest {
     calls.add(
         async
             .get(key(1))
-            .thenRun(
-                () -> {
-                  gets(1);
-                  fixture.advanceMillis(2);
-                  sentBefore.add(fixture.node.calls.size());
-                }));
+            .thenRun(() -> {
+              gets(1);
+              fixture.advanceMillis(2);
+              sentBefore.add(fixture.node.calls.size());
+            }));
     calls.add(async.get(key(2)));
 
     ClientFixture.answer(after(first));

@@ -51,12 +51,10 @@ class BulkheadTest {
           fixture
               .withTimeout(timeout)
               .get(KEY)
-              .handle(
-                  (found, failure) -> {
-                    assertThat(failure)
-                        .hasMessageContaining("the transport did not time out the call");
-                    return Duration.ofNanos(fixture.time.nanos() - deadline);
-                  }));
+              .handle((found, failure) -> {
+                assertThat(failure).hasMessageContaining("the transport did not time out the call");
+                return Duration.ofNanos(fixture.time.nanos() - deadline);
+              }));
     }
     fixture.advanceMillis(2_000);
     for (CompletableFuture<Duration> each : lateness) {

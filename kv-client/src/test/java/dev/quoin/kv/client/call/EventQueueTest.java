@@ -32,11 +32,10 @@ class EventQueueTest {
   @Test
   void flushCalledFromAnEventCallbackDeliversTheRemainingEvents() {
     EventQueue queue = new EventQueue(guard, time.platform());
-    queue.add(
-        () -> {
-          queue.flush(LONG);
-          seen.add(2);
-        });
+    queue.add(() -> {
+      queue.flush(LONG);
+      seen.add(2);
+    });
     queue.add(() -> seen.add(1));
     time.run();
     assertThat(seen).containsExactly(1, 2);
@@ -47,11 +46,10 @@ class EventQueueTest {
     EventQueue queue = new EventQueue(guard, Platform.system());
     CompletableFuture<Boolean> entered = new CompletableFuture<>();
     CompletableFuture<Boolean> released = new CompletableFuture<>();
-    queue.add(
-        () -> {
-          entered.complete(true);
-          released.join();
-        });
+    queue.add(() -> {
+      entered.complete(true);
+      released.join();
+    });
     try {
       entered.get(1, TimeUnit.MINUTES);
       queue.add(() -> seen.add(1));

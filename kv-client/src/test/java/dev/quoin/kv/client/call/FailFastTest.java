@@ -87,14 +87,13 @@ class FailFastTest {
             .keyspace("users")
             .async()
             .get(KEY)
-            .whenComplete(
-                (entry, failure) -> {
-                  if (failure == null) {
-                    served.complete(true);
-                  } else {
-                    retryUntilServed(served);
-                  }
-                }));
+            .whenComplete((entry, failure) -> {
+              if (failure == null) {
+                served.complete(true);
+              } else {
+                retryUntilServed(served);
+              }
+            }));
   }
 
   @Test

@@ -28,11 +28,10 @@ class TracesTest {
   private final List<String> events = new ArrayList<>();
 
   TracesTest() {
-    fixture.builder.tracer(
-        (kind, name, parent) -> {
-          events.add(name);
-          return new RecordingSpan();
-        });
+    fixture.builder.tracer((kind, name, parent) -> {
+      events.add(name);
+      return new RecordingSpan();
+    });
   }
 
   private final class RecordingSpan implements Span {

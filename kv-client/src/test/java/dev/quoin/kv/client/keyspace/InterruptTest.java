@@ -69,12 +69,10 @@ class InterruptTest {
     AtomicReference<KvException> failure = new AtomicReference<>();
     AtomicReference<Boolean> flag = new AtomicReference<>();
     Thread caller =
-        new Thread(
-            () -> {
-              failure.set(
-                  catchThrowableOfType(KvException.class, () -> operation.accept(keyspace)));
-              flag.set(Thread.currentThread().isInterrupted());
-            });
+        new Thread(() -> {
+          failure.set(catchThrowableOfType(KvException.class, () -> operation.accept(keyspace)));
+          flag.set(Thread.currentThread().isInterrupted());
+        });
     caller.start();
     assertThat(arrived.await(10, TimeUnit.SECONDS)).isTrue();
     caller.interrupt();

@@ -73,10 +73,8 @@ class SharedWatchesTest {
                 ((Response.Changes) answer)
                     .parts().get(0).changes().stream().map(Response.Changed::position).toList(),
             Calls.DIRECT)
-        .start(
-            reply ->
-                shared.call(
-                    context, new Request.Watch("k", range, token, false, waitMillis), reply));
+        .start(reply ->
+            shared.call(context, new Request.Watch("k", range, token, false, waitMillis), reply));
   }
 
   @Test

@@ -120,10 +120,9 @@ class BreakersTest {
   void anEventConsumerThatThrowsFailsNoCall() {
     registry
         .getEventPublisher()
-        .onEvent(
-            event -> {
-              throw new IllegalStateException("thrown by a consumer");
-            });
+        .onEvent(event -> {
+          throw new IllegalStateException("thrown by a consumer");
+        });
     ClientFixture fixture = connected();
     fixture.client().close();
     assertThat(names()).isEmpty();

@@ -92,13 +92,12 @@ class RenewalTest {
     fixture
         .builder
         .retry(RetryOptions.defaults().attempts(1))
-        .credentials(
-            () -> {
-              if (calls.getAndIncrement() == 0) {
-                throw thrown;
-              }
-              return Credentials.NONE;
-            });
+        .credentials(() -> {
+          if (calls.getAndIncrement() == 0) {
+            throw thrown;
+          }
+          return Credentials.NONE;
+        });
     fixture.answerAllCalls();
     assertThat(failure(get())).hasMessageContaining("credentials supplier").hasRootCause(thrown);
     fixture.advanceMillis(1_000);
@@ -107,10 +106,9 @@ class RenewalTest {
 
   @Test
   void aThrowingTracerDoesNotAffectTheCall() {
-    fixture.builder.tracer(
-        (kind, name, parent) -> {
-          throw new IllegalStateException("no exporter");
-        });
+    fixture.builder.tracer((kind, name, parent) -> {
+      throw new IllegalStateException("no exporter");
+    });
     fixture.answerAllCalls();
     assertAnswered(get());
   }

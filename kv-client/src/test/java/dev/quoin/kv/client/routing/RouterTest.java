@@ -220,16 +220,15 @@ class RouterTest {
     cluster.started();
     cluster.leaders.remove(1L);
     cluster.publish();
-    cluster.members.forEach(
-        name ->
-            cluster.node(name).behaviour =
-                call -> {
-                  if (cluster.key(1).equals(call.request.key())) {
-                    call.fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
-                  } else {
-                    cluster.answer(name, call);
-                  }
-                });
+    cluster.members.forEach(name ->
+        cluster.node(name).behaviour =
+            call -> {
+              if (cluster.key(1).equals(call.request.key())) {
+                call.fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
+              } else {
+                cluster.answer(name, call);
+              }
+            });
     ClientFixture.ignore(cluster.keyspace().get(cluster.key(1)));
     cluster.advanceMillis(1_000);
 

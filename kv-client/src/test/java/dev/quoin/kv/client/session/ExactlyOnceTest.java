@@ -60,15 +60,14 @@ class ExactlyOnceTest {
       CompletableFuture<?> unused =
           keyspace
               .get(key)
-              .whenComplete(
-                  (found, failure) -> {
-                    if (failure == null) {
-                      increment(left, found);
-                    } else {
-                      // A call fails at once while the breaker stays open beyond its deadline.
-                      fixture.time.schedule(() -> increment(left), Duration.ofMillis(250));
-                    }
-                  });
+              .whenComplete((found, failure) -> {
+                if (failure == null) {
+                  increment(left, found);
+                } else {
+                  // A call fails at once while the breaker stays open beyond its deadline.
+                  fixture.time.schedule(() -> increment(left), Duration.ofMillis(250));
+                }
+              });
     }
 
     private void increment(int left, Optional<Entry> found) {
@@ -79,15 +78,14 @@ class ExactlyOnceTest {
               ? keyspace.putIfAbsent(key, next)
               : keyspace.compareAndSet(key, found.get().version(), next);
       CompletableFuture<?> unused =
-          write.whenComplete(
-              (version, failure) -> {
-                if (failure instanceof KvException e && e.outcome() == Outcome.IN_DOUBT) {
-                  inDoubt++;
-                } else if (failure == null && version.isPresent()) {
-                  confirmed++;
-                }
-                increment(left - 1);
-              });
+          write.whenComplete((version, failure) -> {
+            if (failure instanceof KvException e && e.outcome() == Outcome.IN_DOUBT) {
+              inDoubt++;
+            } else if (failure == null && version.isPresent()) {
+              confirmed++;
+            }
+            increment(left - 1);
+          });
     }
   }
 
@@ -148,66 +146,62 @@ class ExactlyOnceTest {
 
   @Test
   void incrementsInASessionApplyExactlyOnceUnderFaults() {
-    rounds(
-        seed -> {
-          KvClientBuilder options =
-              fixture.builder.retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(400)));
-          for (Worker worker : run(seed, options, Duration.ofMinutes(10))) {
-            assertThat(worker.inDoubt).isZero();
-            assertThat(worker.confirmed)
-                .as("no retry conflicts with its own earlier attempt")
-                .isEqualTo(INCREMENTS);
-            assertThat(storedCount(worker)).isEqualTo(worker.confirmed);
-          }
-        });
+    rounds(seed -> {
+      KvClientBuilder options =
+          fixture.builder.retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(400)));
+      for (Worker worker : run(seed, options, Duration.ofMinutes(10))) {
+        assertThat(worker.inDoubt).isZero();
+        assertThat(worker.confirmed)
+            .as("no retry conflicts with its own earlier attempt")
+            .isEqualTo(INCREMENTS);
+        assertThat(storedCount(worker)).isEqualTo(worker.confirmed);
+      }
+    });
   }
 
   @Test
   void incrementsApplyExactlyOnceWithBatchingAndHedgedReads() {
-    rounds(
-        seed -> {
-          KvClientBuilder options =
-              fixture
-                  .builder
-                  .batching(BatcherOptions.defaults())
-                  .hedgeReadsAfter(Duration.ofMillis(100))
-                  .retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(400)));
-          for (Worker worker : run(seed, options, Duration.ofMinutes(10))) {
-            assertThat(worker.inDoubt).isZero();
-            assertThat(storedCount(worker)).isEqualTo(worker.confirmed);
-          }
-          assertThat(node.largestBatch()).isGreaterThan(1);
-        });
+    rounds(seed -> {
+      KvClientBuilder options =
+          fixture
+              .builder
+              .batching(BatcherOptions.defaults())
+              .hedgeReadsAfter(Duration.ofMillis(100))
+              .retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(400)));
+      for (Worker worker : run(seed, options, Duration.ofMinutes(10))) {
+        assertThat(worker.inDoubt).isZero();
+        assertThat(storedCount(worker)).isEqualTo(worker.confirmed);
+      }
+      assertThat(node.largestBatch()).isGreaterThan(1);
+    });
   }
 
   @Test
   void incrementsWithShortDeadlinesAreReportedAsInDoubtIfTheyMayHaveBeenApplied() {
-    rounds(
-        seed -> {
-          KvClientBuilder options =
-              fixture.builder.retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(200)));
-          int totalInDoubt = 0;
-          for (Worker worker : run(seed, options, Duration.ofMillis(500))) {
-            totalInDoubt += worker.inDoubt;
-            assertThat(storedCount(worker))
-                .isBetween(worker.confirmed, worker.confirmed + worker.inDoubt);
-          }
-          assertThat(totalInDoubt).isPositive();
-        });
+    rounds(seed -> {
+      KvClientBuilder options =
+          fixture.builder.retry(RetryOptions.defaults().attemptTimeout(Duration.ofMillis(200)));
+      int totalInDoubt = 0;
+      for (Worker worker : run(seed, options, Duration.ofMillis(500))) {
+        totalInDoubt += worker.inDoubt;
+        assertThat(storedCount(worker))
+            .isBetween(worker.confirmed, worker.confirmed + worker.inDoubt);
+      }
+      assertThat(totalInDoubt).isPositive();
+    });
   }
 
   @Test
   void incrementsWithoutASessionAreReportedAsInDoubtIfTheyMayHaveBeenApplied() {
-    rounds(
-        seed -> {
-          KvClientBuilder options = fixture.builder.sessions(false);
-          int totalInDoubt = 0;
-          for (Worker worker : run(seed, options, Duration.ofSeconds(2))) {
-            totalInDoubt += worker.inDoubt;
-            assertThat(storedCount(worker))
-                .isBetween(worker.confirmed, worker.confirmed + worker.inDoubt);
-          }
-          assertThat(totalInDoubt).isPositive();
-        });
+    rounds(seed -> {
+      KvClientBuilder options = fixture.builder.sessions(false);
+      int totalInDoubt = 0;
+      for (Worker worker : run(seed, options, Duration.ofSeconds(2))) {
+        totalInDoubt += worker.inDoubt;
+        assertThat(storedCount(worker))
+            .isBetween(worker.confirmed, worker.confirmed + worker.inDoubt);
+      }
+      assertThat(totalInDoubt).isPositive();
+    });
   }
 }

@@ -117,10 +117,9 @@ public final class Redundancy {
   public List<Long> withoutMajority() {
     return catalog.groups().values().stream()
         .filter(group -> !catalog.lineage().isRetained(group.number()))
-        .filter(
-            group ->
-                group.replicas().stream().filter(this::isPresent).count()
-                    <= group.replicas().size() / 2)
+        .filter(group ->
+            group.replicas().stream().filter(this::isPresent).count()
+                <= group.replicas().size() / 2)
         .map(CatalogState.Group::number)
         .toList();
   }
@@ -130,14 +129,13 @@ public final class Redundancy {
     if (!catalog.isBootstrapped()) {
       return List.of("the cluster has no shards yet");
     }
-    return count(
-        group -> {
-          if (group.voters.stream().anyMatch(voter -> group.needs(voter.node()))
-              || group.healthy() == 0) {
-            return weakness(group);
-          }
-          return catalog.moves().containsKey(group.number) ? "a replica is moving" : null;
-        });
+    return count(group -> {
+      if (group.voters.stream().anyMatch(voter -> group.needs(voter.node()))
+          || group.healthy() == 0) {
+        return weakness(group);
+      }
+      return catalog.moves().containsKey(group.number) ? "a replica is moving" : null;
+    });
   }
 
   /**

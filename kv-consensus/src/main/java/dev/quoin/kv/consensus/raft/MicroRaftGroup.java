@@ -203,14 +203,13 @@ final class MicroRaftGroup implements ConsensusGroup {
       CompletableFuture<T> raft, Function<T, R> value) {
     CompletableFuture<R> result = new CompletableFuture<>();
     var unused =
-        raft.whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                result.complete(value.apply(done));
-              } else {
-                result.completeExceptionally(RaftFailures.of(group.id(), failure));
-              }
-            });
+        raft.whenComplete((done, failure) -> {
+          if (failure == null) {
+            result.complete(value.apply(done));
+          } else {
+            result.completeExceptionally(RaftFailures.of(group.id(), failure));
+          }
+        });
     return result;
   }
 

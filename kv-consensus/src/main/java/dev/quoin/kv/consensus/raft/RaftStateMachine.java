@@ -60,10 +60,9 @@ final class RaftStateMachine implements MarkedStateMachine, InternalCommitAware 
 
   @Override
   public void installSnapshot(long index, List<Object> chunks) {
-    guarded(
-        () ->
-            machine.restore(
-                index, chunks.stream().map(chunk -> ((Operation) chunk).payload()).toList()));
+    guarded(() ->
+        machine.restore(
+            index, chunks.stream().map(chunk -> ((Operation) chunk).payload()).toList()));
   }
 
   @Override

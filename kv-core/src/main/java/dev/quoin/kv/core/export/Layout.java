@@ -90,12 +90,11 @@ public record Layout(
     keyspaces.stream()
         .filter(keyspace -> keyspace.covers(millis))
         .map(Lifetime::definition)
-        .forEach(
-            each ->
-                byName.merge(
-                    each.route().name(),
-                    each,
-                    (a, b) -> a.route().number() > b.route().number() ? a : b));
+        .forEach(each ->
+            byName.merge(
+                each.route().name(),
+                each,
+                (a, b) -> a.route().number() > b.route().number() ? a : b));
     return byName;
   }
 

@@ -76,15 +76,10 @@ public record StoreImage(Export store, List<String> nodes, String pool, int shar
       do {
         Export.Entries page = store.scan(0, keyspace.number(), from, 0, 0);
         page.entries()
-            .forEach(
-                it ->
-                    sink.accept(
-                        new Row(
-                            0,
-                            keyspace.number(),
-                            it.key(),
-                            0,
-                            Objects.requireNonNull(it.stored()))));
+            .forEach(it ->
+                sink.accept(
+                    new Row(
+                        0, keyspace.number(), it.key(), 0, Objects.requireNonNull(it.stored()))));
         from = page.next();
       } while (from != null);
     }

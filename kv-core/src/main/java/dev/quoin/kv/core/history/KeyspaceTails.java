@@ -78,9 +78,8 @@ final class KeyspaceTails {
         byKeyspace.computeIfAbsent(change.keyspace(), none -> new ArrayList<>()).add(change);
       }
     }
-    byKeyspace.forEach(
-        (keyspace, changes) ->
-            append(tails.computeIfAbsent(keyspace, none -> new Tail(floor)), changes));
+    byKeyspace.forEach((keyspace, changes) ->
+        append(tails.computeIfAbsent(keyspace, none -> new Tail(floor)), changes));
     while (tails.size() > MAX_TAILS) {
       int idlest =
           Collections.min(tails.entrySet(), Comparator.comparingLong(it -> it.getValue().end()))
@@ -120,12 +119,11 @@ final class KeyspaceTails {
   /** Returns the tails for a history whose blocks start after an earlier position. */
   KeyspaceTails until(long position) {
     KeyspaceTails earlier = new KeyspaceTails(Math.min(floor, position));
-    tails.forEach(
-        (keyspace, tail) ->
-            earlier.put(
-                keyspace,
-                Math.min(tail.begin, position),
-                tail.changes.stream().filter(it -> it.changed().position() <= position).toList()));
+    tails.forEach((keyspace, tail) ->
+        earlier.put(
+            keyspace,
+            Math.min(tail.begin, position),
+            tail.changes.stream().filter(it -> it.changed().position() <= position).toList()));
     return earlier;
   }
 
@@ -139,11 +137,10 @@ final class KeyspaceTails {
 
   Bytes encode() {
     BinaryWriter out = new BinaryWriter().number(floor).number(tails.size());
-    tails.forEach(
-        (keyspace, tail) ->
-            out.number(keyspace)
-                .number(tail.begin)
-                .bytes(EncodedChanges.pack(List.copyOf(tail.changes))));
+    tails.forEach((keyspace, tail) ->
+        out.number(keyspace)
+            .number(tail.begin)
+            .bytes(EncodedChanges.pack(List.copyOf(tail.changes))));
     return out.finish();
   }
 

@@ -43,14 +43,13 @@ final class StagedView implements WriteView {
 
   /** Applies all changes to the underlying view. */
   void writeThrough() {
-    changes.forEach(
-        (target, entry) -> {
-          if (entry == null) {
-            delegate.remove(target.keyspace(), target.key());
-          } else {
-            delegate.put(target.keyspace(), target.key(), entry.value(), entry.header());
-          }
-        });
+    changes.forEach((target, entry) -> {
+      if (entry == null) {
+        delegate.remove(target.keyspace(), target.key());
+      } else {
+        delegate.put(target.keyspace(), target.key(), entry.value(), entry.header());
+      }
+    });
   }
 
   @Override

@@ -424,12 +424,11 @@ public final class SessionTable implements AutoCloseable {
               .thenComparing(
                   (one, other) -> Long.signum(one.lastUsedNanos() - other.lastUsedNanos()));
       return sessions.stream()
-          .map(
-              session ->
-                  new Candidate(
-                      session,
-                      counts.getOrDefault(session.client(), 0) > share,
-                      session.lastUsedNanos()))
+          .map(session ->
+              new Candidate(
+                  session,
+                  counts.getOrDefault(session.client(), 0) > share,
+                  session.lastUsedNanos()))
           .sorted(order)
           .limit(Math.max(1, sessions.size() - limit + limit / EVICTION_DIVISOR))
           .map(Candidate::session)

@@ -226,9 +226,8 @@ public final class HeldSnapshots implements AutoCloseable {
   }
 
   private void check() {
-    endIf(
-        (id, held) ->
-            hasExpired(held) || isAbandoned(id) || mustGiveWay.test(held.snapshot.engine()));
+    endIf((id, held) ->
+        hasExpired(held) || isAbandoned(id) || mustGiveWay.test(held.snapshot.engine()));
     synchronized (this) {
       silentChecks.replaceAll((id, checks) -> checks + 1);
       if (!open.isEmpty()) {

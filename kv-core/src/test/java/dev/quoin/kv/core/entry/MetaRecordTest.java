@@ -61,10 +61,9 @@ class MetaRecordTest {
     try (StorageEngine engine = Stores.engine(directory.resolve("e"))) {
       StoreLayout.claim(engine, engine.table("meta"), StoreLayout.REPLICA, Durability.BUFFERED);
       StoreLayout.claim(engine, engine.table("meta"), StoreLayout.REPLICA, Durability.BUFFERED);
-      assertThatThrownBy(
-              () ->
-                  StoreLayout.claim(
-                      engine, engine.table("meta"), StoreLayout.EMBEDDED, Durability.SYNC))
+      assertThatThrownBy(() ->
+              StoreLayout.claim(
+                  engine, engine.table("meta"), StoreLayout.EMBEDDED, Durability.SYNC))
           .hasMessageContaining("layout 2, not 1, EMBEDDED")
           .extracting(Failures::codeOf)
           .isEqualTo(ErrorCode.WRONG_ENGINE);

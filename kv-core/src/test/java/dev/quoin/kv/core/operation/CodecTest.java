@@ -207,21 +207,19 @@ class CodecTest {
   @Test
   void replicatedCommandEncodingMatchesGoldenBytes() {
     submissions()
-        .forEach(
-            (golden, submission) -> {
-              assertThat(hex(CommandCodec.encode(submission))).isEqualTo(golden);
-              assertThat(CommandCodec.decode(bytes(golden))).isEqualTo(submission);
-            });
+        .forEach((golden, submission) -> {
+          assertThat(hex(CommandCodec.encode(submission))).isEqualTo(golden);
+          assertThat(CommandCodec.decode(bytes(golden))).isEqualTo(submission);
+        });
   }
 
   @Test
   void commandResultEncodingMatchesGoldenBytes() {
     results()
-        .forEach(
-            (golden, result) -> {
-              assertThat(hex(ResultCodec.encode(result))).isEqualTo(golden);
-              assertThat(ResultCodec.decode(bytes(golden))).isEqualTo(result);
-            });
+        .forEach((golden, result) -> {
+          assertThat(hex(ResultCodec.encode(result))).isEqualTo(golden);
+          assertThat(ResultCodec.decode(bytes(golden))).isEqualTo(result);
+        });
   }
 
   @Test
@@ -235,14 +233,13 @@ class CodecTest {
   @Test
   void queryEncodingMatchesGoldenBytes() {
     queries()
-        .forEach(
-            (golden, query) -> {
-              assertThat(hex(QueryCodec.encode(query))).isEqualTo(golden);
-              assertThat(QueryCodec.decode(bytes(golden)))
-                  .usingRecursiveComparison()
-                  .withEqualsForType(Bytes::equals, Bytes.class)
-                  .isEqualTo(query);
-            });
+        .forEach((golden, query) -> {
+          assertThat(hex(QueryCodec.encode(query))).isEqualTo(golden);
+          assertThat(QueryCodec.decode(bytes(golden)))
+              .usingRecursiveComparison()
+              .withEqualsForType(Bytes::equals, Bytes.class)
+              .isEqualTo(query);
+        });
   }
 
   /** A bound may be longer than any key, for example when a caller appends to a key. */

@@ -137,14 +137,13 @@ public final class AcceptedCalls {
   /** Queues the completion of a write, whose result takes up its room until it begins to run. */
   public void complete(WriteResults.WriteRoom room, Runnable completion, long resultBytes) {
     room.settle(resultBytes);
-    callbacks.execute(
-        () -> {
-          try {
-            room.release();
-          } finally {
-            completion.run();
-          }
-        });
+    callbacks.execute(() -> {
+      try {
+        room.release();
+      } finally {
+        completion.run();
+      }
+    });
     // A small result has made room, however long it waits for its continuation.
     writeResults.admit();
   }

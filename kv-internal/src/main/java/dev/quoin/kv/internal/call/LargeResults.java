@@ -83,14 +83,13 @@ public final class LargeResults {
 
   /** Queues the completion of a read. Its result stays counted until that begins to run. */
   public void queue(Runnable completion, long bytes, List<Bytes> values) {
-    callbacks.execute(
-        () -> {
-          try {
-            release(bytes, values);
-          } finally {
-            completion.run();
-          }
-        });
+    callbacks.execute(() -> {
+      try {
+        release(bytes, values);
+      } finally {
+        completion.run();
+      }
+    });
   }
 
   private void release(long bytes, List<Bytes> values) {

@@ -21,14 +21,13 @@ public final class Futures {
       CompletableFuture<T> future) {
     CompletableFuture<T> plain = new CompletableFuture<>();
     var unused =
-        future.whenComplete(
-            (result, failure) -> {
-              if (failure == null) {
-                plain.complete(result);
-              } else {
-                plain.completeExceptionally(unwrap(failure));
-              }
-            });
+        future.whenComplete((result, failure) -> {
+          if (failure == null) {
+            plain.complete(result);
+          } else {
+            plain.completeExceptionally(unwrap(failure));
+          }
+        });
     return plain;
   }
 

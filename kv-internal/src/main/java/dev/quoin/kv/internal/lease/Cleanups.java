@@ -69,12 +69,11 @@ final class Cleanups {
     pending.add(removal);
     try {
       if (wait.compareTo(Duration.ZERO) > 0) {
-        RunningLease.uninterrupted(
-            () -> {
-              if (first.test(wait)) {
-                pending.remove(removal);
-              }
-            });
+        RunningLease.uninterrupted(() -> {
+          if (first.test(wait)) {
+            pending.remove(removal);
+          }
+        });
       }
     } finally {
       if (!pending.isEmpty()) {
@@ -97,13 +96,12 @@ final class Cleanups {
         var unused =
             CompletableFuture.completedFuture(RETRY_TIMEOUT)
                 .thenCompose(each.retry()::start)
-                .whenComplete(
-                    (isComplete, failure) -> {
-                      inFlight.decrementAndGet();
-                      if (failure != null || !isComplete) {
-                        repeat(each, failure);
-                      }
-                    });
+                .whenComplete((isComplete, failure) -> {
+                  inFlight.decrementAndGet();
+                  if (failure != null || !isComplete) {
+                    repeat(each, failure);
+                  }
+                });
       }
     }
     if (!pending.isEmpty()) {

@@ -301,35 +301,34 @@ public final class RunningLease implements Lease {
       long sent = nanos();
       return CompletableFuture.completedFuture(timeout)
           .thenCompose(each::renew)
-          .handle(
-              (found, failure) -> {
-                if (found == ShardLease.RenewalResult.RENEWED) {
-                  renewed(each, sent);
-                } else if (found == ShardLease.RenewalResult.GONE) {
-                  records.remove(each.recordId(), each);
-                } else if (found == ShardLease.RenewalResult.LOST) {
-                  if (each.equals(records.get(each.recordId()))) {
-                    lose(each.lossReason(), null);
-                  }
-                } else if (failure != null
-                    && Futures.unwrap(failure) instanceof KvException error
-                    && isPermanent(error)
-                    && !each.isHeld()) {
-                  LOG.log(
-                      System.Logger.Level.WARNING,
-                      "cannot renew some entries of a lease, so they will expire; the lease itself"
-                          + " remains valid",
-                      error);
-                  records.remove(each.recordId(), each);
-                } else {
-                  lastFailure = failure;
-                  hasFailed = true;
-                  if (failure != null && Futures.unwrap(failure) instanceof Error) {
-                    logFailure(failure);
-                  }
-                }
-                return found;
-              });
+          .handle((found, failure) -> {
+            if (found == ShardLease.RenewalResult.RENEWED) {
+              renewed(each, sent);
+            } else if (found == ShardLease.RenewalResult.GONE) {
+              records.remove(each.recordId(), each);
+            } else if (found == ShardLease.RenewalResult.LOST) {
+              if (each.equals(records.get(each.recordId()))) {
+                lose(each.lossReason(), null);
+              }
+            } else if (failure != null
+                && Futures.unwrap(failure) instanceof KvException error
+                && isPermanent(error)
+                && !each.isHeld()) {
+              LOG.log(
+                  System.Logger.Level.WARNING,
+                  "cannot renew some entries of a lease, so they will expire; the lease itself"
+                      + " remains valid",
+                  error);
+              records.remove(each.recordId(), each);
+            } else {
+              lastFailure = failure;
+              hasFailed = true;
+              if (failure != null && Futures.unwrap(failure) instanceof Error) {
+                logFailure(failure);
+              }
+            }
+            return found;
+          });
     }
   }
 

@@ -187,11 +187,10 @@ final class ShardLease {
             route,
             new Edit.Lease(Action.RENEW, recordId.id(), store.millis()),
             timeout)
-        .thenCompose(
-            number ->
-                number == recordId.number()
-                    ? checkTickets(timeout)
-                    : CompletableFuture.completedFuture(expired()));
+        .thenCompose(number ->
+            number == recordId.number()
+                ? checkTickets(timeout)
+                : CompletableFuture.completedFuture(expired()));
   }
 
   private RenewalResult expired() {
@@ -209,16 +208,15 @@ final class ShardLease {
     }
     return BackgroundCalls.of(lease.kv().keyspace(recordId.keyspace()).withTimeout(timeout))
         .getAll(expected.stream().map(OwnedTicket::key).toList())
-        .thenApply(
-            present -> {
-              for (OwnedTicket ticket : expected) {
-                if (!present.containsKey(ticket.key()) && ticket.untrack() && ticket.isHeld()) {
-                  lossReason = "another client deleted " + ticket.key();
-                  return RenewalResult.LOST;
-                }
-              }
-              return RenewalResult.RENEWED;
-            });
+        .thenApply(present -> {
+          for (OwnedTicket ticket : expected) {
+            if (!present.containsKey(ticket.key()) && ticket.untrack() && ticket.isHeld()) {
+              lossReason = "another client deleted " + ticket.key();
+              return RenewalResult.LOST;
+            }
+          }
+          return RenewalResult.RENEWED;
+        });
   }
 
   /** Returns why the lease was lost, after a renewal has returned {@code LOST}. */

@@ -159,11 +159,10 @@ final class StoreLeases {
   private CompletableFuture<Long> removeAsync(
       String keyspace, Bytes key, Edit.Lease edit, Duration timeout) {
     return editAsync(keyspace, key, edit, timeout)
-        .exceptionallyCompose(
-            failure ->
-                isDropped(failure)
-                    ? CompletableFuture.completedFuture(0L)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            isDropped(failure)
+                ? CompletableFuture.completedFuture(0L)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private static boolean isDropped(Throwable failure) {

@@ -49,12 +49,11 @@ public record ComparisonFacts(
 
   private static Map<Long, String> byGroup(Map<String, String> facts, String prefix) {
     Map<Long, String> found = new TreeMap<>();
-    facts.forEach(
-        (name, sentence) -> {
-          if (name.startsWith(prefix)) {
-            found.put(Long.parseLong(name.substring(prefix.length())), sentence);
-          }
-        });
+    facts.forEach((name, sentence) -> {
+      if (name.startsWith(prefix)) {
+        found.put(Long.parseLong(name.substring(prefix.length())), sentence);
+      }
+    });
     return found;
   }
 }

@@ -103,12 +103,11 @@ public record StatusFacts(Map<String, String> all) {
   /** Returns the facts whose names start with a prefix, by the rest of their names. */
   public Map<String, String> withPrefix(String prefix) {
     Map<String, String> found = new LinkedHashMap<>();
-    all.forEach(
-        (name, value) -> {
-          if (name.startsWith(prefix)) {
-            found.put(name.substring(prefix.length()), value);
-          }
-        });
+    all.forEach((name, value) -> {
+      if (name.startsWith(prefix)) {
+        found.put(name.substring(prefix.length()), value);
+      }
+    });
     return found;
   }
 

@@ -99,11 +99,10 @@ final class LockedTransaction implements Transaction, EscapedWrites.Checker, Pre
 
   private void run(Runnable step) {
     var unused =
-        call(
-            () -> {
-              step.run();
-              return true;
-            });
+        call(() -> {
+          step.run();
+          return true;
+        });
   }
 
   private <T> T call(Supplier<T> step) {

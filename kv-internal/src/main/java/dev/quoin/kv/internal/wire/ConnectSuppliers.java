@@ -31,16 +31,15 @@ public final class ConnectSuppliers {
                 result.completeExceptionally(
                     new TimeoutException("no result within " + timeout.toMillis() + " ms")),
             timeout);
-    return result.handle(
-        (value, failure) -> {
-          timer.cancel();
-          if (failure != null) {
-            Throwable cause = Futures.unwrap(failure);
-            throw KvException.notApplied(
-                ErrorCode.UNAVAILABLE, "the " + name + " supplier failed: " + cause, cause);
-          }
-          return value;
-        });
+    return result.handle((value, failure) -> {
+      timer.cancel();
+      if (failure != null) {
+        Throwable cause = Futures.unwrap(failure);
+        throw KvException.notApplied(
+            ErrorCode.UNAVAILABLE, "the " + name + " supplier failed: " + cause, cause);
+      }
+      return value;
+    });
   }
 
   /** Returns the current context of a {@link Tls#client} as a configuration that cannot block. */

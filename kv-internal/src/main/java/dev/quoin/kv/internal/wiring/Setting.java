@@ -110,11 +110,10 @@ public final class Setting<T> {
 
   /** Returns a copy that rejects values out of a range. {@code label} names them in the error. */
   public Setting<T> within(String label, ToLongFunction<T> measure, long min, long max) {
-    return checked(
-        value -> {
-          SettingsReader.inRange(label, measure.applyAsLong(value), min, max);
-          return value;
-        });
+    return checked(value -> {
+      SettingsReader.inRange(label, measure.applyAsLong(value), min, max);
+      return value;
+    });
   }
 
   String name() {

@@ -22,28 +22,25 @@ class BurstTest {
 
   @Test
   void repeatedWakeUpRunsOnceAfterTheOutermostBurst() {
-    Burst.run(
-        () -> {
-          Burst.atEnd(wake);
-          Burst.run(() -> Burst.atEnd(wake));
-          events.add("last item");
-        });
+    Burst.run(() -> {
+      Burst.atEnd(wake);
+      Burst.run(() -> Burst.atEnd(wake));
+      events.add("last item");
+    });
 
     assertThat(events).containsExactly("last item", "wake");
   }
 
   @Test
   void wakeUpsThatDeferTheSameWakeUpShareIt() {
-    Burst.run(
-        () -> {
-          for (String name : List.of("a", "b")) {
-            Burst.atEnd(
-                () -> {
-                  events.add(name);
-                  Burst.atEnd(wake);
-                });
-          }
+    Burst.run(() -> {
+      for (String name : List.of("a", "b")) {
+        Burst.atEnd(() -> {
+          events.add(name);
+          Burst.atEnd(wake);
         });
+      }
+    });
 
     assertThat(events).containsExactly("a", "b", "wake");
   }

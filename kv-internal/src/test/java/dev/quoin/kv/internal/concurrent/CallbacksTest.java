@@ -38,11 +38,10 @@ class CallbacksTest {
     CountDownLatch end = new CountDownLatch(1);
     CountDownLatch blocked = new CountDownLatch(20);
     for (int i = 0; i < 20; i++) {
-      callbacks.execute(
-          () -> {
-            blocked.countDown();
-            await(end);
-          });
+      callbacks.execute(() -> {
+        blocked.countDown();
+        await(end);
+      });
     }
     CompletableFuture<Boolean> other = new CompletableFuture<>();
     callbacks.execute(() -> other.complete(true));
@@ -55,17 +54,15 @@ class CallbacksTest {
   void callbackExecutorRunsEveryCallbackSubmittedByConcurrentThreads() {
     CountDownLatch done = new CountDownLatch(4 * TASKS);
     IntStream.range(0, 4)
-        .mapToObj(
-            number ->
-                new Thread(
-                    () -> {
-                      for (int i = 0; i < TASKS; i++) {
-                        callbacks.execute(done::countDown);
-                        if (i % 100 == 0) {
-                          LockSupport.parkNanos(1_000);
-                        }
-                      }
-                    }))
+        .mapToObj(number ->
+            new Thread(() -> {
+              for (int i = 0; i < TASKS; i++) {
+                callbacks.execute(done::countDown);
+                if (i % 100 == 0) {
+                  LockSupport.parkNanos(1_000);
+                }
+              }
+            }))
         .toList()
         .forEach(Thread::start);
     await(done);

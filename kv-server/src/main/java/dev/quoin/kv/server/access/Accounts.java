@@ -140,23 +140,22 @@ public final class Accounts {
    * Returns false if the entry is gone, or if it does not have a version that the caller expects.
    */
   private boolean demote(Bytes key, @Nullable Version expected, @Nullable Bytes value) {
-    return kv.transact(
-        tx -> {
-          AccountTable table = new AccountTable(tx.stream(KEYSPACE, Scan.all()).toList());
-          if (table
-              .entry(key)
-              .filter(entry -> expected == null || entry.version().equals(expected))
-              .isEmpty()) {
-            return false;
-          }
-          checkAdministratorRemains(table, key, value);
-          if (value == null) {
-            tx.delete(KEYSPACE, key);
-          } else {
-            tx.put(KEYSPACE, key, value);
-          }
-          return true;
-        });
+    return kv.transact(tx -> {
+      AccountTable table = new AccountTable(tx.stream(KEYSPACE, Scan.all()).toList());
+      if (table
+          .entry(key)
+          .filter(entry -> expected == null || entry.version().equals(expected))
+          .isEmpty()) {
+        return false;
+      }
+      checkAdministratorRemains(table, key, value);
+      if (value == null) {
+        tx.delete(KEYSPACE, key);
+      } else {
+        tx.put(KEYSPACE, key, value);
+      }
+      return true;
+    });
   }
 
   private static void checkAdministratorRemains(
@@ -185,11 +184,10 @@ public final class Accounts {
   private Entry user(String name) {
     return keyspace
         .get(key(AccountCodec.USER, name))
-        .orElseThrow(
-            () ->
-                KvException.notApplied(
-                    ErrorCode.NOT_FOUND,
-                    "user %s does not exist (users: %s)".formatted(name, users().keySet())));
+        .orElseThrow(() ->
+            KvException.notApplied(
+                ErrorCode.NOT_FOUND,
+                "user %s does not exist (users: %s)".formatted(name, users().keySet())));
   }
 
   /** Removes a user, and returns whether the user existed. */
@@ -229,12 +227,11 @@ public final class Accounts {
     }
     checkAdministratorRemains(table(), key(AccountCodec.ROLE, name), null);
     users()
-        .forEach(
-            (user, roles) -> {
-              if (roles.contains(name)) {
-                change(user, current -> current.without(name));
-              }
-            });
+        .forEach((user, roles) -> {
+          if (roles.contains(name)) {
+            change(user, current -> current.without(name));
+          }
+        });
     return delete(key(AccountCodec.ROLE, name));
   }
 

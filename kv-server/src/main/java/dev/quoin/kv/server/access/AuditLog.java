@@ -166,12 +166,11 @@ final class AuditLog implements AutoCloseable {
       case READ_SNAPSHOT -> record(((Request.ReadSnapshot) request).read(), response, origin);
       case TRANSACT ->
           keysByKeyspace((Request.Transact) request, response)
-              .forEach(
-                  (keyspace, keys) -> {
-                    Map<String, Object> fields = commonFields(request, keyspace, origin);
-                    addKeys(keys, SHOWN_KEYS, fields);
-                    write(fields, response);
-                  });
+              .forEach((keyspace, keys) -> {
+                Map<String, Object> fields = commonFields(request, keyspace, origin);
+                addKeys(keys, SHOWN_KEYS, fields);
+                write(fields, response);
+              });
       default -> {
         Map<String, Object> fields = commonFields(request, RequestType.keyspace(request), origin);
         addKeys(request, fields);

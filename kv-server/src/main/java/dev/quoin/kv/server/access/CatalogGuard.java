@@ -78,20 +78,19 @@ public final class CatalogGuard {
             : new ReducedTransaction(transact, absent).execute(store, context);
     // The result holds if the keyspaces are still absent afterwards.
     var unused =
-        result.whenComplete(
-            (response, failure) ->
-                whenCurrent(
-                    context,
-                    caller,
-                    () -> {
-                      if (absent.stream().anyMatch(keyspaces::exists)) {
-                        transact(context, request, caller);
-                      } else if (failure != null) {
-                        caller.fail(Futures.unwrap(failure));
-                      } else {
-                        caller.answer(response);
-                      }
-                    }));
+        result.whenComplete((response, failure) ->
+            whenCurrent(
+                context,
+                caller,
+                () -> {
+                  if (absent.stream().anyMatch(keyspaces::exists)) {
+                    transact(context, request, caller);
+                  } else if (failure != null) {
+                    caller.fail(Futures.unwrap(failure));
+                  } else {
+                    caller.answer(response);
+                  }
+                }));
   }
 
   private Set<String> absent(Request.Transact transact, Rights rights) {
@@ -118,10 +117,9 @@ public final class CatalogGuard {
                 RequestContext.until(context.deadlineNanos()),
                 new Request.GetCapacity(Kv.DEFAULT_KEYSPACE))
             .thenRun(step)
-            .exceptionally(
-                failure -> {
-                  caller.fail(Futures.unwrap(failure));
-                  return null;
-                });
+            .exceptionally(failure -> {
+              caller.fail(Futures.unwrap(failure));
+              return null;
+            });
   }
 }

@@ -40,13 +40,10 @@ record DirectCall(CompletableFuture<Response> result) implements RequestService.
   private static CompletableFuture<Response> forEach(
       RequestService.Pages pages, Consumer<Entry> action) {
     return start(pages::next)
-        .thenCompose(
-            page -> {
-              ((Response.Page) page).entries().forEach(action);
-              return pages.hasNext()
-                  ? forEach(pages, action)
-                  : CompletableFuture.completedFuture(page);
-            });
+        .thenCompose(page -> {
+          ((Response.Page) page).entries().forEach(action);
+          return pages.hasNext() ? forEach(pages, action) : CompletableFuture.completedFuture(page);
+        });
   }
 
   private static CompletableFuture<Response> start(Consumer<DirectCall> request) {

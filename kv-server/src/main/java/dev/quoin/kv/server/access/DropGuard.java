@@ -26,10 +26,9 @@ public record DropGuard(RequestService store) {
                 Scan.all().keysOnly(),
                 entry -> OwnKeyspaces.checkDroppable(name, entry))
             .thenRun(() -> store.execute(context, request, caller))
-            .exceptionally(
-                failure -> {
-                  caller.fail(Futures.unwrap(failure));
-                  return null;
-                });
+            .exceptionally(failure -> {
+              caller.fail(Futures.unwrap(failure));
+              return null;
+            });
   }
 }

@@ -69,23 +69,21 @@ final class FirstAdministrator {
         RequestContext.until(platform.clock().nanos() + KnownAccounts.TIMEOUT.toNanos());
     var unused =
         DirectCall.execute(store, context, put)
-            .whenComplete(
-                (response, failure) -> {
-                  if (response instanceof Response.Written) {
-                    LOG.log(
-                        System.Logger.Level.INFO,
-                        "created the administrator {0} with the configured password",
-                        config.administrator());
-                    audit.record(put, response, Identity.NOBODY, "");
-                  } else if (failure instanceof KvException e
-                      && e.outcome() != Outcome.NOT_APPLIED) {
-                    audit.record(put, Response.Failed.of(e), Identity.NOBODY, "");
-                  } else if (failure != null) {
-                    LOG.log(
-                        System.Logger.Level.DEBUG,
-                        "failed to create the administrator; will retry",
-                        failure);
-                  }
-                });
+            .whenComplete((response, failure) -> {
+              if (response instanceof Response.Written) {
+                LOG.log(
+                    System.Logger.Level.INFO,
+                    "created the administrator {0} with the configured password",
+                    config.administrator());
+                audit.record(put, response, Identity.NOBODY, "");
+              } else if (failure instanceof KvException e && e.outcome() != Outcome.NOT_APPLIED) {
+                audit.record(put, Response.Failed.of(e), Identity.NOBODY, "");
+              } else if (failure != null) {
+                LOG.log(
+                    System.Logger.Level.DEBUG,
+                    "failed to create the administrator; will retry",
+                    failure);
+              }
+            });
   }
 }

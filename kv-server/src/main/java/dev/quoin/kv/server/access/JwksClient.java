@@ -80,14 +80,13 @@ final class JwksClient {
             HttpResponse.BodyHandlers.ofByteArrayConsumer(
                 chunk -> chunk.ifPresent(bytes -> append(bytes, body, status))));
     var unused =
-        exchange.whenComplete(
-            (response, failure) -> {
-              if (failure == null) {
-                status.complete(response.statusCode());
-              } else {
-                status.completeExceptionally(explain(Futures.unwrap(failure)));
-              }
-            });
+        exchange.whenComplete((response, failure) -> {
+          if (failure == null) {
+            status.complete(response.statusCode());
+          } else {
+            status.completeExceptionally(explain(Futures.unwrap(failure)));
+          }
+        });
     try {
       return status.get(config.timeout().toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {

@@ -73,25 +73,24 @@ final class Logins {
     CompletableFuture<Identity> identified = new CompletableFuture<>();
     var unused =
         (isToken ? byToken(credentials) : byPassword(credentials, fingerprint, client, known))
-            .whenComplete(
-                (found, failure) -> {
-                  if (found != null) {
-                    audit.login(found, client, null);
-                    // The number of valid passwords is bounded by the accounts.
-                    if (!isToken || verified.size() < MAX_VERIFIED) {
-                      verified.put(fingerprint, found);
-                    }
-                    identified.complete(found);
-                    return;
-                  }
-                  Throwable reason = Futures.unwrap(failure);
-                  ErrorCode code = reason instanceof KvException e ? e.code() : ErrorCode.INTERNAL;
-                  if (code != ErrorCode.OVERLOADED) {
-                    audit.failedLogin(credentials.name(), client, code);
-                  }
-                  listener.refused(RequestKind.PING, code, 0);
-                  identified.completeExceptionally(reason);
-                });
+            .whenComplete((found, failure) -> {
+              if (found != null) {
+                audit.login(found, client, null);
+                // The number of valid passwords is bounded by the accounts.
+                if (!isToken || verified.size() < MAX_VERIFIED) {
+                  verified.put(fingerprint, found);
+                }
+                identified.complete(found);
+                return;
+              }
+              Throwable reason = Futures.unwrap(failure);
+              ErrorCode code = reason instanceof KvException e ? e.code() : ErrorCode.INTERNAL;
+              if (code != ErrorCode.OVERLOADED) {
+                audit.failedLogin(credentials.name(), client, code);
+              }
+              listener.refused(RequestKind.PING, code, 0);
+              identified.completeExceptionally(reason);
+            });
     return identified;
   }
 
@@ -108,13 +107,12 @@ final class Logins {
             presented.name(),
             fingerprint.concat(Bytes.utf8(hash)),
             () -> matches(user, presented.password(), fingerprint, known))
-        .thenApply(
-            isValid -> {
-              if (!isValid) {
-                throw wrong;
-              }
-              return AuthenticatedUser.byPassword(presented.name(), hash);
-            });
+        .thenApply(isValid -> {
+          if (!isValid) {
+            throw wrong;
+          }
+          return AuthenticatedUser.byPassword(presented.name(), hash);
+        });
   }
 
   private boolean matches(

@@ -53,15 +53,14 @@ final class TrialImage implements Image {
 
   @Override
   public void replay(Consumer<Row> sink) {
-    image.replay(
-        row -> {
-          uncheckedBytes += row.bytes();
-          if (uncheckedBytes >= CHECK_BYTES) {
-            uncheckedBytes = 0;
-            check();
-          }
-          sink.accept(row);
-        });
+    image.replay(row -> {
+      uncheckedBytes += row.bytes();
+      if (uncheckedBytes >= CHECK_BYTES) {
+        uncheckedBytes = 0;
+        check();
+      }
+      sink.accept(row);
+    });
   }
 
   private void check() {

@@ -87,10 +87,9 @@ final class Layers {
   List<String> missingIncludes() {
     return skippedIncludes.stream()
         .distinct()
-        .map(
-            name ->
-                "the configuration includes \"%s\", which does not exist, so its settings are missing; provide the file, even if empty, or remove the include"
-                    .formatted(name))
+        .map(name ->
+            "the configuration includes \"%s\", which does not exist, so its settings are missing; provide the file, even if empty, or remove the include"
+                .formatted(name))
         .toList();
   }
 
@@ -134,12 +133,11 @@ final class Layers {
     Map<String, ConfigValue> found = new TreeMap<>();
     resolved(reference(), environment)
         .root()
-        .forEach(
-            (name, value) -> {
-              if (!name.equals(ROOT) && userConfig.root().containsKey(name)) {
-                collect(name, value, text, found);
-              }
-            });
+        .forEach((name, value) -> {
+          if (!name.equals(ROOT) && userConfig.root().containsKey(name)) {
+            collect(name, value, text, found);
+          }
+        });
     return found;
   }
 
@@ -184,13 +182,12 @@ final class Layers {
     boolean given = userConfig.root().containsKey(ROOT);
     userConfig
         .root()
-        .forEach(
-            (name, value) -> {
-              if (!given || EditDistance.of(name, ROOT) == 1) {
-                throw Settings.error(
-                    "%s: unknown top-level key %s; settings belong in the block quoin { … }"
-                        .formatted(Settings.place(value.origin()), name));
-              }
-            });
+        .forEach((name, value) -> {
+          if (!given || EditDistance.of(name, ROOT) == 1) {
+            throw Settings.error(
+                "%s: unknown top-level key %s; settings belong in the block quoin { … }"
+                    .formatted(Settings.place(value.origin()), name));
+          }
+        });
   }
 }

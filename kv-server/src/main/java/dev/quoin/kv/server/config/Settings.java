@@ -281,11 +281,10 @@ final class Settings {
     block
         .config
         .root()
-        .forEach(
-            (key, value) -> {
-              settings.put(key, block.text(key));
-              locations.put(key, place(value.origin()));
-            });
+        .forEach((key, value) -> {
+          settings.put(key, block.text(key));
+          locations.put(key, place(value.origin()));
+        });
     return new LocatedSettings(settings, locations);
   }
 

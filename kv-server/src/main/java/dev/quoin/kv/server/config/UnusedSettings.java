@@ -19,13 +19,12 @@ final class UnusedSettings {
     // Compared as text, because the value of a variable is always a string.
     changed
         .entrySet()
-        .removeIf(
-            each ->
-                defaults.hasPath(each.getKey())
-                    && defaults
-                        .getAnyRef(each.getKey())
-                        .toString()
-                        .equals(each.getValue().unwrapped().toString()));
+        .removeIf(each ->
+            defaults.hasPath(each.getKey())
+                && defaults
+                    .getAnyRef(each.getKey())
+                    .toString()
+                    .equals(each.getValue().unwrapped().toString()));
     changed.keySet().removeAll(Set.of("security.enabled", "cluster.consensus"));
   }
 

@@ -66,11 +66,8 @@ public enum RequestKind {
 
   private static Set<RequestKind> singleCalls(boolean writes) {
     Set<RequestKind> kinds = EnumSet.allOf(RequestKind.class);
-    kinds.removeIf(
-        kind ->
-            !kind.isDataRequest()
-                || kind.type.hasIndependentParts()
-                || kind.type.isWrite() != writes);
+    kinds.removeIf(kind ->
+        !kind.isDataRequest() || kind.type.hasIndependentParts() || kind.type.isWrite() != writes);
     return Collections.unmodifiableSet(kinds);
   }
 

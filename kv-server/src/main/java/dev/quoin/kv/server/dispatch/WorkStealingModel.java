@@ -33,11 +33,10 @@ final class WorkStealingModel implements ExecutionModel {
       return false;
     }
     try {
-      pool.execute(
-          () -> {
-            waiting.decrementAndGet();
-            task.run();
-          });
+      pool.execute(() -> {
+        waiting.decrementAndGet();
+        task.run();
+      });
       return true;
     } catch (RejectedExecutionException e) {
       // The model is closed.

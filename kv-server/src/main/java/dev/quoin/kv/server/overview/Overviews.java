@@ -102,11 +102,10 @@ public final class Overviews implements AutoCloseable {
                   caller.answer(new Response.Told(overview(map, catalog, answers)));
                 },
                 platform.scheduler()::execute)
-            .exceptionally(
-                failure -> {
-                  caller.fail(failure);
-                  return null;
-                });
+            .exceptionally(failure -> {
+              caller.fail(failure);
+              return null;
+            });
   }
 
   /** A node's report, or the reason why it could not be fetched. */
@@ -141,22 +140,21 @@ public final class Overviews implements AutoCloseable {
     List<Overview.Node> nodes = new ArrayList<>();
     List<List<TrafficLog.Step>> steps = new ArrayList<>();
     List<SlowCall> slowest = new ArrayList<>();
-    answers.forEach(
-        (name, answer) -> {
-          NodeReport report = answer.report();
-          replicas.put(name, Optional.ofNullable(report).map(NodeReport::replicas));
-          NodeState state = state(catalog.nodes().get(name));
-          if (report == null) {
-            nodes.add(new Overview.Node(name, state, answer.failure(), Map.of(), null));
-            return;
-          }
-          List<Overview.Traffic> nodeTraffic = sum.of(List.of(report.steps()));
-          Overview.Traffic latest =
-              nodeTraffic.isEmpty() ? null : nodeTraffic.get(nodeTraffic.size() - 1);
-          nodes.add(new Overview.Node(name, state, "", report.facts(), latest));
-          steps.add(report.steps());
-          report.slowest().forEach(call -> slowest.add(call.at(name)));
-        });
+    answers.forEach((name, answer) -> {
+      NodeReport report = answer.report();
+      replicas.put(name, Optional.ofNullable(report).map(NodeReport::replicas));
+      NodeState state = state(catalog.nodes().get(name));
+      if (report == null) {
+        nodes.add(new Overview.Node(name, state, answer.failure(), Map.of(), null));
+        return;
+      }
+      List<Overview.Traffic> nodeTraffic = sum.of(List.of(report.steps()));
+      Overview.Traffic latest =
+          nodeTraffic.isEmpty() ? null : nodeTraffic.get(nodeTraffic.size() - 1);
+      nodes.add(new Overview.Node(name, state, "", report.facts(), latest));
+      steps.add(report.steps());
+      report.slowest().forEach(call -> slowest.add(call.at(name)));
+    });
     slowest.sort(Comparator.comparingLong(SlowCall::nanos).reversed());
     return new Overview(
         self.name(),

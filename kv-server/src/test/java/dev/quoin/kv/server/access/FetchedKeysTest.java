@@ -96,9 +96,8 @@ class FetchedKeysTest {
   /** Returns the user's name, or the error code. */
   private static String outcome(CompletableFuture<Identity> login) {
     return login
-        .handle(
-            (identity, failure) ->
-                failure == null ? identity.name() : ((KvException) failure).code().name())
+        .handle((identity, failure) ->
+            failure == null ? identity.name() : ((KvException) failure).code().name())
         .join();
   }
 

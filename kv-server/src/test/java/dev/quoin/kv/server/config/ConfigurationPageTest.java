@@ -43,26 +43,24 @@ class ConfigurationPageTest {
   }
 
   private static void collect(String path, ConfigObject block, Map<String, ConfigValue> settings) {
-    block.forEach(
-        (name, value) -> {
-          String at = path + "." + name;
-          if (value instanceof ConfigObject inner && !inner.isEmpty()) {
-            collect(at, inner, settings);
-          } else {
-            settings.put(at, value);
-          }
-        });
+    block.forEach((name, value) -> {
+      String at = path + "." + name;
+      if (value instanceof ConfigObject inner && !inner.isEmpty()) {
+        collect(at, inner, settings);
+      } else {
+        settings.put(at, value);
+      }
+    });
   }
 
   @Test
   void everySettingIsDescribedInTheReferenceConfig() {
     assertThat(settings())
         .hasSizeGreaterThan(20)
-        .allSatisfy(
-            (path, value) ->
-                assertThat(String.join(" ", value.origin().comments()).strip())
-                    .as("description of %s", path)
-                    .hasSizeGreaterThan(10));
+        .allSatisfy((path, value) ->
+            assertThat(String.join(" ", value.origin().comments()).strip())
+                .as("description of %s", path)
+                .hasSizeGreaterThan(10));
   }
 
   @Test

@@ -27,13 +27,12 @@ class AdaptiveModelTest {
     Thread caller = Thread.currentThread();
     boolean[] eventLoop = new boolean[1];
     assertThat(
-            model.execute(
-                () -> {
-                  if (Thread.currentThread() == caller) {
-                    eventLoop[0] = true;
-                    clock.advance(time);
-                  }
-                }))
+            model.execute(() -> {
+              if (Thread.currentThread() == caller) {
+                eventLoop[0] = true;
+                clock.advance(time);
+              }
+            }))
         .isTrue();
     return eventLoop[0];
   }

@@ -68,19 +68,18 @@ class AdmissionTest {
       for (int thread = 0; thread < 8; thread++) {
         SplittableRandom random = new SplittableRandom(thread);
         all.add(
-            threads.submit(
-                () -> {
-                  for (int i = 0; i < 20_000; i++) {
-                    long bytes = random.nextInt(400);
-                    if (admission.tryAcquire("", bytes)) {
-                      maxRequests.accumulateAndGet(admitted.incrementAndGet(), Math::max);
-                      maxBytes.accumulateAndGet(admittedBytes.addAndGet(bytes), Math::max);
-                      admitted.decrementAndGet();
-                      admittedBytes.addAndGet(-bytes);
-                      admission.release("", bytes);
-                    }
-                  }
-                }));
+            threads.submit(() -> {
+              for (int i = 0; i < 20_000; i++) {
+                long bytes = random.nextInt(400);
+                if (admission.tryAcquire("", bytes)) {
+                  maxRequests.accumulateAndGet(admitted.incrementAndGet(), Math::max);
+                  maxBytes.accumulateAndGet(admittedBytes.addAndGet(bytes), Math::max);
+                  admitted.decrementAndGet();
+                  admittedBytes.addAndGet(-bytes);
+                  admission.release("", bytes);
+                }
+              }
+            }));
       }
       for (Future<?> one : all) {
         one.get();

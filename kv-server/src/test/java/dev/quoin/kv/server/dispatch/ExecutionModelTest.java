@@ -113,12 +113,11 @@ class ExecutionModelTest {
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
     for (int i = 0; i < THREADS; i++) {
       assertThat(
-              model.execute(
-                  () -> {
-                    threads.add(Thread.currentThread());
-                    together.countDown();
-                    await(together);
-                  }))
+              model.execute(() -> {
+                threads.add(Thread.currentThread());
+                together.countDown();
+                await(together);
+              }))
           .isTrue();
     }
     await(together);

@@ -62,26 +62,21 @@ public record ClusterStatus(ShardMap map, List<String> silent, Map<Long, Group> 
   public static ClusterStatus of(ShardMap map, Map<String, Optional<List<ReplicaStatus>>> answers) {
     List<String> silent = new ArrayList<>();
     Map<Long, Map<String, ReplicaStatus>> replicas = new TreeMap<>();
-    answers.forEach(
-        (node, answer) -> {
-          answer.ifPresentOrElse(
-              all ->
-                  all.forEach(
-                      each ->
-                          replicas
-                              .computeIfAbsent(each.group(), group -> new TreeMap<>())
-                              .put(node, each)),
-              () -> silent.add(node));
-        });
+    answers.forEach((node, answer) -> {
+      answer.ifPresentOrElse(
+          all ->
+              all.forEach(each ->
+                  replicas.computeIfAbsent(each.group(), group -> new TreeMap<>()).put(node, each)),
+          () -> silent.add(node));
+    });
     Map<Long, Group> groups = new TreeMap<>();
     // The catalog's group is not in the shard map, so its members are taken from the reports.
-    replicas.forEach(
-        (number, reported) -> {
-          String pool = reported.values().iterator().next().pool();
-          groups.put(
-              number,
-              new Group(number, pool, List.copyOf(reported.keySet()), leader(reported), reported));
-        });
+    replicas.forEach((number, reported) -> {
+      String pool = reported.values().iterator().next().pool();
+      groups.put(
+          number,
+          new Group(number, pool, List.copyOf(reported.keySet()), leader(reported), reported));
+    });
     for (ShardMap.Pool pool : map.pools().values()) {
       for (ShardMap.Shard shard : pool.shards()) {
         Map<String, ReplicaStatus> reported = replicas.getOrDefault(shard.group(), Map.of());

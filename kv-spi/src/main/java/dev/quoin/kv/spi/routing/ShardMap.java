@@ -146,13 +146,12 @@ public record ShardMap(
   }
 
   private static <T> Map<String, T> ordered(Map<String, T> given, Function<T, String> name) {
-    given.forEach(
-        (key, value) -> {
-          if (!key.equals(name.apply(value))) {
-            throw new IllegalArgumentException(
-                "name: " + name.apply(value) + " (expected: " + key + ")");
-          }
-        });
+    given.forEach((key, value) -> {
+      if (!key.equals(name.apply(value))) {
+        throw new IllegalArgumentException(
+            "name: " + name.apply(value) + " (expected: " + key + ")");
+      }
+    });
     return Collections.unmodifiableSortedMap(new TreeMap<>(given));
   }
 

@@ -80,20 +80,19 @@ final class SystemFile implements StorageFile {
   public int read(ByteBuffer target, long position) throws IOException {
     int start = target.position();
     return (int)
-        withChannel(
-            current -> {
-              target.position(start);
-              long at = position;
-              while (target.hasRemaining()) {
-                int count = current.read(nextPart(target), at);
-                if (count < 0) {
-                  break;
-                }
-                at += count;
-                target.position(start + (int) (at - position));
-              }
-              return at - position;
-            });
+        withChannel(current -> {
+          target.position(start);
+          long at = position;
+          while (target.hasRemaining()) {
+            int count = current.read(nextPart(target), at);
+            if (count < 0) {
+              break;
+            }
+            at += count;
+            target.position(start + (int) (at - position));
+          }
+          return at - position;
+        });
   }
 
   @Override
@@ -108,16 +107,15 @@ final class SystemFile implements StorageFile {
   }
 
   private void writeAll(ByteBuffer source, int start, long position) throws IOException {
-    withChannel(
-        current -> {
-          source.position(start);
-          long at = position;
-          while (source.hasRemaining()) {
-            at += current.write(nextPart(source), at);
-            source.position(start + (int) (at - position));
-          }
-          return at;
-        });
+    withChannel(current -> {
+      source.position(start);
+      long at = position;
+      while (source.hasRemaining()) {
+        at += current.write(nextPart(source), at);
+        source.position(start + (int) (at - position));
+      }
+      return at;
+    });
   }
 
   private static ByteBuffer nextPart(ByteBuffer buffer) {
@@ -141,11 +139,10 @@ final class SystemFile implements StorageFile {
     if (size > size()) {
       lengthen(size);
     } else {
-      withChannel(
-          current -> {
-            current.truncate(size);
-            return size;
-          });
+      withChannel(current -> {
+        current.truncate(size);
+        return size;
+      });
     }
   }
 
@@ -206,25 +203,23 @@ final class SystemFile implements StorageFile {
 
   private MappedRegion mapRegion(MapMode mode, int size) throws IOException {
     MappedRegion[] mapped = new MappedRegion[1];
-    withChannel(
-        current -> {
-          // Closing the arena unmaps the file at once, instead of at some garbage collection.
-          Arena arena = Arena.ofShared();
-          ByteBuffer buffer = current.map(mode, 0, size, arena).asByteBuffer();
-          WritableMap writable = buffer.isReadOnly() ? null : new SystemMap(buffer);
-          mapped[0] = new MappedRegion(buffer.asReadOnlyBuffer(), writable, arena::close);
-          return 0;
-        });
+    withChannel(current -> {
+      // Closing the arena unmaps the file at once, instead of at some garbage collection.
+      Arena arena = Arena.ofShared();
+      ByteBuffer buffer = current.map(mode, 0, size, arena).asByteBuffer();
+      WritableMap writable = buffer.isReadOnly() ? null : new SystemMap(buffer);
+      mapped[0] = new MappedRegion(buffer.asReadOnlyBuffer(), writable, arena::close);
+      return 0;
+    });
     return mapped[0];
   }
 
   private ByteBuffer map(MapMode mode, long position, int size) throws IOException {
     ByteBuffer[] mapped = new ByteBuffer[1];
-    withChannel(
-        current -> {
-          mapped[0] = current.map(mode, position, size);
-          return 0;
-        });
+    withChannel(current -> {
+      mapped[0] = current.map(mode, position, size);
+      return 0;
+    });
     return mapped[0];
   }
 

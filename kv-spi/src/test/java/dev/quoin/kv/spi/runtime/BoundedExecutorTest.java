@@ -33,12 +33,11 @@ class BoundedExecutorTest {
     AtomicInteger maxRunning = new AtomicInteger();
     CountDownLatch done = new CountDownLatch(tasks);
     for (int i = 0; i < tasks; i++) {
-      executor.execute(
-          () -> {
-            maxRunning.accumulateAndGet(running.incrementAndGet(), Math::max);
-            running.decrementAndGet();
-            done.countDown();
-          });
+      executor.execute(() -> {
+        maxRunning.accumulateAndGet(running.incrementAndGet(), Math::max);
+        running.decrementAndGet();
+        done.countDown();
+      });
     }
     assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
     assertThat(maxRunning.get()).isBetween(1, 2);

@@ -74,22 +74,21 @@ class CloseGateTest {
       CountDownLatch started = new CountDownLatch(3);
       for (int i = 0; i < 3; i++) {
         Thread thread =
-            new Thread(
-                () -> {
-                  started.countDown();
-                  while (true) {
-                    int ticket;
-                    try {
-                      ticket = gate.enter();
-                    } catch (KvException e) {
-                      return;
-                    }
-                    if (freed.get(0) != 0) {
-                      caught.incrementAndGet();
-                    }
-                    gate.leave(ticket);
-                  }
-                });
+            new Thread(() -> {
+              started.countDown();
+              while (true) {
+                int ticket;
+                try {
+                  ticket = gate.enter();
+                } catch (KvException e) {
+                  return;
+                }
+                if (freed.get(0) != 0) {
+                  caught.incrementAndGet();
+                }
+                gate.leave(ticket);
+              }
+            });
         thread.start();
         threads.add(thread);
       }

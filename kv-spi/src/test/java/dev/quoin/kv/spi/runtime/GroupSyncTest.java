@@ -47,14 +47,13 @@ class GroupSyncTest {
     int each = 500;
     for (int i = 0; i < 16; i++) {
       writers.add(
-          threads.submit(
-              () -> {
-                for (int n = 0; n < each; n++) {
-                  long position = written.incrementAndGet();
-                  group.syncTo(position);
-                  assertThat(durable.get()).isGreaterThanOrEqualTo(position);
-                }
-              }));
+          threads.submit(() -> {
+            for (int n = 0; n < each; n++) {
+              long position = written.incrementAndGet();
+              group.syncTo(position);
+              assertThat(durable.get()).isGreaterThanOrEqualTo(position);
+            }
+          }));
     }
     for (Future<?> writer : writers) {
       writer.get(50, TimeUnit.SECONDS);
@@ -162,12 +161,11 @@ class GroupSyncTest {
     syncStarted.await();
     long position = written.incrementAndGet();
     Future<Boolean> interrupted =
-        threads.submit(
-            () -> {
-              Thread.currentThread().interrupt();
-              group.syncTo(position);
-              return Thread.interrupted();
-            });
+        threads.submit(() -> {
+          Thread.currentThread().interrupt();
+          group.syncTo(position);
+          return Thread.interrupted();
+        });
     release.countDown();
     leader.get();
     assertThat(interrupted.get()).isTrue();

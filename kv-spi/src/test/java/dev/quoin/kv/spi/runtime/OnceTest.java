@@ -20,13 +20,12 @@ class OnceTest {
   void lazyValueIsRecomputedAfterAFailure() {
     AtomicInteger tries = new AtomicInteger();
     Once<String> once =
-        new Once<>(
-            () -> {
-              if (tries.incrementAndGet() == 1) {
-                throw new IllegalStateException("in use");
-              }
-              return "made";
-            });
+        new Once<>(() -> {
+          if (tries.incrementAndGet() == 1) {
+            throw new IllegalStateException("in use");
+          }
+          return "made";
+        });
     assertThatThrownBy(once::get).hasMessage("in use");
     assertThat(once.get()).isEqualTo("made");
   }

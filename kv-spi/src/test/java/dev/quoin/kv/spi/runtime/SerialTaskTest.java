@@ -19,15 +19,14 @@ class SerialTaskTest {
   void serialTaskThatTriggersItselfTwiceRunsOnceMoreAfterItFinishes() {
     SerialTask[] task = new SerialTask[1];
     task[0] =
-        new SerialTask(
-            () -> {
-              seen.add("begin");
-              if (seen.size() == 1) {
-                task[0].run();
-                task[0].run();
-              }
-              seen.add("end");
-            });
+        new SerialTask(() -> {
+          seen.add("begin");
+          if (seen.size() == 1) {
+            task[0].run();
+            task[0].run();
+          }
+          seen.add("end");
+        });
     task[0].run();
     assertThat(seen).containsExactly("begin", "end", "begin", "end");
   }
@@ -63,10 +62,9 @@ class SerialTaskTest {
   void resourceCloserClosesAllResourcesInReverseOrderEvenIfOneThrows() {
     Closers closers = new Closers();
     closers.add(() -> seen.add("first"));
-    closers.add(
-        () -> {
-          throw new IllegalStateException("second");
-        });
+    closers.add(() -> {
+      throw new IllegalStateException("second");
+    });
     closers.add(() -> seen.add("third"));
     assertThatThrownBy(closers::close).hasMessage("second");
     assertThat(seen).containsExactly("third", "first");

@@ -91,19 +91,18 @@ class SystemFileStoreTest {
     AtomicReference<Throwable> failure = new AtomicReference<>();
     AtomicBoolean finished = new AtomicBoolean();
     Thread worker =
-        new Thread(
-            () -> {
-              try {
-                for (int i = 0; i < 40; i++) {
-                  files.lock(directory.resolve("lock" + i % 3)).close();
-                  files.syncDirectory(directory);
-                }
-              } catch (Throwable e) {
-                failure.set(e);
-              } finally {
-                finished.set(true);
-              }
-            });
+        new Thread(() -> {
+          try {
+            for (int i = 0; i < 40; i++) {
+              files.lock(directory.resolve("lock" + i % 3)).close();
+              files.syncDirectory(directory);
+            }
+          } catch (Throwable e) {
+            failure.set(e);
+          } finally {
+            finished.set(true);
+          }
+        });
     worker.start();
     while (!finished.get()) {
       worker.interrupt();
@@ -143,19 +142,18 @@ class SystemFileStoreTest {
       List<Thread> threads = new ArrayList<>();
       for (int i = 0; i < 4; i++) {
         Thread thread =
-            new Thread(
-                () -> {
-                  try {
-                    start.await();
-                    AutoCloseable hold = files.lock(file);
-                    holders.incrementAndGet();
-                    synchronized (holds) {
-                      holds.add(hold);
-                    }
-                  } catch (IOException | InterruptedException e) {
-                    // Expected for every thread but the winner.
-                  }
-                });
+            new Thread(() -> {
+              try {
+                start.await();
+                AutoCloseable hold = files.lock(file);
+                holders.incrementAndGet();
+                synchronized (holds) {
+                  holds.add(hold);
+                }
+              } catch (IOException | InterruptedException e) {
+                // Expected for every thread but the winner.
+              }
+            });
         thread.start();
         threads.add(thread);
       }
@@ -300,12 +298,11 @@ class SystemFileStoreTest {
         URLClassLoader loader = new URLClassLoader(classes, ClassLoader.getPlatformClassLoader())) {
       Class<?> platform = loader.loadClass(Platform.class.getName());
       Object other = platform.getMethod("files").invoke(platform.getMethod("system").invoke(null));
-      assertThatThrownBy(
-              () ->
-                  loader
-                      .loadClass(FileStore.class.getName())
-                      .getMethod("lock", Path.class)
-                      .invoke(other, file))
+      assertThatThrownBy(() ->
+              loader
+                  .loadClass(FileStore.class.getName())
+                  .getMethod("lock", Path.class)
+                  .invoke(other, file))
           .cause()
           .isInstanceOf(loader.loadClass(FileInUseException.class.getName()));
       assertThat(tryLockInChild(file)).endsWith("is held by another process");

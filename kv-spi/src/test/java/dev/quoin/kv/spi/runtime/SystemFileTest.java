@@ -125,19 +125,18 @@ class SystemFileTest {
       AtomicInteger written = new AtomicInteger();
       AtomicReference<Throwable> failure = new AtomicReference<>();
       Thread reader =
-          new Thread(
-              () -> {
-                int read = 0;
-                while (read < size) {
-                  int end = written.get();
-                  for (; read < end; read += 4) {
-                    if (map.getInt(read) != ~read) {
-                      failure.set(new AssertionError("at " + read));
-                      return;
-                    }
-                  }
+          new Thread(() -> {
+            int read = 0;
+            while (read < size) {
+              int end = written.get();
+              for (; read < end; read += 4) {
+                if (map.getInt(read) != ~read) {
+                  failure.set(new AssertionError("at " + read));
+                  return;
                 }
-              });
+              }
+            }
+          });
       reader.start();
       ByteBuffer word = ByteBuffer.allocate(4);
       for (int at = 0; at < size; at += 4) {
@@ -161,19 +160,18 @@ class SystemFileTest {
     try (StorageFile file = files.open(path, OpenMode.CREATE)) {
       files.delete(path);
       Thread syncing =
-          new Thread(
-              () -> {
-                try {
-                  for (int i = 0; i < 500; i++) {
-                    file.sync();
-                    files.syncDirectory(directory);
-                  }
-                } catch (Throwable e) {
-                  failure.set(e);
-                } finally {
-                  finished.set(true);
-                }
-              });
+          new Thread(() -> {
+            try {
+              for (int i = 0; i < 500; i++) {
+                file.sync();
+                files.syncDirectory(directory);
+              }
+            } catch (Throwable e) {
+              failure.set(e);
+            } finally {
+              finished.set(true);
+            }
+          });
       syncing.start();
       while (!finished.get()) {
         syncing.interrupt();
@@ -199,48 +197,46 @@ class SystemFileTest {
       for (int t = 0; t < threads; t++) {
         int number = t;
         Thread worker =
-            new Thread(
-                () -> {
-                  try {
-                    while (number < 2 && !Thread.currentThread().isInterrupted()) {
-                      Thread.onSpinWait(); // until the storm has begun
-                    }
-                    for (int i = 0; i < operations; i++) {
-                      long at = ((long) number * operations + i) * block;
-                      ByteBuffer content = ByteBuffer.allocate(block);
-                      while (content.hasRemaining()) {
-                        content.put((byte) (number * 31 + i));
-                      }
-                      file.write(content.flip(), at);
-                      ByteBuffer back = ByteBuffer.allocate(block);
-                      if (file.read(back, at) != block || !back.flip().equals(content.rewind())) {
-                        throw new AssertionError("block " + at);
-                      }
-                      if (i % 50 == 0) {
-                        file.sync();
-                        file.map(at, block);
-                      }
-                      if (Thread.currentThread().isInterrupted()) {
-                        kept.incrementAndGet();
-                      }
-                    }
-                  } catch (Throwable e) {
-                    failure.compareAndSet(null, e);
+            new Thread(() -> {
+              try {
+                while (number < 2 && !Thread.currentThread().isInterrupted()) {
+                  Thread.onSpinWait(); // until the storm has begun
+                }
+                for (int i = 0; i < operations; i++) {
+                  long at = ((long) number * operations + i) * block;
+                  ByteBuffer content = ByteBuffer.allocate(block);
+                  while (content.hasRemaining()) {
+                    content.put((byte) (number * 31 + i));
                   }
-                });
+                  file.write(content.flip(), at);
+                  ByteBuffer back = ByteBuffer.allocate(block);
+                  if (file.read(back, at) != block || !back.flip().equals(content.rewind())) {
+                    throw new AssertionError("block " + at);
+                  }
+                  if (i % 50 == 0) {
+                    file.sync();
+                    file.map(at, block);
+                  }
+                  if (Thread.currentThread().isInterrupted()) {
+                    kept.incrementAndGet();
+                  }
+                }
+              } catch (Throwable e) {
+                failure.compareAndSet(null, e);
+              }
+            });
         workers.add(worker);
         worker.start();
       }
       AtomicBoolean finished = new AtomicBoolean();
       Thread storm =
-          new Thread(
-              () -> {
-                while (!finished.get()) {
-                  workers.get(0).interrupt();
-                  workers.get(1).interrupt();
-                  Thread.onSpinWait();
-                }
-              });
+          new Thread(() -> {
+            while (!finished.get()) {
+              workers.get(0).interrupt();
+              workers.get(1).interrupt();
+              Thread.onSpinWait();
+            }
+          });
       storm.start();
       for (Thread worker : workers) {
         worker.join();

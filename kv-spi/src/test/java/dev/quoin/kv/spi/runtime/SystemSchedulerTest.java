@@ -29,16 +29,15 @@ class SystemSchedulerTest {
     CountDownLatch allStarted = new CountDownLatch(20);
     CountDownLatch done = new CountDownLatch(20);
     for (int i = 0; i < 20; i++) {
-      scheduler.execute(
-          () -> {
-            allStarted.countDown();
-            try {
-              allStarted.await();
-              done.countDown();
-            } catch (InterruptedException e) {
-              Thread.currentThread().interrupt();
-            }
-          });
+      scheduler.execute(() -> {
+        allStarted.countDown();
+        try {
+          allStarted.await();
+          done.countDown();
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+        }
+      });
     }
     assertThat(done.await(30, TimeUnit.SECONDS)).isTrue();
   }

@@ -99,9 +99,8 @@ final class CommitReader {
   /** Checks all trees. Calls {@code checkCancelled} often, which can abort by throwing. */
   void checkAll(Runnable checkCancelled) {
     tables()
-        .forEach(
-            (name, tree) ->
-                check(new TreeWalk(file, meta, tree, seen, name, findings), checkCancelled));
+        .forEach((name, tree) ->
+            check(new TreeWalk(file, meta, tree, seen, name, findings), checkCancelled));
     checkFreeList(checkCancelled);
   }
 

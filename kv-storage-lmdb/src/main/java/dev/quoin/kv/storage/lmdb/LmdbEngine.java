@@ -281,12 +281,11 @@ public final class LmdbEngine implements StorageEngine, NeighbourReader {
   private @Nullable Bytes awaitReaderAndGet(
       Table table, Bytes key, @Nullable BiConsumer<Bytes, Bytes> neighbours) {
     return readers
-        .await(
-            () -> {
-              LmdbTable known = tables.of(table);
-              Reader reader = readers.tryTake();
-              return reader == null ? null : new Found(get(reader, known, key, neighbours));
-            })
+        .await(() -> {
+          LmdbTable known = tables.of(table);
+          Reader reader = readers.tryTake();
+          return reader == null ? null : new Found(get(reader, known, key, neighbours));
+        })
         .value();
   }
 

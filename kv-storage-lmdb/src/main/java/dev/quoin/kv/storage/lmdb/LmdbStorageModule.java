@@ -51,11 +51,10 @@ public final class LmdbStorageModule extends AbstractModule {
                   : injector.get().getInstance(Key.get(type));
       // Not a Guice singleton, which Stage.PRODUCTION would open when the injector is created.
       Provider<StorageEngine> engine =
-          new Once<StorageEngine>(
-                  () ->
-                      Wiring.isUnchanged(bound, factory)
-                          ? LmdbEngine.open(chosen)
-                          : Wiring.openEmbedded(bound, factory.defaultDirectory().orElseThrow()))
+          new Once<StorageEngine>(() ->
+              Wiring.isUnchanged(bound, factory)
+                  ? LmdbEngine.open(chosen)
+                  : Wiring.openEmbedded(bound, factory.defaultDirectory().orElseThrow()))
               ::get;
       bind(StorageEngine.class).toProvider(engine);
     }

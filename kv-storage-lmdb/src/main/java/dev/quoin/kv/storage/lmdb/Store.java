@@ -306,20 +306,19 @@ final class Store {
   private PinnedCommit pinLatestCommit() {
     AtomicReference<@Nullable PinnedCommit> held = new AtomicReference<>();
     queue.submit(
-        WriteRequest.exclusive(
-            () -> {
-              View view = views.open();
-              boolean done = false;
-              try {
-                MetaPage meta = dataFile.meta(view.transaction());
-                held.set(new PinnedCommit(view, meta, dataFile.metaPages(meta)));
-                done = true;
-              } finally {
-                if (!done) {
-                  view.close();
-                }
-              }
-            }));
+        WriteRequest.exclusive(() -> {
+          View view = views.open();
+          boolean done = false;
+          try {
+            MetaPage meta = dataFile.meta(view.transaction());
+            held.set(new PinnedCommit(view, meta, dataFile.metaPages(meta)));
+            done = true;
+          } finally {
+            if (!done) {
+              view.close();
+            }
+          }
+        }));
     PinnedCommit state = held.get();
     if (state == null) {
       throw new IllegalStateException(
@@ -329,20 +328,19 @@ final class Store {
   }
 
   EngineStatistics statistics() {
-    return readers.await(
-        () -> {
-          Reader reader = readers.tryTake();
-          if (reader == null) {
-            return null;
-          }
-          try {
-            return statistics(reader);
-          } catch (RuntimeException e) {
-            throw LmdbErrors.read("read the statistics", e);
-          } finally {
-            readers.giveBack(reader);
-          }
-        });
+    return readers.await(() -> {
+      Reader reader = readers.tryTake();
+      if (reader == null) {
+        return null;
+      }
+      try {
+        return statistics(reader);
+      } catch (RuntimeException e) {
+        throw LmdbErrors.read("read the statistics", e);
+      } finally {
+        readers.giveBack(reader);
+      }
+    });
   }
 
   private EngineStatistics statistics(Reader reader) {

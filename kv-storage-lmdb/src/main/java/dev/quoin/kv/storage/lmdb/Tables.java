@@ -87,16 +87,15 @@ final class Tables {
     if (byName.size() >= maxTables) {
       throw tooManyTables();
     }
-    environment.exclusively(
-        () ->
-            inTransaction(
-                "create table " + name,
-                open -> {
-                  Dbi<NativeBytes> dbi = openDbi(open, name);
-                  long id = open.id();
-                  committer.commitTransaction(open);
-                  byName.put(name, new LmdbTable(this, name, dbi, id));
-                }));
+    environment.exclusively(() ->
+        inTransaction(
+            "create table " + name,
+            open -> {
+              Dbi<NativeBytes> dbi = openDbi(open, name);
+              long id = open.id();
+              committer.commitTransaction(open);
+              byName.put(name, new LmdbTable(this, name, dbi, id));
+            }));
   }
 
   /**
@@ -105,26 +104,25 @@ final class Tables {
    */
   void drop(LmdbTable table) {
     table.checkNotDropped();
-    environment.exclusively(
-        () -> {
-          boolean dropped = false;
-          try {
-            inTransaction(
-                "drop table " + table.name(),
-                open -> {
-                  table.rebind(openDbi(open, table.name()));
-                  table.dbi().drop(open, true);
-                  committer.commitTransaction(open);
-                });
-            table.markDropped();
-            byName.remove(table.name(), table);
-            dropped = true;
-          } finally {
-            if (!dropped && !environment.isClosed()) {
-              reopen(table);
-            }
-          }
-        });
+    environment.exclusively(() -> {
+      boolean dropped = false;
+      try {
+        inTransaction(
+            "drop table " + table.name(),
+            open -> {
+              table.rebind(openDbi(open, table.name()));
+              table.dbi().drop(open, true);
+              committer.commitTransaction(open);
+            });
+        table.markDropped();
+        byName.remove(table.name(), table);
+        dropped = true;
+      } finally {
+        if (!dropped && !environment.isClosed()) {
+          reopen(table);
+        }
+      }
+    });
   }
 
   private interface Step {

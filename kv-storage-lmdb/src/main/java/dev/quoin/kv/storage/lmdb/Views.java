@@ -46,26 +46,25 @@ final class Views {
 
   View open() {
     oldestNanos();
-    return readers.await(
-        () -> {
-          Reader reader = readers.tryPin();
-          if (reader == null) {
-            return null;
-          }
-          View view = null;
-          try {
-            view = new View(this, reader, clock.nanos());
-            open.add(view);
-            return view;
-          } catch (RuntimeException | Error e) {
-            // A leaked reader would prevent the reuse of pages until the engine is closed.
-            if (view != null) {
-              open.remove(view);
-            }
-            readers.release(reader);
-            throw e;
-          }
-        });
+    return readers.await(() -> {
+      Reader reader = readers.tryPin();
+      if (reader == null) {
+        return null;
+      }
+      View view = null;
+      try {
+        view = new View(this, reader, clock.nanos());
+        open.add(view);
+        return view;
+      } catch (RuntimeException | Error e) {
+        // A leaked reader would prevent the reuse of pages until the engine is closed.
+        if (view != null) {
+          open.remove(view);
+        }
+        readers.release(reader);
+        throw e;
+      }
+    });
   }
 
   boolean anyOlderThan(long transaction) {

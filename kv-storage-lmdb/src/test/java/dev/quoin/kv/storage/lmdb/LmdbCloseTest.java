@@ -48,12 +48,11 @@ class LmdbCloseTest {
       tasks.add(() -> untilClosed(engine, table, started, (e, t) -> e.get(t, key(1))));
       tasks.add(() -> untilClosed(engine, table, started, LmdbCloseTest::scan));
       tasks.add(() -> untilClosed(engine, table, started, LmdbCloseTest::snapshot));
-      tasks.add(
-          () -> {
-            started.await();
-            engine.close();
-            return null;
-          });
+      tasks.add(() -> {
+        started.await();
+        engine.close();
+        return null;
+      });
       EngineFixture.runConcurrently(tasks);
     }
     try (LmdbEngine engine = LmdbEngine.open(options)) {

@@ -94,40 +94,36 @@ class LmdbMapGrowthTest {
         List<Callable<Void>> writers = new ArrayList<>();
         for (int w = 0; w < WRITERS; w++) {
           int first = INITIAL_KEYS + w * KEYS_PER_WRITER;
-          writers.add(
-              () -> {
-                for (int i = first; i < first + KEYS_PER_WRITER; i++) {
-                  engine.put(table, key(i), value(i, 1000), Durability.BUFFERED);
-                }
-                return null;
-              });
+          writers.add(() -> {
+            for (int i = first; i < first + KEYS_PER_WRITER; i++) {
+              engine.put(table, key(i), value(i, 1000), Durability.BUFFERED);
+            }
+            return null;
+          });
         }
-        tasks.add(
-            () -> {
-              try {
-                EngineFixture.runConcurrently(writers);
-              } finally {
-                written.set(true);
-              }
-              return null;
-            });
-        tasks.add(
-            () -> {
-              int i = 0;
-              while (!written.get()) {
-                int number = i++ % INITIAL_KEYS;
-                assertThat(engine.get(table, key(number))).isEqualTo(value(number, 1000));
-                assertThat(before.get(table, key(number))).isEqualTo(value(number, 1000));
-              }
-              return null;
-            });
-        tasks.add(
-            () -> {
-              while (!written.get()) {
-                assertThat(EngineFixture.count(before, table)).isEqualTo(INITIAL_KEYS);
-              }
-              return null;
-            });
+        tasks.add(() -> {
+          try {
+            EngineFixture.runConcurrently(writers);
+          } finally {
+            written.set(true);
+          }
+          return null;
+        });
+        tasks.add(() -> {
+          int i = 0;
+          while (!written.get()) {
+            int number = i++ % INITIAL_KEYS;
+            assertThat(engine.get(table, key(number))).isEqualTo(value(number, 1000));
+            assertThat(before.get(table, key(number))).isEqualTo(value(number, 1000));
+          }
+          return null;
+        });
+        tasks.add(() -> {
+          while (!written.get()) {
+            assertThat(EngineFixture.count(before, table)).isEqualTo(INITIAL_KEYS);
+          }
+          return null;
+        });
         EngineFixture.runConcurrently(tasks);
         assertThat(engine.statistics().details().get("map_growths")).isGreaterThanOrEqualTo(3L);
         for (int i = INITIAL_KEYS / 2; i < INITIAL_KEYS; i++) {

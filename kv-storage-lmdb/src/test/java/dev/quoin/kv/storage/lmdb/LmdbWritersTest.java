@@ -43,13 +43,12 @@ class LmdbWritersTest {
       List<Callable<Void>> tasks = new ArrayList<>();
       for (int w = 0; w < writers; w++) {
         int first = w * each;
-        tasks.add(
-            () -> {
-              for (int i = 0; i < each; i++) {
-                engine.put(table, key(first + i), value(first + i, 100), Durability.SYNC);
-              }
-              return null;
-            });
+        tasks.add(() -> {
+          for (int i = 0; i < each; i++) {
+            engine.put(table, key(first + i), value(first + i, 100), Durability.SYNC);
+          }
+          return null;
+        });
       }
       EngineFixture.runConcurrently(tasks);
       assertThat(EngineFixture.count(engine, table)).isEqualTo(writers * each);

@@ -248,16 +248,15 @@ final class CompactionRound {
     output.segments().forEach(context.segments()::add);
     context
         .manifest()
-        .update(
-            now -> {
-              List<Manifest.SegmentEntry> all = new ArrayList<>();
-              for (Segment segment : output.segments()) {
-                int length = segment.limit();
-                all.add(new Manifest.SegmentEntry(segment.id, true, length, length));
-              }
-              all.addAll(now.segments());
-              return now.withSegments(all);
-            });
+        .update(now -> {
+          List<Manifest.SegmentEntry> all = new ArrayList<>();
+          for (Segment segment : output.segments()) {
+            int length = segment.limit();
+            all.add(new Manifest.SegmentEntry(segment.id, true, length, length));
+          }
+          all.addAll(now.segments());
+          return now.withSegments(all);
+        });
     phase = Phase.SWITCH;
   }
 
@@ -351,10 +350,9 @@ final class CompactionRound {
     victims.forEach(victim -> ids.add(victim.id));
     context
         .manifest()
-        .update(
-            now ->
-                now.withSegments(
-                    now.segments().stream().filter(entry -> !ids.contains(entry.id())).toList()));
+        .update(now ->
+            now.withSegments(
+                now.segments().stream().filter(entry -> !ids.contains(entry.id())).toList()));
     context.merger().retire(victims);
     for (; retired < victims.size(); retired++) {
       context.files().retire(victims.get(retired));

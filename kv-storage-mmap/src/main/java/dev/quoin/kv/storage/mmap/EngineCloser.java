@@ -92,17 +92,14 @@ final class EngineCloser {
     Manifest manifest =
         parts
             .manifest()
-            .update(
-                now -> {
-                  Manifest next =
-                      now.withSegment(new Manifest.SegmentEntry(active.id, false, end, capacity));
-                  return unused == null
-                      ? next
-                      : next.withSegments(
-                          next.segments().stream()
-                              .filter(entry -> entry.id() != unused.id)
-                              .toList());
-                });
+            .update(now -> {
+              Manifest next =
+                  now.withSegment(new Manifest.SegmentEntry(active.id, false, end, capacity));
+              return unused == null
+                  ? next
+                  : next.withSegments(
+                      next.segments().stream().filter(entry -> entry.id() != unused.id).toList());
+            });
     if (unused != null) {
       parts.files().delete(unused);
     }

@@ -355,18 +355,17 @@ final class EngineOpener {
     removeOrphans(); // before updating the manifest, because the disk may be full
     Set<Long> discardedIds = new HashSet<>();
     tail.discarded().forEach(segment -> discardedIds.add(segment.id));
-    manifest.update(
-        now -> {
-          List<Manifest.SegmentEntry> kept = new ArrayList<>();
-          for (Manifest.SegmentEntry entry : now.segments()) {
-            if (active != null && entry.id() == active.id) {
-              kept.add(new Manifest.SegmentEntry(entry.id(), false, tail.end(), entry.capacity()));
-            } else if (!discardedIds.contains(entry.id())) {
-              kept.add(entry);
-            }
-          }
-          return now.withSegments(kept);
-        });
+    manifest.update(now -> {
+      List<Manifest.SegmentEntry> kept = new ArrayList<>();
+      for (Manifest.SegmentEntry entry : now.segments()) {
+        if (active != null && entry.id() == active.id) {
+          kept.add(new Manifest.SegmentEntry(entry.id(), false, tail.end(), entry.capacity()));
+        } else if (!discardedIds.contains(entry.id())) {
+          kept.add(entry);
+        }
+      }
+      return now.withSegments(kept);
+    });
     SyncFailureMarker.clear(files, path);
     segments.remove(tail.discarded());
     for (Segment segment : tail.discarded()) {

@@ -56,16 +56,14 @@ record EngineParts(
 
   /** Connects the callbacks and starts background work. */
   void start() {
-    log.onDeviceFailure(
-        failure -> {
-          stopBackgroundWork();
-          options.listener().deviceFailed(options.directory(), failure);
-        });
-    store.onFailure(
-        failure -> {
-          log.syncFailed(failure);
-          SyncFailureMarker.create(store, directory.path(), options.listener());
-        });
+    log.onDeviceFailure(failure -> {
+      stopBackgroundWork();
+      options.listener().deviceFailed(options.directory(), failure);
+    });
+    store.onFailure(failure -> {
+      log.syncFailed(failure);
+      SyncFailureMarker.create(store, directory.path(), options.listener());
+    });
     manifest.onUncertain(log::interrupted);
     roller.onSealed(compactor::maybeCompact);
     disorder.onCursorClosed(compactor::maybeCompact);

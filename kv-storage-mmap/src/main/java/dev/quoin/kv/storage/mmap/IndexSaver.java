@@ -94,12 +94,11 @@ final class IndexSaver {
   /** Starts saving. Snapshots are taken between rounds, because a round's copies are not final. */
   void start(Compactor compactor) {
     betweenRounds = compactor::runIfBetweenRounds;
-    compactor.onRoundEnded(
-        copiedBytes -> {
-          otherWork.addAndGet(copiedBytes);
-          beginIfWanted();
-          wake();
-        });
+    compactor.onRoundEnded(copiedBytes -> {
+      otherWork.addAndGet(copiedBytes);
+      beginIfWanted();
+      wake();
+    });
     wake();
   }
 

@@ -51,14 +51,13 @@ public final class MmapOptions {
 
   private static Setting<Double> ratio(String name, String label, double defaultValue) {
     return Setting.decimal(name, defaultValue)
-        .checked(
-            ratio -> {
-              if (!(ratio >= 0.01 && ratio <= 0.9)) {
-                throw KvException.notApplied(
-                    ErrorCode.INVALID_ARGUMENT, label + ": " + ratio + " (expected: 0.01 to 0.9)");
-              }
-              return ratio;
-            });
+        .checked(ratio -> {
+          if (!(ratio >= 0.01 && ratio <= 0.9)) {
+            throw KvException.notApplied(
+                ErrorCode.INVALID_ARGUMENT, label + ": " + ratio + " (expected: 0.01 to 0.9)");
+          }
+          return ratio;
+        });
   }
 
   /** Returns the default options for an engine in {@code directory}. */

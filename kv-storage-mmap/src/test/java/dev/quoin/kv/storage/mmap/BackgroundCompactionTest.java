@@ -104,13 +104,12 @@ class BackgroundCompactionTest implements StorageListener {
     StorageEngine engine = open(time, 2_000);
     // The engine ignores what a listener throws, so a future collects the failures.
     CompletableFuture<Void> checked =
-        inStep.thenRun(
-            () -> {
-              scan(engine);
-              assertThat(time.waiting()).as("scheduled tasks").isZero();
-              assertThat(CompletableFuture.supplyAsync(engine::statistics))
-                  .succeedsWithin(Duration.ofSeconds(30));
-            });
+        inStep.thenRun(() -> {
+          scan(engine);
+          assertThat(time.waiting()).as("scheduled tasks").isZero();
+          assertThat(CompletableFuture.supplyAsync(engine::statistics))
+              .succeedsWithin(Duration.ofSeconds(30));
+        });
     scan(engine);
     time.runAll();
     assertThat(checked).isCompleted();

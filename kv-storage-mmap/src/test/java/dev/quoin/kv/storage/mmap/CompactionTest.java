@@ -196,15 +196,14 @@ class CompactionTest {
       Table table = engine.table("t");
       workers.start(() -> whileNot(done, engine::compact));
       workers.start(() -> whileNot(done, () -> checkPairs(engine, table)));
-      workers.start(
-          () ->
-              whileNot(
-                  done,
-                  () -> {
-                    try (Snapshot snapshot = engine.snapshot()) {
-                      checkSnapshot(snapshot, table);
-                    }
-                  }));
+      workers.start(() ->
+          whileNot(
+              done,
+              () -> {
+                try (Snapshot snapshot = engine.snapshot()) {
+                  checkSnapshot(snapshot, table);
+                }
+              }));
       writePairs(engine, table);
       done.set(true);
       workers.join();
@@ -321,14 +320,13 @@ class CompactionTest {
       engine.put(table, key(1), key(1), Durability.SYNC);
       Thread checkpoint = new Thread(() -> engine.checkpoint(copy));
       CompletableFuture<Void> overwritten =
-          inRound.thenRun(
-              () -> {
-                checkpoint.start();
-                while (checkpoint.isAlive() && checkpoint.getState() != Thread.State.WAITING) {
-                  Thread.onSpinWait();
-                }
-                engine.put(table, key(1), key(2), Durability.SYNC);
-              });
+          inRound.thenRun(() -> {
+            checkpoint.start();
+            while (checkpoint.isAlive() && checkpoint.getState() != Thread.State.WAITING) {
+              Thread.onSpinWait();
+            }
+            engine.put(table, key(1), key(2), Durability.SYNC);
+          });
       engine.compact();
       checkpoint.join();
       assertThat(overwritten).isCompleted();

@@ -172,15 +172,14 @@ class FailureTest {
     Bytes key = key(1);
     engine.put(table, key, Bytes.EMPTY, Durability.BUFFERED);
     int end = SegmentHeader.BYTES + RecordFormat.align(RecordFormat.HEADER + key.length());
-    files.probe(
-        (operation, file) -> {
-          if (operation == FileOperation.WRITE) {
-            try (StorageFile torn = disk.open(file, OpenMode.WRITE)) {
-              torn.write(ByteBuffer.wrap(new byte[] {1, 2, 3, 4, 5}), end); // a torn write
-            }
-            throw new IOException("Input/output error");
-          }
-        });
+    files.probe((operation, file) -> {
+      if (operation == FileOperation.WRITE) {
+        try (StorageFile torn = disk.open(file, OpenMode.WRITE)) {
+          torn.write(ByteBuffer.wrap(new byte[] {1, 2, 3, 4, 5}), end); // a torn write
+        }
+        throw new IOException("Input/output error");
+      }
+    });
     assertThat(failureOf(() -> engine.put(table, key, key, Durability.BUFFERED)).outcome())
         .isEqualTo(Outcome.IN_DOUBT);
     files.probe((operation, file) -> {});
@@ -236,12 +235,11 @@ class FailureTest {
         };
     MmapEngine engine = EngineFixture.open(files, listener);
     engine.put(engine.table("t"), key(1), key(2), Durability.BUFFERED);
-    files.probe(
-        (operation, file) -> {
-          if (file.getFileName().toString().startsWith(IndexFile.NAME)) {
-            throw new IOException("No space left on device");
-          }
-        });
+    files.probe((operation, file) -> {
+      if (file.getFileName().toString().startsWith(IndexFile.NAME)) {
+        throw new IOException("No space left on device");
+      }
+    });
     engine.close();
     assertThat(hints).hasSize(1);
     files.probe((operation, file) -> {});
@@ -373,12 +371,11 @@ class FailureTest {
       Workers workers = new Workers();
       for (int w = 0; w < writers; w++) {
         int first = w * each;
-        workers.start(
-            () -> {
-              for (int i = 0; i < each; i++) {
-                engine.put(table, key(first + i), Bytes.EMPTY, Durability.SYNC);
-              }
-            });
+        workers.start(() -> {
+          for (int i = 0; i < each; i++) {
+            engine.put(table, key(first + i), Bytes.EMPTY, Durability.SYNC);
+          }
+        });
       }
       workers.join();
       assertThat(contents(engine, table)).hasSize(writers * each);
@@ -392,17 +389,16 @@ class FailureTest {
         MmapEngine.open(MmapOptions.builder(dir).segmentBytes(8 << 10).build())) {
       Table table = engine.table("t");
       Workers workers = new Workers();
-      workers.start(
-          () -> {
-            for (int i = 0; i < 500; i++) {
-              Thread.currentThread().interrupt();
-              engine.put(table, key(i), value(i, 100), Durability.BUFFERED);
-              if (i % 50 == 0) {
-                engine.sync();
-              }
-            }
-            assertThat(Thread.currentThread().isInterrupted()).isTrue();
-          });
+      workers.start(() -> {
+        for (int i = 0; i < 500; i++) {
+          Thread.currentThread().interrupt();
+          engine.put(table, key(i), value(i, 100), Durability.BUFFERED);
+          if (i % 50 == 0) {
+            engine.sync();
+          }
+        }
+        assertThat(Thread.currentThread().isInterrupted()).isTrue();
+      });
       workers.join();
       assertThat(contents(engine, table)).hasSize(500);
       engine.verify();
@@ -422,15 +418,14 @@ class FailureTest {
       Table metadata = engine.table("m");
       engine.keepRoomFor(metadata);
       KvException failure =
-          failureOf(
-              () -> {
-                for (int i = 0; i < 20_000; i++) {
-                  batch.clear();
-                  batch.put(data, key(0), Bytes.EMPTY);
-                  batch.put(metadata, key(i), Bytes.EMPTY);
-                  engine.write(batch, Durability.BUFFERED);
-                }
-              });
+          failureOf(() -> {
+            for (int i = 0; i < 20_000; i++) {
+              batch.clear();
+              batch.put(data, key(0), Bytes.EMPTY);
+              batch.put(metadata, key(i), Bytes.EMPTY);
+              engine.write(batch, Durability.BUFFERED);
+            }
+          });
       assertThat(failure.code()).isEqualTo(ErrorCode.NO_SPACE);
       engine.put(metadata, Bytes.utf8("lease"), Bytes.EMPTY, Durability.BUFFERED);
     }

@@ -209,12 +209,11 @@ class GarbageTest {
         MmapEngine.open(EngineFixture.options(faulty, time).listener(failing).build())) {
       Table table = engine.table("t");
       load(engine, table);
-      faulty.probe(
-          (operation, file) -> {
-            if (operation == FileOperation.WRITE && isByCompaction()) {
-              throw new IOException("injected: " + operation + " refused to compaction");
-            }
-          });
+      faulty.probe((operation, file) -> {
+        if (operation == FileOperation.WRITE && isByCompaction()) {
+          throw new IOException("injected: " + operation + " refused to compaction");
+        }
+      });
       for (int i = 0; i < 10 * KEYS; i++) {
         overwriteOne(engine, table);
       }

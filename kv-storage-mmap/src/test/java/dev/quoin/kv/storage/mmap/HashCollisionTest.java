@@ -119,15 +119,14 @@ class HashCollisionTest {
     FaultyFiles files = new FaultyFiles(disk);
     try (MmapEngine engine = MmapEngine.open(EngineFixture.options(files, time).build())) {
       Table table = engine.table("t");
-      files.probe(
-          (operation, file) -> {
-            if (operation == FileOperation.CREATE && file.endsWith(IndexFile.NAME + ".new")) {
-              for (int i = 0; i < 5; i++) {
-                change(engine, table, model, random);
-                assertThat(engine.statistics().entries()).isEqualTo(model.size());
-              }
-            }
-          });
+      files.probe((operation, file) -> {
+        if (operation == FileOperation.CREATE && file.endsWith(IndexFile.NAME + ".new")) {
+          for (int i = 0; i < 5; i++) {
+            change(engine, table, model, random);
+            assertThat(engine.statistics().entries()).isEqualTo(model.size());
+          }
+        }
+      });
       for (int round = 0; round < 20; round++) {
         disk.delete(EngineFixture.HOME.resolve(IndexFile.NAME));
         for (int i = 0; i < 100; i++) {
@@ -174,19 +173,18 @@ class HashCollisionTest {
       engine.put(table, group.get(0), utf8("0"), Durability.BUFFERED);
       AtomicInteger written = new AtomicInteger();
       CompletableFuture<Void> writer =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 1; i <= 20_000; i++) {
-                  engine.put(table, group.get(1), utf8("-1"), Durability.BUFFERED);
-                  try (WriteBatch batch = engine.newBatch()) {
-                    batch.put(table, group.get(0), utf8("" + i));
-                    batch.put(table, group.get(i % 2), utf8(i % 2 == 0 ? "" + i : "-1"));
-                    engine.write(batch, Durability.BUFFERED);
-                  }
-                  written.set(i);
-                  engine.delete(table, group.get(1), Durability.BUFFERED);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (int i = 1; i <= 20_000; i++) {
+              engine.put(table, group.get(1), utf8("-1"), Durability.BUFFERED);
+              try (WriteBatch batch = engine.newBatch()) {
+                batch.put(table, group.get(0), utf8("" + i));
+                batch.put(table, group.get(i % 2), utf8(i % 2 == 0 ? "" + i : "-1"));
+                engine.write(batch, Durability.BUFFERED);
+              }
+              written.set(i);
+              engine.delete(table, group.get(1), Durability.BUFFERED);
+            }
+          });
       int seen = 0;
       while (!writer.isDone()) {
         int atLeast = Math.max(seen, written.get());

@@ -73,16 +73,15 @@ class HashIndexTest {
     AtomicBoolean done = new AtomicBoolean();
     AtomicReference<Bytes> missed = new AtomicReference<>();
     Thread reader =
-        new Thread(
-            () -> {
-              Random random = new Random(1);
-              while (!done.get()) {
-                Bytes key = permanent.get(random.nextInt(permanent.size()));
-                if (records.find(key) == 0) {
-                  missed.set(key);
-                }
-              }
-            });
+        new Thread(() -> {
+          Random random = new Random(1);
+          while (!done.get()) {
+            Bytes key = permanent.get(random.nextInt(permanent.size()));
+            if (records.find(key) == 0) {
+              missed.set(key);
+            }
+          }
+        });
     reader.start();
     Random random = new Random(2);
     Map<Bytes, Long> temporary = new HashMap<>();

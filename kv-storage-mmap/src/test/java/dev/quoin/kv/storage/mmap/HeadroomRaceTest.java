@@ -82,11 +82,10 @@ class HeadroomRaceTest {
     FutureTask<Void> write = new FutureTask<>(() -> put(1), null);
     Thread writer = new Thread(write);
 
-    putWhile(
-        () -> {
-          writer.start();
-          assertDoesNotThrow(() -> Awaits.until(() -> writer.getState() == Thread.State.WAITING));
-        });
+    putWhile(() -> {
+      writer.start();
+      assertDoesNotThrow(() -> Awaits.until(() -> writer.getState() == Thread.State.WAITING));
+    });
 
     write.get();
     assertThat(engine.get(table, key(1))).isEqualTo(value(1, VALUE_BYTES));

@@ -34,17 +34,16 @@ class InterruptedWritersTest {
       AtomicInteger ended = new AtomicInteger();
       for (int thread = 0; thread < THREADS; thread++) {
         int first = thread * WRITES;
-        threads.execute(
-            () -> {
-              Thread.currentThread().interrupt();
-              for (int i = first; i < first + WRITES; i++) {
-                Durability durability = i % 50 == 0 ? Durability.SYNC : Durability.BUFFERED;
-                engine.put(table, key(i), value(i, 500), durability);
-              }
-              if (Thread.currentThread().isInterrupted()) {
-                ended.incrementAndGet();
-              }
-            });
+        threads.execute(() -> {
+          Thread.currentThread().interrupt();
+          for (int i = first; i < first + WRITES; i++) {
+            Durability durability = i % 50 == 0 ? Durability.SYNC : Durability.BUFFERED;
+            engine.put(table, key(i), value(i, 500), durability);
+          }
+          if (Thread.currentThread().isInterrupted()) {
+            ended.incrementAndGet();
+          }
+        });
       }
       for (int i = 0; i < WRITES; i++) {
         engine.put(table, Bytes.utf8("other-" + i), Bytes.EMPTY, Durability.BUFFERED);

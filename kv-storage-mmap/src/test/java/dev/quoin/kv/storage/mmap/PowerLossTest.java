@@ -77,9 +77,8 @@ class PowerLossTest {
       try (MmapEngine engine = EngineFixture.open(found)) {
         Map<Bytes, Bytes> contents = contents(engine, engine.table("t"));
         assertThat(states.subList(durable, states.size())).as(label).contains(contents);
-        contents.forEach(
-            (key, value) ->
-                assertThat(engine.get(engine.table("t"), key)).as(label).isEqualTo(value));
+        contents.forEach((key, value) ->
+            assertThat(engine.get(engine.table("t"), key)).as(label).isEqualTo(value));
         engine.verify();
       } catch (KvException e) {
         throw new AssertionError(label, e);

@@ -70,16 +70,15 @@ class PowerLossUnderSyncTest {
       Workers workers = new Workers();
       for (int thread = 0; thread < THREADS; thread++) {
         int first = thread * KEYS;
-        workers.start(
-            () -> {
-              for (int i = 1; !disk.isLost(); i++) {
-                int key = first + i % KEYS;
-                begun.set(key, i);
-                if (tryWrite(engine, table, key, i)) {
-                  acknowledged.set(key, i);
-                }
-              }
-            });
+        workers.start(() -> {
+          for (int i = 1; !disk.isLost(); i++) {
+            int key = first + i % KEYS;
+            begun.set(key, i);
+            if (tryWrite(engine, table, key, i)) {
+              acknowledged.set(key, i);
+            }
+          }
+        });
       }
       workers.join();
     } finally {

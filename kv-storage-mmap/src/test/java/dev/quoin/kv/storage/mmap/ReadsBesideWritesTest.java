@@ -145,13 +145,12 @@ class ReadsBesideWritesTest {
     AtomicInteger runs = new AtomicInteger();
 
     List<@Nullable Bytes> both =
-        engine.readConsistently(
-            state -> {
-              Bytes first = state.get(table, key(0));
-              writeBoth(runs.incrementAndGet() == 1 ? value : utf8("too late"));
-              engine.compact();
-              return Arrays.asList(first, read(state, KEYS, scans));
-            });
+        engine.readConsistently(state -> {
+          Bytes first = state.get(table, key(0));
+          writeBoth(runs.incrementAndGet() == 1 ? value : utf8("too late"));
+          engine.compact();
+          return Arrays.asList(first, read(state, KEYS, scans));
+        });
 
     assertThat(both).containsExactly(value, value);
     assertThat(runs).hasValue(2);
@@ -163,12 +162,11 @@ class ReadsBesideWritesTest {
     AtomicInteger runs = new AtomicInteger();
 
     Bytes found =
-        engine.readConsistently(
-            state -> {
-              writeBoth(key(runs.incrementAndGet()));
-              engine.compact();
-              return state.get(table, key(2));
-            });
+        engine.readConsistently(state -> {
+          writeBoth(key(runs.incrementAndGet()));
+          engine.compact();
+          return state.get(table, key(2));
+        });
 
     assertThat(found).isEqualTo(utf8("first"));
     assertThat(runs).hasValue(1);
@@ -202,17 +200,16 @@ class ReadsBesideWritesTest {
           below ? model.headMap(bound, false) : model.tailMap(bound, true);
 
       List<Map.Entry<Bytes, Bytes>> found =
-          engine.readConsistently(
-              state -> {
-                var entries =
-                    scan(
-                        state,
-                        below ? KeyRange.lessThan(bound) : KeyRange.atLeast(bound),
-                        reverse,
-                        limit);
-                assertThat(state.get(table, bound)).isEqualTo(model.get(bound));
-                return entries;
-              });
+          engine.readConsistently(state -> {
+            var entries =
+                scan(
+                    state,
+                    below ? KeyRange.lessThan(bound) : KeyRange.atLeast(bound),
+                    reverse,
+                    limit);
+            assertThat(state.get(table, bound)).isEqualTo(model.get(bound));
+            return entries;
+          });
 
       assertThat(found)
           .isEqualTo(
@@ -239,26 +236,24 @@ class ReadsBesideWritesTest {
             threads);
     List<Runnable> steps = new ArrayList<>(List.<Runnable>of(engine::compact));
     for (boolean scans : List.of(false, true)) {
-      steps.add(
-          () -> {
-            List<@Nullable Bytes> both =
-                engine.readConsistently(
-                    state -> Arrays.asList(read(state, 0, scans), read(state, KEYS, scans)));
-            assertThat(both.get(1)).isEqualTo(both.get(0));
-          });
+      steps.add(() -> {
+        List<@Nullable Bytes> both =
+            engine.readConsistently(
+                state -> Arrays.asList(read(state, 0, scans), read(state, KEYS, scans)));
+        assertThat(both.get(1)).isEqualTo(both.get(0));
+      });
     }
 
     CompletableFuture.allOf(
             steps.stream()
-                .map(
-                    step ->
-                        CompletableFuture.runAsync(
-                            () -> {
-                              do {
-                                step.run();
-                              } while (!writing.isDone());
-                            },
-                            threads))
+                .map(step ->
+                    CompletableFuture.runAsync(
+                        () -> {
+                          do {
+                            step.run();
+                          } while (!writing.isDone());
+                        },
+                        threads))
                 .toArray(CompletableFuture<?>[]::new))
         .get();
 

@@ -85,10 +85,8 @@ class SavedIndexTest {
   private long recover(CrashableFiles found) {
     AtomicLong reads = new AtomicLong();
     FaultyFiles counting = new FaultyFiles(found);
-    counting.probe(
-        (operation, file) ->
-            reads.addAndGet(
-                operation == FileOperation.READ && SegmentFiles.isSegment(file) ? 1 : 0));
+    counting.probe((operation, file) ->
+        reads.addAndGet(operation == FileOperation.READ && SegmentFiles.isSegment(file) ? 1 : 0));
     try (MmapEngine engine = EngineFixture.open(counting)) {
       assertHolds(engine, "t", model);
       return reads.get();
@@ -148,12 +146,11 @@ class SavedIndexTest {
   @Test
   void savesBecomeRarerAsTheStoreGrows() {
     List<Integer> keysAtSaves = new ArrayList<>();
-    files.probe(
-        (operation, file) -> {
-          if (operation == FileOperation.RENAME && file.equals(INDEX)) {
-            keysAtSaves.add(model.size());
-          }
-        });
+    files.probe((operation, file) -> {
+      if (operation == FileOperation.RENAME && file.equals(INDEX)) {
+        keysAtSaves.add(model.size());
+      }
+    });
     try (MmapEngine engine = open(files)) {
       for (int i = 0; i < 4_000; i += 20) {
         put(engine, i, i + 20);
@@ -195,14 +192,13 @@ class SavedIndexTest {
   void powerLossRightAfterASaveKeepsTheBufferedWritesThatItReflects() throws IOException {
     MmapEngine engine = open(files);
     put(engine, 0, 500);
-    files.probe(
-        (operation, file) -> {
-          if (operation == FileOperation.CREATE && file.endsWith(IndexFile.NAME + ".new")) {
-            files.heal();
-            put(engine, 100, 105); // after the snapshot, but before the trees are written
-            contents(engine, engine.table("t"));
-          }
-        });
+    files.probe((operation, file) -> {
+      if (operation == FileOperation.CREATE && file.endsWith(IndexFile.NAME + ".new")) {
+        files.heal();
+        put(engine, 100, 105); // after the snapshot, but before the trees are written
+        contents(engine, engine.table("t"));
+      }
+    });
     time.advance(SAVE_TIME);
     disk.syncDirectory(HOME);
     CrashableFiles found = disk.afterPowerLoss(1);
@@ -327,12 +323,11 @@ class SavedIndexTest {
       put(engine, 0, 300);
       time.advance(SAVE_TIME);
       byte[] previous = disk.readAll(INDEX);
-      files.probe(
-          (operation, file) -> {
-            if (operation == failing && file.endsWith(IndexFile.NAME + ".new")) {
-              throw new IOException("no room");
-            }
-          });
+      files.probe((operation, file) -> {
+        if (operation == failing && file.endsWith(IndexFile.NAME + ".new")) {
+          throw new IOException("no room");
+        }
+      });
       put(engine, 300, 600);
       time.advance(Duration.ofMinutes(1));
       assertThat(reports).singleElement().asString().contains("no room");

@@ -34,12 +34,11 @@ class SpareSegmentsTest {
 
   private MmapEngine open() {
     FaultyFiles files = new FaultyFiles(disk);
-    files.probe(
-        (operation, file) -> {
-          if (operation == FileOperation.RENAME && SegmentFiles.isSegment(file)) {
-            reused++;
-          }
-        });
+    files.probe((operation, file) -> {
+      if (operation == FileOperation.RENAME && SegmentFiles.isSegment(file)) {
+        reused++;
+      }
+    });
     return MmapEngine.open(EngineFixture.options(files, time).build());
   }
 

@@ -35,18 +35,16 @@ class TreeMergeTest {
     /** Zero-padded key heads cannot distinguish keys that consist of zeros. */
     ZEROS(random -> Bytes.copyOf(new byte[1 + random.nextInt(40)])),
     PREFIXES(random -> Bytes.utf8("a".repeat(1 + random.nextInt(300)))),
-    TWO_LETTERS(
-        random -> {
-          byte[] key = new byte[1 + random.nextInt(12)];
-          for (int i = 0; i < key.length; i++) {
-            key[i] = (byte) (random.nextBoolean() ? 0 : 0xFF);
-          }
-          return Bytes.copyOf(key);
-        }),
-    FAR_APART(
-        random ->
-            Bytes.utf8("a-rather-long-prefix-%d-".formatted(random.nextInt(3)))
-                .concat(bytes(random, 1 + random.nextInt(30))));
+    TWO_LETTERS(random -> {
+      byte[] key = new byte[1 + random.nextInt(12)];
+      for (int i = 0; i < key.length; i++) {
+        key[i] = (byte) (random.nextBoolean() ? 0 : 0xFF);
+      }
+      return Bytes.copyOf(key);
+    }),
+    FAR_APART(random ->
+        Bytes.utf8("a-rather-long-prefix-%d-".formatted(random.nextInt(3)))
+            .concat(bytes(random, 1 + random.nextInt(30))));
 
     final Function<Random, Bytes> next;
 

@@ -41,11 +41,8 @@ public final class RocksOptions {
       Setting.number("bloom-bits-per-key", 10).within("bloomBitsPerKey", Integer::longValue, 0, 64);
   private static final Setting<Integer> MAX_OPEN_FILES =
       Setting.number("max-open-files", -1)
-          .checked(
-              files ->
-                  files == -1
-                      ? -1
-                      : (int) SettingsReader.inRange("maxOpenFiles", files, 16, 1 << 20));
+          .checked(files ->
+              files == -1 ? -1 : (int) SettingsReader.inRange("maxOpenFiles", files, 16, 1 << 20));
   private static final Setting<Integer> BACKGROUND_JOBS =
       Setting.number("background-jobs", Math.max(2, Runtime.getRuntime().availableProcessors()))
           .within("backgroundJobs", Integer::longValue, 2, 256);

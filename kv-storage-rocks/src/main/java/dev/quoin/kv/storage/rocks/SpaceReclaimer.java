@@ -192,11 +192,10 @@ final class SpaceReclaimer {
     try {
       if (cleansUpOnClose) {
         maintenance.resumeCompaction();
-        run(
-            () -> {
-              compactGarbage(Rule.USUAL, share());
-              awaitCompactions();
-            });
+        run(() -> {
+          compactGarbage(Rule.USUAL, share());
+          awaitCompactions();
+        });
       }
     } catch (RuntimeException | Error e) {
       options.listener().backgroundFailed(e);
@@ -244,14 +243,13 @@ final class SpaceReclaimer {
     // RocksDB moves files that overlap no other to its last level as they are, so a queue would
     // leave one with every flush.
     int lastLevel = db.numberLevels() - 1;
-    forEachTable(
-        (table, files) -> {
-          compact(
-              table,
-              unpinned(files, f -> f.level() == lastLevel && isMostlyTombstones(f)),
-              SpaceReclaimer::noLimit);
-          maintenance.mergeIfFragmented(table);
-        });
+    forEachTable((table, files) -> {
+      compact(
+          table,
+          unpinned(files, f -> f.level() == lastLevel && isMostlyTombstones(f)),
+          SpaceReclaimer::noLimit);
+      maintenance.mergeIfFragmented(table);
+    });
   }
 
   private void compactGarbage(Rule rule, LongSupplier nanosLeft) throws RocksDBException {
@@ -260,16 +258,15 @@ final class SpaceReclaimer {
         && space.hasSpaceToFlush()) {
       tables.flush();
     }
-    forEachTable(
-        (table, files) -> {
-          if (!files.wasteful(rule::hiding, rule.ratio(), minBytes).isEmpty()) {
-            long oldest = oldestSnapshot();
-            ToLongFunction<LiveFileMetaData> unpinned =
-                file -> file.largestSeqno() <= oldest ? rule.hiding(file) : 0;
-            compact(table, files.wasteful(unpinned, rule.ratio(), minBytes), nanosLeft);
-            checkSoon(); // for what a snapshot has pinned
-          }
-        });
+    forEachTable((table, files) -> {
+      if (!files.wasteful(rule::hiding, rule.ratio(), minBytes).isEmpty()) {
+        long oldest = oldestSnapshot();
+        ToLongFunction<LiveFileMetaData> unpinned =
+            file -> file.largestSeqno() <= oldest ? rule.hiding(file) : 0;
+        compact(table, files.wasteful(unpinned, rule.ratio(), minBytes), nanosLeft);
+        checkSoon(); // for what a snapshot has pinned
+      }
+    });
   }
 
   private boolean hasUnflushedGarbage(RocksTable table, TableFiles files, Rule rule, long minBytes)
@@ -300,12 +297,9 @@ final class SpaceReclaimer {
       if (space.hasSpaceToFlush()) {
         tables.flush();
       }
-      forEachTable(
-          (table, files) ->
-              compact(
-                  table,
-                  unpinned(files, file -> file.numDeletions() > 0),
-                  SpaceReclaimer::noLimit));
+      forEachTable((table, files) ->
+          compact(
+              table, unpinned(files, file -> file.numDeletions() > 0), SpaceReclaimer::noLimit));
       compactGarbage(Rule.FULL_DISK, SpaceReclaimer::noLimit);
     } finally {
       running = false;
@@ -315,15 +309,12 @@ final class SpaceReclaimer {
   private void compactSlowTable() throws RocksDBException {
     RocksTable slow = Objects.requireNonNull(slowTable);
     tables.flushDeletes(slow);
-    forEachTable(
-        (table, files) -> {
-          if (table == slow) {
-            compact(
-                table,
-                unpinned(files, SpaceReclaimer::isMostlyTombstones),
-                SpaceReclaimer::noLimit);
-          }
-        });
+    forEachTable((table, files) -> {
+      if (table == slow) {
+        compact(
+            table, unpinned(files, SpaceReclaimer::isMostlyTombstones), SpaceReclaimer::noLimit);
+      }
+    });
   }
 
   private static boolean isMostlyTombstones(LiveFileMetaData file) {
@@ -384,12 +375,11 @@ final class SpaceReclaimer {
 
   private boolean anyTable(TableTest test) {
     List<RocksTable> matches = new ArrayList<>();
-    forEachTable(
-        (table, files) -> {
-          if (test.holds(table, files)) {
-            matches.add(table);
-          }
-        });
+    forEachTable((table, files) -> {
+      if (test.holds(table, files)) {
+        matches.add(table);
+      }
+    });
     return !matches.isEmpty();
   }
 
@@ -398,17 +388,16 @@ final class SpaceReclaimer {
     List<LiveFileMetaData> files = db.getLiveFilesMetaData();
     try (Closers steps = new Closers()) {
       for (RocksTable table : tables.all()) {
-        steps.add(
-            () -> {
-              int ticket = table.tryEnter();
-              if (ticket != RocksTable.DROPPED) {
-                try {
-                  run(() -> work.run(table, table.filesAmong(files)));
-                } finally {
-                  table.leave(ticket);
-                }
-              }
-            });
+        steps.add(() -> {
+          int ticket = table.tryEnter();
+          if (ticket != RocksTable.DROPPED) {
+            try {
+              run(() -> work.run(table, table.filesAmong(files)));
+            } finally {
+              table.leave(ticket);
+            }
+          }
+        });
       }
     }
   }

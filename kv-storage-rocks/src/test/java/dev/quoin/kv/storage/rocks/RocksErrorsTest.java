@@ -49,11 +49,10 @@ class RocksErrorsTest {
             Status.Code.Busy, ErrorCode.OVERLOADED,
             Status.Code.ShutdownInProgress, ErrorCode.CLOSED,
             Status.Code.Aborted, ErrorCode.INTERNAL);
-    codes.forEach(
-        (code, expected) ->
-            assertThat(RocksErrors.codeOf(new Status(code, Status.SubCode.None, "")))
-                .as("%s", code)
-                .isEqualTo(expected));
+    codes.forEach((code, expected) ->
+        assertThat(RocksErrors.codeOf(new Status(code, Status.SubCode.None, "")))
+            .as("%s", code)
+            .isEqualTo(expected));
     assertThat(RocksErrors.codeOf(new Status(Status.Code.IOError, Status.SubCode.NoSpace, "")))
         .isEqualTo(ErrorCode.NO_SPACE);
   }

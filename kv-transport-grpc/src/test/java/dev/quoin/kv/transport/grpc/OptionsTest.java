@@ -121,11 +121,9 @@ final class OptionsTest {
           .isInstanceOf(KvException.class)
           .hasMessageContaining("no host");
     }
-    assertThatThrownBy(
-            () ->
-                GrpcTransport.server()
-                    .listen(
-                        ListenOptions.at(new Endpoint("no-such-host.invalid", 0)), new StoreNode()))
+    assertThatThrownBy(() ->
+            GrpcTransport.server()
+                .listen(ListenOptions.at(new Endpoint("no-such-host.invalid", 0)), new StoreNode()))
         .isInstanceOf(KvException.class)
         .hasMessageContaining("no-such-host.invalid");
   }

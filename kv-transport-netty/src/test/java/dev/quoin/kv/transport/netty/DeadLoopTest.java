@@ -31,10 +31,9 @@ class DeadLoopTest {
       try (PeerLink link = transport.link(listener.endpoint(), "test", "n1")) {
         Awaits.until("a message to arrive", () -> link.send(1, Bytes.EMPTY) && serving.isDone());
         for (EventExecutor loop : serving.join().parent()) {
-          loop.execute(
-              () -> {
-                throw new Unprintable();
-              });
+          loop.execute(() -> {
+            throw new Unprintable();
+          });
           assertThat(loop.terminationFuture().await(30, TimeUnit.SECONDS)).isTrue();
         }
       }

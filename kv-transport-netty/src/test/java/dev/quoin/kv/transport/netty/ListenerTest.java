@@ -240,10 +240,9 @@ final class ListenerTest {
 
   @Test
   void listenOnANonLocalAddressFailsWithAnInvalidArgumentError() {
-    assertThatThrownBy(
-            () ->
-                NettyTransport.server()
-                    .listen(ListenOptions.at(new Endpoint("192.0.2.1", 0)), new StoreHandler()))
+    assertThatThrownBy(() ->
+            NettyTransport.server()
+                .listen(ListenOptions.at(new Endpoint("192.0.2.1", 0)), new StoreHandler()))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT));
   }

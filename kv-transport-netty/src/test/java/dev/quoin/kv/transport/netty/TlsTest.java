@@ -488,13 +488,12 @@ final class TlsTest {
         () ->
             client
                 .connect(listener.endpoint(), TIMEOUT)
-                .handle(
-                    (made, failure) -> {
-                      if (made != null) {
-                        made.close();
-                      }
-                      return failure != null;
-                    })
+                .handle((made, failure) -> {
+                  if (made != null) {
+                    made.close();
+                  }
+                  return failure != null;
+                })
                 .get());
   }
 

@@ -48,8 +48,7 @@ final class BatchCall {
     }
   }
 
-  private static Batch read(JsonInput json, DecodedKeys keys)
-      throws InvalidRequestException {
+  private static Batch read(JsonInput json, DecodedKeys keys) throws InvalidRequestException {
     expect(json.nextToken() == JsonToken.START_OBJECT);
     expect("writes".equals(json.nextName()));
     expect(json.nextToken() == JsonToken.START_ARRAY);

@@ -172,8 +172,9 @@ final class Browser implements AutoCloseable {
     return (WebElement)
         eval(
             """
-        Array.from((document.querySelector('dialog') ?? document).querySelectorAll('button, a, label, summary'))
-          .find(each => each.checkVisibility() && !each.disabled && each.innerText.trim() === arguments[0])""",
+            Array.from((document.querySelector('dialog') ?? document).querySelectorAll('button, a, label, summary'))
+              .find(each => each.checkVisibility() && !each.disabled && each.innerText.trim() === arguments[0])\
+            """,
             text);
   }
 

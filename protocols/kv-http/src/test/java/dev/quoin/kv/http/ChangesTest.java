@@ -37,7 +37,8 @@ final class ChangesTest {
       assertThat(first.get("value").asString()).isEqualTo("Alice");
       assertThat(first.has("previous")).isFalse();
       assertThat('"' + first.get("version").asString() + '"').isEqualTo(version);
-      assertThat(Instant.parse(first.get("time").asString())).isBefore(Instant.now().plusSeconds(1));
+      assertThat(Instant.parse(first.get("time").asString()))
+          .isBefore(Instant.now().plusSeconds(1));
       JsonNode second = reader.change();
       assertThat(second.at("/value/base64").asString()).isEqualTo("/w==");
       assertThat(second.get("previous").asString()).isEqualTo("Alice");

@@ -45,9 +45,8 @@ final class ConsolePagesTest {
         REFERENCE
             .matcher(text)
             .results()
-            .map(
-                found ->
-                    found.group(1) == null ? "/console/" + found.group(2) : "/" + found.group(1))
+            .map(found ->
+                found.group(1) == null ? "/console/" + found.group(2) : "/" + found.group(1))
             .filter(seen::add)
             .forEach(open::add);
       }

@@ -29,9 +29,9 @@ final class ConsoleTest extends ConsoleFixture {
   WebNode startNode(Path directory) throws Exception {
     String cluster =
         """
-      settings.hosts = "%s" }, quoin.node.name = n1, quoin.node.zone = rack-7, quoin.store.durability = sync, quoin.cluster {
-        founders.n1 = "localhost:%s", shards = 2, heartbeat = 50 ms
-      """;
+        settings.hosts = "%s" }, quoin.node.name = n1, quoin.node.zone = rack-7, quoin.store.durability = sync, quoin.cluster {
+          founders.n1 = "localhost:%s", shards = 2, heartbeat = 50 ms
+        """;
     WebNode started = WebNode.start(directory, cluster.formatted(Browser.NAME, FreePorts.next(1)));
     Awaits.until(
         "the cluster to accept a write",
@@ -186,9 +186,9 @@ final class ConsoleTest extends ConsoleFixture {
       throws Exception {
     String settings =
         """
-      endpoint = "localhost:%s" }, quoin.node.name = n1, quoin.store.durability = sync, quoin.cluster {
-        founders.n1 = "localhost:%s", shards = 1, heartbeat = 50 ms
-      """
+        endpoint = "localhost:%s" }, quoin.node.name = n1, quoin.store.durability = sync, quoin.cluster {
+          founders.n1 = "localhost:%s", shards = 1, heartbeat = 50 ms
+        """
             .formatted(FreePorts.next(1), FreePorts.next(1));
     try (WebNode first = WebNode.start(directory, settings)) {
       Awaits.until(() -> first.send("PUT", ENTRIES + "lasting", "1").statusCode() == 204);

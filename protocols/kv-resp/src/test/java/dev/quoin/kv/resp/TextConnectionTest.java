@@ -77,11 +77,10 @@ final class TextConnectionTest {
     List<Request> handled = new ArrayList<>();
     StoreHandler memory = new StoreHandler();
     try (EmbeddedClient client =
-        resp(
-            (context, request, responder) -> {
-              handled.add(request);
-              memory.handle(context, request, responder);
-            })) {
+        resp((context, request, responder) -> {
+          handled.add(request);
+          memory.handle(context, request, responder);
+        })) {
       client.send("SET a 1\r\nSET b 2\r\nSET a 3\r\nGET a\r\nGET b\r\n");
       assertThat(client.receive()).isEqualTo("+OK\r\n+OK\r\n+OK\r\n$1\r\n3\r\n$1\r\n2\r\n");
       assertThat(handled)
@@ -237,11 +236,10 @@ final class TextConnectionTest {
       assertThat(deadlines).hasSize(2).doesNotHaveDuplicates();
     }
     try (EmbeddedClient client =
-        resp(
-            (context, request, responder) -> {
-              sheddable.add(responder.isSheddable());
-              store.handle(context, request, responder);
-            })) {
+        resp((context, request, responder) -> {
+          sheddable.add(responder.isSheddable());
+          store.handle(context, request, responder);
+        })) {
       assertThat(client.ask("HSET h f v\r\n")).isEqualTo(":1\r\n");
     }
     assertThat(sheddable).containsOnly(false);

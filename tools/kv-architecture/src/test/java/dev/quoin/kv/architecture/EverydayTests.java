@@ -119,19 +119,17 @@ final class EverydayTests {
         || has(method.visibleAnnotations, SETUP)
         || ((method.access & Opcodes.ACC_PRIVATE) == 0
             && all.stream()
-                .anyMatch(
-                    other ->
-                        other != method
-                            && other.name.equals(method.name)
-                            && other.desc.equals(method.desc)));
+                .anyMatch(other ->
+                    other != method
+                        && other.name.equals(method.name)
+                        && other.desc.equals(method.desc)));
   }
 
   private static boolean isSourceOf(MethodNode test, MethodNode method) {
     return stream(test.visibleAnnotations)
         .filter(annotation -> annotation.desc.endsWith("/MethodSource;"))
-        .map(
-            source ->
-                values(source).isEmpty() ? List.of(test.name) : (List<?>) values(source).get(1))
+        .map(source ->
+            values(source).isEmpty() ? List.of(test.name) : (List<?>) values(source).get(1))
         .anyMatch(names -> names.contains(method.name));
   }
 

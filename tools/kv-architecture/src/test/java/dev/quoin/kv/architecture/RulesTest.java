@@ -70,10 +70,8 @@ final class RulesTest {
 
   @Test
   void architectureRuleReportsEachDirectUseOfJdkClocksThreadsAndRandomness() {
-    assertThatThrownBy(
-            () ->
-                check(
-                    Rules.timeThreadsAndRandomnessComeFromThePlatform(), SystemAccessHelper.class))
+    assertThatThrownBy(() ->
+            check(Rules.timeThreadsAndRandomnessComeFromThePlatform(), SystemAccessHelper.class))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("currentTimeMillis")
         .hasMessageContaining("nanoTime")

@@ -80,9 +80,8 @@ final class SearchCoverageTest {
 
   @Test
   void everyExclusionIsNeeded() {
-    EXCLUDED.forEach(
-        (reason, methods) ->
-            assertThat(uncalled).as(reason).anyMatch(Pattern.compile(methods).asMatchPredicate()));
+    EXCLUDED.forEach((reason, methods) ->
+        assertThat(uncalled).as(reason).anyMatch(Pattern.compile(methods).asMatchPredicate()));
   }
 
   private static Set<String> uncalled() {
@@ -96,13 +95,12 @@ final class SearchCoverageTest {
             .map(SearchCoverageTest::signature)
             .collect(Collectors.toCollection(TreeSet::new));
     classesIn(SEARCH)
-        .flatMap(
-            type ->
-                Stream.concat(
-                    type.getMethodCallsFromSelf().stream()
-                        .map(call -> call.getTarget().resolveMember()),
-                    type.getMethodReferencesFromSelf().stream()
-                        .map(call -> call.getTarget().resolveMember())))
+        .flatMap(type ->
+            Stream.concat(
+                type.getMethodCallsFromSelf().stream()
+                    .map(call -> call.getTarget().resolveMember()),
+                type.getMethodReferencesFromSelf().stream()
+                    .map(call -> call.getTarget().resolveMember())))
         .forEach(target -> target.map(SearchCoverageTest::signature).ifPresent(methods::remove));
     return methods;
   }

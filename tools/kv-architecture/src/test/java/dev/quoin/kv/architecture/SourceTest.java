@@ -67,10 +67,9 @@ final class SourceTest {
   @Test
   void everyJarHasTheLicense() {
     assertThat(Modules.all())
-        .allSatisfy(
-            module ->
-                assertThat(SourceTree.directory(module.name()).resolve("target/classes"))
-                    .isDirectoryRecursivelyContaining("glob:**/META-INF/LICENSE"));
+        .allSatisfy(module ->
+            assertThat(SourceTree.directory(module.name()).resolve("target/classes"))
+                .isDirectoryRecursivelyContaining("glob:**/META-INF/LICENSE"));
   }
 
   @Test
@@ -114,13 +113,12 @@ final class SourceTest {
             .collect(Collectors.toCollection(TreeSet::new));
     assertThat(packages).isNotEmpty();
     assertThat(packages)
-        .allSatisfy(
-            directory -> {
-              Path info = directory.resolve("package-info.java");
-              assertThat(Files.exists(info)).as("%s exists", info).isTrue();
-              assertThat(SourceTree.lines(info)).as("%s", info).contains("@NullMarked");
-              assertThat(SourceTree.lines(info).get(0)).as("%s", info).startsWith("/**");
-            });
+        .allSatisfy(directory -> {
+          Path info = directory.resolve("package-info.java");
+          assertThat(Files.exists(info)).as("%s exists", info).isTrue();
+          assertThat(SourceTree.lines(info)).as("%s", info).contains("@NullMarked");
+          assertThat(SourceTree.lines(info).get(0)).as("%s", info).startsWith("/**");
+        });
   }
 
   @Test
@@ -135,11 +133,10 @@ final class SourceTest {
                 .map(SourceTree::main)
                 .flatMap(main -> SourceTree.javaFilesUnder(main).stream()))
         .isNotEmpty()
-        .allSatisfy(
-            file ->
-                assertThat(localeSensitive(String.join("\n", SourceTree.lines(file))))
-                    .as("%s without Locale.ROOT; %%s writes a whole number as well", file)
-                    .isEmpty());
+        .allSatisfy(file ->
+            assertThat(localeSensitive(String.join("\n", SourceTree.lines(file))))
+                .as("%s without Locale.ROOT; %%s writes a whole number as well", file)
+                .isEmpty());
   }
 
   /** Returns the statements whose result depends on the default locale. */

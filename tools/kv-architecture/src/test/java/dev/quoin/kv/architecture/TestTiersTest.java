@@ -70,19 +70,19 @@ final class TestTiersTest {
         .forEach(module -> violations.putAll(violationsIn(module)));
 
     List<String> forbidden = new ArrayList<>();
-    violations.forEach(
-        (test, started) -> {
-          if (ALLOWED.stream().noneMatch(name -> covers(name, test))) {
-            forbidden.add(test + " starts " + started);
-          }
-        });
+    violations.forEach((test, started) -> {
+      if (ALLOWED.stream().noneMatch(name -> covers(name, test))) {
+        forbidden.add(test + " starts " + started);
+      }
+    });
     assertThat(forbidden)
         .withFailMessage(
             """
             Everyday tests must not start a child process or a cluster in real time:
               %s
             Use VirtualCluster, or annotate the test with @Tag("integration") and run it with
-            "mvn verify -Pintegration". See "Tests" in CONTRIBUTING.md.""",
+            "mvn verify -Pintegration". See "Tests" in CONTRIBUTING.md.\
+            """,
             String.join("\n  ", forbidden))
         .isEmpty();
     assertThat(ALLOWED)

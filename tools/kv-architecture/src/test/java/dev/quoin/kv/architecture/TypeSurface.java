@@ -139,12 +139,11 @@ final class TypeSurface {
       Stream.concat(
               Stream.ofNullable(type.getGenericSuperclass()),
               Stream.of(type.getGenericInterfaces()))
-          .forEach(
-              above -> {
-                if (above instanceof ParameterizedType generic) {
-                  addLeaks(name, leaks, generic.getActualTypeArguments());
-                }
-              });
+          .forEach(above -> {
+            if (above instanceof ParameterizedType generic) {
+              addLeaks(name, leaks, generic.getActualTypeArguments());
+            }
+          });
       for (Executable member : callable(type)) {
         String user = signature(type, member);
         addLeaks(user, leaks, member.getGenericParameterTypes());

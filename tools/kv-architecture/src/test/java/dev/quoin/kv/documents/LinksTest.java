@@ -33,14 +33,13 @@ final class LinksTest {
   @MethodSource("pages")
   void manualLinksPointToExistingFilesAndHeadings(Path page) {
     assertThat(links(page))
-        .allSatisfy(
-            link -> {
-              Path target = target(page, link);
-              assertThat(ROOT.resolve(target)).exists();
-              if (!link.group(2).isEmpty()) {
-                assertThat(anchors(target)).as("headings of %s", target).contains(link.group(2));
-              }
-            });
+        .allSatisfy(link -> {
+          Path target = target(page, link);
+          assertThat(ROOT.resolve(target)).exists();
+          if (!link.group(2).isEmpty()) {
+            assertThat(anchors(target)).as("headings of %s", target).contains(link.group(2));
+          }
+        });
   }
 
   @Test

@@ -149,11 +149,10 @@ final class MistakeRunbookTest {
     try (Workers unused =
         store
             .task("report", after -> after.isBefore(open) ? open : open.plus(Duration.ofDays(1)))
-            .start(
-                job -> {
-                  hasFailed.set(true);
-                  throw new RetryLaterException(Duration.ofHours(1));
-                })) {
+            .start(job -> {
+              hasFailed.set(true);
+              throw new RetryLaterException(Duration.ofHours(1));
+            })) {
       Awaits.until("the first attempt", hasFailed::get);
     }
     write(store, "before", hasTable);

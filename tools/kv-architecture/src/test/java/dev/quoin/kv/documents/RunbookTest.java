@@ -381,11 +381,10 @@ final class RunbookTest {
   private static Optional<ShardMap.Shard> shardOutsideTheCatalog(KvClient client) {
     List<String> catalog = shards(client, "catalog").get(0).replicas();
     return shards(client, "default").stream()
-        .filter(
-            shard ->
-                shard.replicas().size() == 3
-                    && catalog.size() == 3
-                    && !catalog.containsAll(shard.replicas()))
+        .filter(shard ->
+            shard.replicas().size() == 3
+                && catalog.size() == 3
+                && !catalog.containsAll(shard.replicas()))
         .findFirst();
   }
 
@@ -449,11 +448,10 @@ final class RunbookTest {
             result.text().contains("groups [0, 1, 2] would lose their majority with one zone"));
     cluster.start(4, cluster.configure(4, "old", "node.zone = c"));
     repeatNext(result -> result.code() == 0);
-    repeatNext(
-        result ->
-            result.text().contains("zone c: n4")
-                && !result.text().contains("would lose")
-                && !result.text().contains("moving"));
+    repeatNext(result ->
+        result.text().contains("zone c: n4")
+            && !result.text().contains("would lose")
+            && !result.text().contains("moving"));
     cluster.stop(1);
     cluster.stop(2);
     assertDone();

@@ -163,13 +163,12 @@ final class KeyCallers {
       Kv kv = tenant.anyKv();
       Bytes value = value(id);
       long count =
-          kv.transact(
-              tx -> {
-                long next = number(tx.get(KEYSPACE, counter)) + 1;
-                tx.put(KEYSPACE, counter, Codec.int64().encode(next));
-                tx.put(KEYSPACE, key, value);
-                return next;
-              });
+          kv.transact(tx -> {
+            long next = number(tx.get(KEYSPACE, counter)) + 1;
+            tx.put(KEYSPACE, counter, Codec.int64().encode(next));
+            tx.put(KEYSPACE, key, value);
+            return next;
+          });
       assertThat(keyspace.get(key).map(Entry::value)).contains(value);
       assertThat(number(keyspace.get(counter))).isGreaterThanOrEqualTo(count);
     }
@@ -345,11 +344,10 @@ final class KeyCallers {
     public void round(String id) {
       mayLeaveEntry = true;
       Bytes value = value(id);
-      withLease(
-          lease -> {
-            whileLocked(lease, () -> lease.put(KEYSPACE, key, value));
-            assertThat(keyspace.get(key).map(Entry::value)).contains(value);
-          });
+      withLease(lease -> {
+        whileLocked(lease, () -> lease.put(KEYSPACE, key, value));
+        assertThat(keyspace.get(key).map(Entry::value)).contains(value);
+      });
       assertThat(keyspace.get(key)).as("the entry of a closed lease").isEmpty();
     }
 

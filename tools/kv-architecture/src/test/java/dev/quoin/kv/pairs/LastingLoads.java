@@ -133,12 +133,11 @@ final class LastingLoads {
       assertThat(seen.stream().map(KeyCallers.OfKeys::number).toList()).isSorted();
 
       // Both results are checked at the commit, and no increment can change them.
-      kv.inTransaction(
-          tx -> {
-            assertThat(tx.tryDecrement(KEYSPACE, COUNTER, Long.MAX_VALUE)).isFalse();
-            tx.increment(KEYSPACE, COUNTER, 1);
-            assertThat(tx.tryDecrement(KEYSPACE, COUNTER, 1)).isTrue();
-          });
+      kv.inTransaction(tx -> {
+        assertThat(tx.tryDecrement(KEYSPACE, COUNTER, Long.MAX_VALUE)).isFalse();
+        tx.increment(KEYSPACE, COUNTER, 1);
+        assertThat(tx.tryDecrement(KEYSPACE, COUNTER, 1)).isTrue();
+      });
     }
 
     @Override

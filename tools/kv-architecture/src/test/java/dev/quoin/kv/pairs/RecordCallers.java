@@ -229,12 +229,11 @@ final class RecordCallers {
     private boolean pay(String from, String to, long amount) {
       return tenant
           .kv()
-          .transact(
-              tx -> {
-                boolean isEnough = balances.in(tx).tryDecrement(from, amount);
-                balances.in(tx).increment(to, isEnough ? amount : 0);
-                return isEnough;
-              });
+          .transact(tx -> {
+            boolean isEnough = balances.in(tx).tryDecrement(from, amount);
+            balances.in(tx).increment(to, isEnough ? amount : 0);
+            return isEnough;
+          });
     }
 
     @Override
@@ -285,11 +284,10 @@ final class RecordCallers {
       starts.merge(job.id(), 1, Integer::sum);
       tenant
           .kv()
-          .inTransaction(
-              tx -> {
-                job.complete(tx);
-                effects.in(tx).put(job.id(), effects.in(tx).get(job.id()).orElse(0L) + 1);
-              });
+          .inTransaction(tx -> {
+            job.complete(tx);
+            effects.in(tx).put(job.id(), effects.in(tx).get(job.id()).orElse(0L) + 1);
+          });
     }
 
     @Override
@@ -331,11 +329,10 @@ final class RecordCallers {
       Bytes report = utf8(tenant.value(job.id()));
       tenant
           .kv()
-          .inTransaction(
-              tx -> {
-                job.complete(tx);
-                tx.put(KEYSPACE, utf8("{tasks}report"), report);
-              });
+          .inTransaction(tx -> {
+            job.complete(tx);
+            tx.put(KEYSPACE, utf8("{tasks}report"), report);
+          });
       completed.add(job.payload());
     }
 

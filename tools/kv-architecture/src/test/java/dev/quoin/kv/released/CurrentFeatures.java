@@ -23,12 +23,11 @@ final class CurrentFeatures {
 
   /** Runs a transaction across shards, a counter and a lock. */
   static void use(Kv kv) {
-    kv.inTransaction(
-        tx -> {
-          for (int i = 0; i < KEYS; i++) {
-            tx.put(KEYSPACE, utf8("stock-" + i), utf8("5"));
-          }
-        });
+    kv.inTransaction(tx -> {
+      for (int i = 0; i < KEYS; i++) {
+        tx.put(KEYSPACE, utf8("stock-" + i), utf8("5"));
+      }
+    });
     assertThat(kv.keyspace(KEYSPACE).count(KeyRange.all())).isEqualTo(KEYS);
     assertThat(takesThree(kv)).isTrue();
     assertThat(takesThree(kv)).isFalse();

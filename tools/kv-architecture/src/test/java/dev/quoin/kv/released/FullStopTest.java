@@ -137,11 +137,10 @@ final class FullStopTest {
 
   private static void checkAccounts(Kv kv) {
     LongSummaryStatistics balances =
-        kv.transact(
-            tx ->
-                tx.stream(OldTransfers.KEYSPACE, Scan.all())
-                    .mapToLong(entry -> Long.parseLong(entry.value().toUtf8()))
-                    .summaryStatistics());
+        kv.transact(tx ->
+            tx.stream(OldTransfers.KEYSPACE, Scan.all())
+                .mapToLong(entry -> Long.parseLong(entry.value().toUtf8()))
+                .summaryStatistics());
     assertThat(balances.getCount()).isEqualTo(OldTransfers.ACCOUNTS);
     assertThat(balances.getSum()).isEqualTo(OldTransfers.ACCOUNTS * OldTransfers.BALANCE);
     assertThat(balances.getMax()).isGreaterThan(OldTransfers.BALANCE);

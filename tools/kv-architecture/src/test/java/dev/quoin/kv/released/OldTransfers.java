@@ -56,13 +56,12 @@ final class OldTransfers {
   }
 
   private static void transfer(Kv kv, Bytes from, Bytes to) {
-    kv.transact(
-        tx -> {
-          long payer = Long.parseLong(tx.get(KEYSPACE, from).orElseThrow().value().toUtf8());
-          long payee = Long.parseLong(tx.get(KEYSPACE, to).orElseThrow().value().toUtf8());
-          tx.put(KEYSPACE, from, utf8("" + (payer - 7)));
-          tx.put(KEYSPACE, to, utf8("" + (payee + 7)));
-          return true;
-        });
+    kv.transact(tx -> {
+      long payer = Long.parseLong(tx.get(KEYSPACE, from).orElseThrow().value().toUtf8());
+      long payee = Long.parseLong(tx.get(KEYSPACE, to).orElseThrow().value().toUtf8());
+      tx.put(KEYSPACE, from, utf8("" + (payer - 7)));
+      tx.put(KEYSPACE, to, utf8("" + (payee + 7)));
+      return true;
+    });
   }
 }

@@ -64,13 +64,13 @@ final class StoppedClusterTest {
         Files.writeString(
             directory.resolve("node.conf"),
             """
-    quoin {
-      node.name = n
-      cluster { founders { n = "localhost:%d" }, shards = 6 }
-      store { engine = mmap, data = "%s" }
-      listeners { main { endpoint = "localhost:%d" } }
-    }
-    """
+            quoin {
+              node.name = n
+              cluster { founders { n = "localhost:%d" }, shards = 6 }
+              store { engine = mmap, data = "%s" }
+              listeners { main { endpoint = "localhost:%d" } }
+            }
+            """
                 .formatted(port + 1, directory.resolve("n"), port));
     Process old =
         Release.FIFTH.run(OldNode.class, directory.resolve("first.log"), config.toString());

@@ -49,14 +49,13 @@ final class TransferLoad implements AutoCloseable {
     Bytes key = utf8("merchant");
     kv.keyspace(KEYSPACE).increment(key, 1);
     LongAdder attempts = new LongAdder();
-    kv.inTransaction(
-        tx -> {
-          assertThat(tx.tryDecrement(KEYSPACE, key, 1)).isTrue();
-          attempts.increment();
-          if (attempts.sum() == 1) {
-            kv.keyspace(KEYSPACE).async().increment(key, 1).join();
-          }
-        });
+    kv.inTransaction(tx -> {
+      assertThat(tx.tryDecrement(KEYSPACE, key, 1)).isTrue();
+      attempts.increment();
+      if (attempts.sum() == 1) {
+        kv.keyspace(KEYSPACE).async().increment(key, 1).join();
+      }
+    });
     return attempts.intValue();
   }
 
@@ -79,14 +78,13 @@ final class TransferLoad implements AutoCloseable {
   private void transfer(int from, int to, long amount) {
     try {
       boolean isPaid =
-          kv.transact(
-              tx -> {
-                if (!tx.tryDecrement(KEYSPACE, account(from), amount)) {
-                  return false;
-                }
-                tx.increment(KEYSPACE, account(to), amount);
-                return true;
-              });
+          kv.transact(tx -> {
+            if (!tx.tryDecrement(KEYSPACE, account(from), amount)) {
+              return false;
+            }
+            tx.increment(KEYSPACE, account(to), amount);
+            return true;
+          });
       if (isPaid) {
         transfers.increment();
         expected.addAndGet(from, -amount);

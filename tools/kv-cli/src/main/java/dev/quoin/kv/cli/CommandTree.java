@@ -163,10 +163,9 @@ public final class CommandTree {
 
     @Override
     public Comparator<OptionSpec> createDefaultOptionSort() {
-      return Comparator.comparing(
-          option ->
-              option.userObject() instanceof Member member
-                  && member.getDeclaringClass().getPackage() == TerminalCommand.class.getPackage());
+      return Comparator.comparing(option ->
+          option.userObject() instanceof Member member
+              && member.getDeclaringClass().getPackage() == TerminalCommand.class.getPackage());
     }
   }
 }

@@ -61,9 +61,8 @@ public final class CommandLineFixture {
 
   private static String[] words(Object[] arguments) {
     return Stream.of(arguments)
-        .flatMap(
-            each ->
-                each instanceof Object[] all ? Stream.of(words(all)) : Stream.of(each.toString()))
+        .flatMap(each ->
+            each instanceof Object[] all ? Stream.of(words(all)) : Stream.of(each.toString()))
         .toArray(String[]::new);
   }
 }

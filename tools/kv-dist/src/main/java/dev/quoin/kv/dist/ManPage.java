@@ -28,15 +28,11 @@ final class ManPage {
 
   private ManPage(CommandSpec command) {
     addSubcommands(command);
-    subcommands.forEach(
-        subcommand ->
-            subcommand
-                .options()
-                .forEach(
-                    option ->
-                        options
-                            .computeIfAbsent(entry(option), any -> new ArrayList<>())
-                            .add(option)));
+    subcommands.forEach(subcommand ->
+        subcommand
+            .options()
+            .forEach(option ->
+                options.computeIfAbsent(entry(option), any -> new ArrayList<>()).add(option)));
     header(command);
     line(".SH COMMANDS");
     subcommands.forEach(this::subcommand);

@@ -106,12 +106,12 @@ class ChartNodesTest {
         Manifests.render(
             directory,
             """
-        replicas: 2
-        founders: 1
-        shards: 1
-        tls: {secret: certs}
-        security: {secret: passwords, roles: {clerk: ["read,write:default/ann's"]}, users: {ann: [clerk]}}
-        """);
+            replicas: 2
+            founders: 1
+            shards: 1
+            tls: {secret: certs}
+            security: {secret: passwords, roles: {clerk: ["read,write:default/ann's"]}, users: {ann: [clerk]}}
+            """);
     // Only two nodes, as each spends seconds on password hashes. ComposeTest has three founders.
     start(chart, "db-0");
     start(chart, "db-1");
@@ -157,16 +157,16 @@ class ChartNodesTest {
         Manifests.render(
             directory,
             """
-        replicas: 1
-        founders: 1
-        shards: 1
-        backup:
-          to: /backups/db
-          claim: shared
-          trialRestore: "0 5 * * 0"
-          keep: {weeks: 4}
-          s3: {secret: keys, endpoint: "http://127.0.0.1:%s"}
-        """
+            replicas: 1
+            founders: 1
+            shards: 1
+            backup:
+              to: /backups/db
+              claim: shared
+              trialRestore: "0 5 * * 0"
+              keep: {weeks: 4}
+              s3: {secret: keys, endpoint: "http://127.0.0.1:%s"}
+            """
                 .formatted(FreePorts.next(1)));
     // Opening a target reads its variables and files, and sends nothing.
     Map<String, String> environment =
@@ -196,16 +196,16 @@ class ChartNodesTest {
         Manifests.render(
             directory,
             """
-        replicas: 1
-        founders: 1
-        shards: 1
-        security:
-          secret: passwords
-          tokens:
-            issuer: https://kubernetes.default.svc.cluster.local
-            jwks: {kubernetes: true}
-            subjects: {"system:serviceaccount:shop:cart": [admin]}
-        """);
+            replicas: 1
+            founders: 1
+            shards: 1
+            security:
+              secret: passwords
+              tokens:
+                issuer: https://kubernetes.default.svc.cluster.local
+                jwks: {kubernetes: true}
+                subjects: {"system:serviceaccount:shop:cart": [admin]}
+            """);
     HttpsServer api = apiServer(certs, new JsonWebKeySet(key).toJson());
     try {
       String address = "//" + API_SERVER + ":" + api.getAddress().getPort() + "/";

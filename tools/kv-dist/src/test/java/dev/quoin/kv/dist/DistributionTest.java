@@ -60,12 +60,12 @@ class DistributionTest {
   void launcherReadsUtf8InAnyLocaleAndLeavesTheLocaleToALockedCommand() throws Exception {
     String script =
         """
-      export LC_ALL=C
-      "$0" put "$(printf '\\303\\274')" one --data "$1"
-      "$0" get --readable '\\xc3\\xbc' --data "$1"
-      "$0" put "$(printf '\\377')" two --data "$1" || echo "$?"
-      "$0" lock name --data "$1" -- sh -c 'echo "$LC_ALL"'
-      """;
+        export LC_ALL=C
+        "$0" put "$(printf '\\303\\274')" one --data "$1"
+        "$0" get --readable '\\xc3\\xbc' --data "$1"
+        "$0" put "$(printf '\\377')" two --data "$1" || echo "$?"
+        "$0" lock name --data "$1" -- sh -c 'echo "$LC_ALL"'
+        """;
     Answer answer =
         kv.run(
             Path.of("/bin/sh"),

@@ -60,11 +60,10 @@ final class LocalContainers implements AutoCloseable {
     String local =
         ADDRESS
             .matcher(text)
-            .replaceAll(
-                address -> {
-                  String name = address.group(1).equals("0.0.0.0") ? host : address.group(1);
-                  return name + ":" + port(name, Integer.parseInt(address.group(2)));
-                });
+            .replaceAll(address -> {
+              String name = address.group(1).equals("0.0.0.0") ? host : address.group(1);
+              return name + ":" + port(name, Integer.parseInt(address.group(2)));
+            });
     return local.replaceAll(
         "(?<=^|\")(?=(" + String.join("|", mounts.get(host)) + ")/)",
         Matcher.quoteReplacement(directory.resolve(host).toString()));

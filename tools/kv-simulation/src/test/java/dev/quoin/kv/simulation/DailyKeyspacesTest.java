@@ -90,11 +90,10 @@ class DailyKeyspacesTest {
 
   private static void write(Keyspace day, String device, long time) {
     day.typed(IDS, Codec.int64())
-        .batch(
-            batch -> {
-              batch.put(new ReadingId(device, time), time);
-              batch.put(new ReadingId(device, time + 1), time);
-            });
+        .batch(batch -> {
+          batch.put(new ReadingId(device, time), time);
+          batch.put(new ReadingId(device, time + 1), time);
+        });
   }
 
   @Test

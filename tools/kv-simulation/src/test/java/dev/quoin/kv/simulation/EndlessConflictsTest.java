@@ -34,16 +34,15 @@ class EndlessConflictsTest {
   private void debit(int conflicts, Duration left) {
     rival.increment(KEY, 1);
     long endNanos = cluster.world().time().nanos() + SimulatedKv.TIMEOUT.minus(left).toNanos();
-    kv.inTransaction(
-        tx -> {
-          assertThat(tx.get(Kv.DEFAULT_KEYSPACE, KEY)).isPresent();
-          if (attempts++ < conflicts) {
-            rival.increment(KEY, 1);
-          } else {
-            cluster.run(Duration.ofNanos(endNanos - cluster.world().time().nanos()));
-          }
-          tx.increment(Kv.DEFAULT_KEYSPACE, KEY, -1);
-        });
+    kv.inTransaction(tx -> {
+      assertThat(tx.get(Kv.DEFAULT_KEYSPACE, KEY)).isPresent();
+      if (attempts++ < conflicts) {
+        rival.increment(KEY, 1);
+      } else {
+        cluster.run(Duration.ofNanos(endNanos - cluster.world().time().nanos()));
+      }
+      tx.increment(Kv.DEFAULT_KEYSPACE, KEY, -1);
+    });
   }
 
   private String balance() {

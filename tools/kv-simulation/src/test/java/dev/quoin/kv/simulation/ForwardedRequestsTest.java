@@ -53,14 +53,13 @@ class ForwardedRequestsTest {
     }
     var unused =
         send(cluster, node, call % 2 == 0, "k" + caller + "/" + call / 2 % 8)
-            .thenAccept(
-                response -> {
-                  done++;
-                  if (response instanceof Response.Failed failed) {
-                    failures.add(failed);
-                  }
-                  callRepeatedly(cluster, node, caller, call + 1);
-                });
+            .thenAccept(response -> {
+              done++;
+              if (response instanceof Response.Failed failed) {
+                failures.add(failed);
+              }
+              callRepeatedly(cluster, node, caller, call + 1);
+            });
   }
 
   private static CompletableFuture<Response> send(
@@ -181,10 +180,9 @@ class ForwardedRequestsTest {
         node + " to lead a shard",
         () ->
             cluster.node("n1").cluster().replicas().stream()
-                .anyMatch(
-                    replica ->
-                        replica.pool().equals(ClusterOperations.POOL)
-                            && node.equals(replica.leader())));
+                .anyMatch(replica ->
+                    replica.pool().equals(ClusterOperations.POOL)
+                        && node.equals(replica.leader())));
   }
 
   private static List<CompletableFuture<Response>> write(ClusterDriver cluster, Connection node) {

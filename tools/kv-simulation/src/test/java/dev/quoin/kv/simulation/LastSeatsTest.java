@@ -30,15 +30,14 @@ class LastSeatsTest {
   }
 
   private boolean buy(Kv kv, String buyer) {
-    return kv.transact(
-        tx -> {
-          attempts++;
-          boolean isFree = tx.tryDecrement(NAME, SEATS, 1);
-          if (isFree) {
-            tx.put(NAME, utf8("ticket/" + buyer), SEATS);
-          }
-          return isFree;
-        });
+    return kv.transact(tx -> {
+      attempts++;
+      boolean isFree = tx.tryDecrement(NAME, SEATS, 1);
+      if (isFree) {
+        tx.put(NAME, utf8("ticket/" + buyer), SEATS);
+      }
+      return isFree;
+    });
   }
 
   private void sellOut(RouteRule rule) {
@@ -92,12 +91,11 @@ class LastSeatsTest {
       cluster.thread(
           "buyer" + thread,
           () ->
-              kv.inTransaction(
-                  tx -> {
-                    attempts++;
-                    var unused = tx.tryDecrement(NAME, SEATS, 1);
-                    cluster.run(Duration.ofMillis(100));
-                  }));
+              kv.inTransaction(tx -> {
+                attempts++;
+                var unused = tx.tryDecrement(NAME, SEATS, 1);
+                cluster.run(Duration.ofMillis(100));
+              }));
     }
     cluster.join();
 
@@ -120,12 +118,11 @@ class LastSeatsTest {
           () -> {
             for (; calls[0] < 300; calls[0]++) {
               boolean hasSeat =
-                  kv.transact(
-                      tx -> {
-                        attempts++;
-                        tx.put(NAME, log, SEATS);
-                        return tx.tryDecrement(NAME, SEATS, 1);
-                      });
+                  kv.transact(tx -> {
+                    attempts++;
+                    tx.put(NAME, log, SEATS);
+                    return tx.tryDecrement(NAME, SEATS, 1);
+                  });
               if (hasSeat) {
                 kv.keyspace(NAME).increment(SEATS, 1);
               }

@@ -52,18 +52,17 @@ class LaterReadsTest {
     SimulationOptions options =
         SimulationOptions.defaults()
             .shards(shards)
-            .door(
-                node ->
-                    (context, request, responder) -> {
-                      if (request instanceof Request.Get || request instanceof Request.GetAll) {
-                        flags.add(context.isValidated());
-                        reads.add(request);
-                      }
-                      node.handle(
-                          context,
-                          isUnaware && context.isValidated() ? sequential(request) : request,
-                          responder);
-                    });
+            .door(node ->
+                (context, request, responder) -> {
+                  if (request instanceof Request.Get || request instanceof Request.GetAll) {
+                    flags.add(context.isValidated());
+                    reads.add(request);
+                  }
+                  node.handle(
+                      context,
+                      isUnaware && context.isValidated() ? sequential(request) : request,
+                      responder);
+                });
     cluster = ClusterDriver.start(options, Seeds.next("a simulated cluster"));
     // The controller spreads the leaders within this time.
     cluster.run(Duration.ofSeconds(20));
@@ -91,13 +90,12 @@ class LaterReadsTest {
     start(1);
     flags.clear();
 
-    kv.inTransaction(
-        tx -> {
-          KEYS.subList(0, 2).forEach(key -> read(tx, key));
-          if (attempts++ == 0) {
-            rival.keyspace(NAME).increment(KEYS.get(1), 1);
-          }
-        });
+    kv.inTransaction(tx -> {
+      KEYS.subList(0, 2).forEach(key -> read(tx, key));
+      if (attempts++ == 0) {
+        rival.keyspace(NAME).increment(KEYS.get(1), 1);
+      }
+    });
 
     assertThat(flags).containsExactly(false, true, false, false);
   }
@@ -132,13 +130,12 @@ class LaterReadsTest {
     for (long round = 1; round <= 40; round++) {
       long expected = round;
       rival.inTransaction(tx -> KEYS.forEach(key -> tx.increment(NAME, key, 1)));
-      kv.inTransaction(
-          tx -> {
-            attempts++;
-            assertThat(KEYS.subList(0, 6)).allMatch(key -> read(tx, key) == expected);
-            assertThat(tx.getAll(NAME, KEYS).values())
-                .allMatch(entry -> Codec.int64().decode(entry.value()) == expected);
-          });
+      kv.inTransaction(tx -> {
+        attempts++;
+        assertThat(KEYS.subList(0, 6)).allMatch(key -> read(tx, key) == expected);
+        assertThat(tx.getAll(NAME, KEYS).values())
+            .allMatch(entry -> Codec.int64().decode(entry.value()) == expected);
+      });
     }
 
     assertThat(attempts).isEqualTo(40);
@@ -176,21 +173,20 @@ class LaterReadsTest {
     rival.keyspace(NAME).increment(stale, 1);
 
     boolean isCurrent =
-        kv.transact(
-            tx -> {
-              attempts++;
-              assertThat(read(tx, first)).isZero();
-              if (use == Use.DECREMENTS) {
-                return tx.tryDecrement(NAME, stale, 1);
-              }
-              long value = read(tx, stale);
-              if (use == Use.THROWS && value == 0) {
-                throw new IllegalStateException("the counter is stale");
-              } else if (use == Use.COPIES) {
-                tx.increment(NAME, first, value);
-              }
-              return value == 1;
-            });
+        kv.transact(tx -> {
+          attempts++;
+          assertThat(read(tx, first)).isZero();
+          if (use == Use.DECREMENTS) {
+            return tx.tryDecrement(NAME, stale, 1);
+          }
+          long value = read(tx, stale);
+          if (use == Use.THROWS && value == 0) {
+            throw new IllegalStateException("the counter is stale");
+          } else if (use == Use.COPIES) {
+            tx.increment(NAME, first, value);
+          }
+          return value == 1;
+        });
 
     assertThat(isCurrent).isTrue();
   }

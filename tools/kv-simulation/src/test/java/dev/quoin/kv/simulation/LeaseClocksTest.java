@@ -120,13 +120,12 @@ class LeaseClocksTest {
         if (takesSnapshots) {
           kv.read(Set.of(Kv.DEFAULT_KEYSPACE), view -> true);
         } else {
-          kv.transact(
-              tx -> {
-                for (int key = 0; key < 20; key++) {
-                  tx.put(Kv.DEFAULT_KEYSPACE, utf8("key" + key), utf8("v"));
-                }
-                return true;
-              });
+          kv.transact(tx -> {
+            for (int key = 0; key < 20; key++) {
+              tx.put(Kv.DEFAULT_KEYSPACE, utf8("key" + key), utf8("v"));
+            }
+            return true;
+          });
         }
         cluster.run(Duration.ofMillis(300));
       }

@@ -109,15 +109,14 @@ class MovedLeaderSearchTest {
   private Runnable moveLeaderDuringARush(Kv busy) {
     isRushOver = false;
     IntStream.range(0, 8)
-        .forEach(
-            i ->
-                cluster.thread(
-                    "customer",
-                    () -> {
-                      while (!isRushOver) {
-                        checkOut(busy);
-                      }
-                    }));
+        .forEach(i ->
+            cluster.thread(
+                "customer",
+                () -> {
+                  while (!isRushOver) {
+                    checkOut(busy);
+                  }
+                }));
     cluster.run(Duration.ofMillis(random.nextInt(20, 100)));
     String leader = Objects.requireNonNull(shardOf(STOCK).leader());
     Runnable end;
@@ -141,11 +140,10 @@ class MovedLeaderSearchTest {
 
   private void checkOut(Kv kv) {
     Bytes order = utf8("order/" + orders++);
-    kv.inTransaction(
-        tx -> {
-          if (tx.get(ORDERS, order).isEmpty() && tx.tryDecrement(STOCK, PRODUCT, 1)) {
-            tx.put(ORDERS, order, PRODUCT);
-          }
-        });
+    kv.inTransaction(tx -> {
+      if (tx.get(ORDERS, order).isEmpty() && tx.tryDecrement(STOCK, PRODUCT, 1)) {
+        tx.put(ORDERS, order, PRODUCT);
+      }
+    });
   }
 }

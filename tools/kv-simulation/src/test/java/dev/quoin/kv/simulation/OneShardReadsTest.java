@@ -200,13 +200,10 @@ class OneShardReadsTest {
   void functionRunsAgainIfItsRangeHasChanged() {
     List<Long> counts = new ArrayList<>();
 
-    kv.transact(
-        tx -> {
-          counts.add(tx.stream(NAME, Scan.all()).count());
-          return counts.size() == 1
-              ? cluster.await(cluster.asyncKeyspace(NAME).put(KEY, KEY))
-              : null;
-        });
+    kv.transact(tx -> {
+      counts.add(tx.stream(NAME, Scan.all()).count());
+      return counts.size() == 1 ? cluster.await(cluster.asyncKeyspace(NAME).put(KEY, KEY)) : null;
+    });
 
     assertThat(counts).containsExactly(1L, 2L);
   }

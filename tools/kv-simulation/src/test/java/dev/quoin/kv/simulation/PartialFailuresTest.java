@@ -32,13 +32,12 @@ class PartialFailuresTest {
   private static final SimulationOptions OPTIONS = SimulationOptions.defaults().shards(3);
 
   private static void transfer(Kv kv) {
-    kv.transact(
-        tx -> {
-          for (int i = 0; i < 8; i++) {
-            tx.increment(Kv.DEFAULT_KEYSPACE, utf8("k" + i), 1);
-          }
-          return true;
-        });
+    kv.transact(tx -> {
+      for (int i = 0; i < 8; i++) {
+        tx.increment(Kv.DEFAULT_KEYSPACE, utf8("k" + i), 1);
+      }
+      return true;
+    });
   }
 
   private static void assertNoStall(ClusterDriver cluster, Kv kv) {

@@ -33,13 +33,12 @@ public final class RecoveredKeys {
             Platform.system(),
             options.log(),
             name -> options.engine())) {
-      recovery.replay(
-          row -> {
-            if (!new Cell(row.keyspace(), row.key(), Objects.requireNonNull(row.stored()))
-                .isTombstone()) {
-              live.add(row.key());
-            }
-          });
+      recovery.replay(row -> {
+        if (!new Cell(row.keyspace(), row.key(), Objects.requireNonNull(row.stored()))
+            .isTombstone()) {
+          live.add(row.key());
+        }
+      });
     }
     return live;
   }

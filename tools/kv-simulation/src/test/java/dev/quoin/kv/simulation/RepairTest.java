@@ -364,13 +364,12 @@ class RepairTest {
         }
         AtomicInteger written = new AtomicInteger();
         KvException full =
-            failure(
-                () -> {
-                  while (written.get() < 100) {
-                    limited.put(utf8("key-" + written.getAndIncrement()), value);
-                    cluster.run(Duration.ofMillis(100));
-                  }
-                });
+            failure(() -> {
+              while (written.get() < 100) {
+                limited.put(utf8("key-" + written.getAndIncrement()), value);
+                cluster.run(Duration.ofMillis(100));
+              }
+            });
         assertThat(full.code()).isEqualTo(ErrorCode.NO_SPACE);
         assertThat(full).hasMessageContaining("quota of 20000 bytes");
         assertThat(written.get()).isBetween(19, 40);
@@ -380,15 +379,13 @@ class RepairTest {
           cluster.run(Duration.ofSeconds(1));
           limited.expire(utf8("same"), Expiry.after(Duration.ofHours(1)));
           assertThat(
-                  failure(
-                          () ->
-                              cluster
-                                  .client()
-                                  .transact(
-                                      tx -> {
-                                        tx.put(limited.name(), utf8("k"), value);
-                                        return true;
-                                      }))
+                  failure(() ->
+                          cluster
+                              .client()
+                              .transact(tx -> {
+                                tx.put(limited.name(), utf8("k"), value);
+                                return true;
+                              }))
                       .code())
               .isEqualTo(ErrorCode.NO_SPACE);
           assertThat(

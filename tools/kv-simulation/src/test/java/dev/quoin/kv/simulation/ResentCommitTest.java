@@ -48,11 +48,10 @@ class ResentCommitTest {
       assertThat(second.response()).isEqualTo(first.response());
       assertThat(ClusterOperations.groups(cluster, ClusterOperations.POOL))
           .hasSize(3)
-          .allSatisfy(
-              group ->
-                  assertThat(ReadToken.decode(second.token()).index(group))
-                      .isPositive()
-                      .isGreaterThanOrEqualTo(ReadToken.decode(first.token()).index(group)));
+          .allSatisfy(group ->
+              assertThat(ReadToken.decode(second.token()).index(group))
+                  .isPositive()
+                  .isGreaterThanOrEqualTo(ReadToken.decode(first.token()).index(group)));
     }
   }
 

@@ -144,14 +144,13 @@ class SequentialReadsTest {
     slowDownAFollower();
 
     calls()
-        .forEach(
-            (name, call) -> {
-              for (int i = 0; i < ROUNDS; i++) {
-                operator.put(KEY, ONE);
-                Version shown = call.get();
-                assertThat(sequential(settings)).as("after %s", name).isGreaterThanOrEqualTo(shown);
-              }
-            });
+        .forEach((name, call) -> {
+          for (int i = 0; i < ROUNDS; i++) {
+            operator.put(KEY, ONE);
+            Version shown = call.get();
+            assertThat(sequential(settings)).as("after %s", name).isGreaterThanOrEqualTo(shown);
+          }
+        });
   }
 
   @ParameterizedTest

@@ -131,14 +131,13 @@ class SharedClientTest {
     List<Long> epochs = new ArrayList<>();
     SimulationOptions recording =
         SimulationOptions.defaults()
-            .door(
-                node ->
-                    (context, request, responder) -> {
-                      if (request instanceof Request.Put) {
-                        epochs.add(context.mapEpoch());
-                      }
-                      node.handle(context, request, responder);
-                    });
+            .door(node ->
+                (context, request, responder) -> {
+                  if (request instanceof Request.Put) {
+                    epochs.add(context.mapEpoch());
+                  }
+                  node.handle(context, request, responder);
+                });
     try (ClusterDriver cluster = ClusterDriver.start(recording, 1)) {
       Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
       keyspace.put(utf8("key"), utf8("before"));

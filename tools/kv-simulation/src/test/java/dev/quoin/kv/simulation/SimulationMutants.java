@@ -148,12 +148,10 @@ final class SimulationMutants {
         (original, none) -> {
           boolean isOfClient =
               StackWalker.getInstance()
-                  .walk(
-                      frames ->
-                          frames.anyMatch(
-                              it ->
-                                  it.getClassName().equals(HeldSnapshot.class.getName())
-                                      && it.getMethodName().equals("<init>")));
+                  .walk(frames ->
+                      frames.anyMatch(it ->
+                          it.getClassName().equals(HeldSnapshot.class.getName())
+                              && it.getMethodName().equals("<init>")));
           Snapshot first = (Snapshot) Objects.requireNonNull(original.call(none));
           return isOfClient ? new LateSnapshot(first, original) : first;
         });
@@ -201,9 +199,8 @@ final class SimulationMutants {
 
   static SimulationOptions log(SimulationOptions base, Map<String, Interceptor> methods) {
     PhysicalLogFactory real = base.log();
-    return base.log(
-        (directory, platform) ->
-            Proxies.intercept(PhysicalLog.class, real.open(directory, platform), methods));
+    return base.log((directory, platform) ->
+        Proxies.intercept(PhysicalLog.class, real.open(directory, platform), methods));
   }
 
   static SimulationOptions engine(SimulationOptions base, Map<String, Interceptor> methods) {
@@ -275,10 +272,8 @@ final class SimulationMutants {
   }
 
   private static SimulationOptions requests(SimulationOptions base, UnaryOperator<Request> change) {
-    return base.door(
-        handler ->
-            (context, request, responder) ->
-                handler.handle(context, change.apply(request), responder));
+    return base.door(handler ->
+        (context, request, responder) -> handler.handle(context, change.apply(request), responder));
   }
 
   private static Request eventual(Request request) {
@@ -377,12 +372,11 @@ final class SimulationMutants {
     return new Response.Changes(
         delivered.keyspace(),
         delivered.parts().stream()
-            .map(
-                part ->
-                    new Response.Changes.Part(
-                        part.group(),
-                        part.position(),
-                        part.changes().stream().filter(which.negate()).toList()))
+            .map(part ->
+                new Response.Changes.Part(
+                    part.group(),
+                    part.position(),
+                    part.changes().stream().filter(which.negate()).toList()))
             .toList());
   }
 

@@ -42,12 +42,11 @@ class SimulationTest {
                 SimulationMutants.log(
                     SimulationOptions.defaults(), Map.of("sync", noting("log", used))),
                 Map.of("write", noting("engine", used)))
-            .door(
-                handler ->
-                    (context, request, responder) -> {
-                      used.add("door");
-                      handler.handle(context, request, responder);
-                    });
+            .door(handler ->
+                (context, request, responder) -> {
+                  used.add("door");
+                  handler.handle(context, request, responder);
+                });
     Simulation simulation = new Simulation(observed, LENGTH).scenario(scenario);
     long seed = Seeds.next("a repeated run");
 

@@ -258,10 +258,8 @@ class SplitTest {
 
   private static List<Response> send(ClusterDriver cluster, List<Request> writes) {
     return IntStream.range(0, writes.size())
-        .mapToObj(
-            i ->
-                cluster.await(
-                    cluster.call(writes.get(i), context -> context.withSession(7, i + 1, 0))))
+        .mapToObj(i ->
+            cluster.await(cluster.call(writes.get(i), context -> context.withSession(7, i + 1, 0))))
         .toList();
   }
 
@@ -290,11 +288,10 @@ class SplitTest {
       List<String> catalog = ClusterOperations.holders(cluster, 0);
       List<String> victims =
           Stream.of(1, 2)
-              .map(
-                  parent ->
-                      ClusterOperations.holders(cluster, parent).stream()
-                          .filter(node -> !catalog.contains(node))
-                          .toList())
+              .map(parent ->
+                  ClusterOperations.holders(cluster, parent).stream()
+                      .filter(node -> !catalog.contains(node))
+                      .toList())
               .filter(nodes -> nodes.size() >= 2)
               .findFirst()
               .orElseThrow();
@@ -349,14 +346,11 @@ class SplitTest {
     Map<String, Consumer<Integer>> disks = new HashMap<>();
     SimulationOptions usual = SimulationOptions.defaults().nodes(6).shards(3);
     SimulationOptions options =
-        usual.log(
-            (directory, platform) ->
-                counting(
-                    usual.log().open(directory, platform),
-                    bytes ->
-                        disks
-                            .getOrDefault(directory.getName(0).toString(), none -> {})
-                            .accept(bytes)));
+        usual.log((directory, platform) ->
+            counting(
+                usual.log().open(directory, platform),
+                bytes ->
+                    disks.getOrDefault(directory.getName(0).toString(), none -> {}).accept(bytes)));
     try (ClusterDriver cluster =
         ClusterDriver.start(
             options, new NodeLimits(256 << 20, ClusterOptions.DEFAULT_SNAPSHOT_EVERY), 3, seed)) {

@@ -65,15 +65,14 @@ class TransactionsTest {
     Deque<Supplier<CompletableFuture<?>>> meanwhile = new ArrayDeque<>();
     SimulationOptions options =
         SimulationOptions.defaults()
-            .door(
-                handler ->
-                    (context, request, responder) ->
-                        handler.handle(
-                            context,
-                            request,
-                            request instanceof Request.Transact && !meanwhile.isEmpty()
-                                ? droppingResponse(responder, meanwhile.remove())
-                                : responder));
+            .door(handler ->
+                (context, request, responder) ->
+                    handler.handle(
+                        context,
+                        request,
+                        request instanceof Request.Transact && !meanwhile.isEmpty()
+                            ? droppingResponse(responder, meanwhile.remove())
+                            : responder));
     Kv kv = VirtualCluster.start(options, Seeds.next("a simulated cluster")).client();
     Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
     for (int i = 0; i < 10; i++) {
@@ -110,29 +109,27 @@ class TransactionsTest {
             for (int i = 0; i < 20; i++) {
               Bytes from = utf8("a" + random.nextInt(20));
               Bytes to = utf8("a" + random.nextInt(20));
-              writer.transact(
-                  tx -> {
-                    tx.increment(Kv.DEFAULT_KEYSPACE, from, -1);
-                    tx.increment(Kv.DEFAULT_KEYSPACE, to, 1);
-                    return null;
-                  });
+              writer.transact(tx -> {
+                tx.increment(Kv.DEFAULT_KEYSPACE, from, -1);
+                tx.increment(Kv.DEFAULT_KEYSPACE, to, 1);
+                return null;
+              });
             }
           });
     }
     for (int i = 0; i < 10; i++) {
       long sum =
-          kv.transact(
-              tx -> {
-                long all = 0;
-                for (Scan scan = Scan.prefix(utf8("a")); scan != null; ) {
-                  Page page = tx.scan(Kv.DEFAULT_KEYSPACE, scan);
-                  for (Entry entry : page.entries()) {
-                    all += Long.parseLong(entry.value().toUtf8());
-                  }
-                  scan = page.next();
-                }
-                return all;
-              });
+          kv.transact(tx -> {
+            long all = 0;
+            for (Scan scan = Scan.prefix(utf8("a")); scan != null; ) {
+              Page page = tx.scan(Kv.DEFAULT_KEYSPACE, scan);
+              for (Entry entry : page.entries()) {
+                all += Long.parseLong(entry.value().toUtf8());
+              }
+              scan = page.next();
+            }
+            return all;
+          });
       assertThat(sum).isEqualTo(200);
     }
     cluster.join();

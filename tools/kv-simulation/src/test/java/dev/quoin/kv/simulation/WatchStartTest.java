@@ -26,13 +26,12 @@ class WatchStartTest {
     try (ClusterDriver cluster = ClusterOperations.start(3, 4)) {
       Kv kv = cluster.client();
       for (int round = 0; round < 10; round++) {
-        kv.transact(
-            tx -> {
-              for (int i = 0; i < 16; i++) {
-                tx.increment(Kv.DEFAULT_KEYSPACE, utf8("key-" + i), 1);
-              }
-              return null;
-            });
+        kv.transact(tx -> {
+          for (int i = 0; i < 16; i++) {
+            tx.increment(Kv.DEFAULT_KEYSPACE, utf8("key-" + i), 1);
+          }
+          return null;
+        });
         try (Watch watch = kv.keyspace(Kv.DEFAULT_KEYSPACE).watch(KeyRange.all())) {
           assertThat(watch.next(Duration.ofMillis(200))).isEmpty();
         }

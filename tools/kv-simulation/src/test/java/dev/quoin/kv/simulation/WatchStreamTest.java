@@ -50,14 +50,13 @@ class WatchStreamTest {
                 cluster
                     .node(node)
                     .call(request, timeout, UnaryOperator.identity())
-                    .whenComplete(
-                        (response, failure) -> {
-                          if (failure == null) {
-                            responder.answer(response, true);
-                          } else {
-                            responder.fail((KvException) Futures.unwrap(failure));
-                          }
-                        });
+                    .whenComplete((response, failure) -> {
+                      if (failure == null) {
+                        responder.answer(response, true);
+                      } else {
+                        responder.fail((KvException) Futures.unwrap(failure));
+                      }
+                    });
           };
       WatchStream.start(
           handler,

@@ -86,9 +86,8 @@ final class WordLists {
             word + " to commit",
             () ->
                 leader(group)
-                    .map(
-                        node ->
-                            append(node, group, word).handle((done, failure) -> failure == null))
+                    .map(node ->
+                        append(node, group, word).handle((done, failure) -> failure == null))
                     .filter(cluster::await));
   }
 

@@ -188,19 +188,18 @@ abstract class CheckpointTck extends StorageSuite {
     AtomicBoolean done = new AtomicBoolean();
     AtomicInteger acknowledged = new AtomicInteger();
     Workers workers = new Workers();
-    workers.start(
-        () -> {
-          try (WriteBatch batch = engine.newBatch()) {
-            for (int i = 1; !done.get() && i < 200_000; i++) {
-              batch.clear();
-              batch.put(table, key(0), value(i));
-              batch.put(table, key(1 + i % 1000), value(i));
-              batch.put(other, key(0), value(i));
-              engine.write(batch, Durability.BUFFERED);
-              acknowledged.set(i);
-            }
-          }
-        });
+    workers.start(() -> {
+      try (WriteBatch batch = engine.newBatch()) {
+        for (int i = 1; !done.get() && i < 200_000; i++) {
+          batch.clear();
+          batch.put(table, key(0), value(i));
+          batch.put(table, key(1 + i % 1000), value(i));
+          batch.put(other, key(0), value(i));
+          engine.write(batch, Durability.BUFFERED);
+          acknowledged.set(i);
+        }
+      }
+    });
     for (int i = 0; i < 3; i++) {
       int before = acknowledged.get();
       while (acknowledged.get() < before + 100 && !workers.hasFailed()) {

@@ -64,28 +64,26 @@ abstract class ConcurrencyTck extends StorageSuite {
     Workers workers = new Workers();
     for (int w = 0; w < WRITERS; w++) {
       int writer = w;
-      workers.start(
-          () -> {
-            try {
-              for (int i = 1; i <= writes && !workers.hasFailed(); i++) {
-                int k = writer + WRITERS * (i % (KEYS / WRITERS));
-                engine.put(table, key(k), value(i), durability(i));
-                acknowledged.set(k, i);
-              }
-            } finally {
-              writing.decrementAndGet();
-            }
-          });
+      workers.start(() -> {
+        try {
+          for (int i = 1; i <= writes && !workers.hasFailed(); i++) {
+            int k = writer + WRITERS * (i % (KEYS / WRITERS));
+            engine.put(table, key(k), value(i), durability(i));
+            acknowledged.set(k, i);
+          }
+        } finally {
+          writing.decrementAndGet();
+        }
+      });
     }
     workers.start(() -> assertMonotonic(acknowledged, writing, seen -> readOne(engine, seen)));
     workers.start(() -> assertMonotonic(acknowledged, writing, this::readSnapshot));
     workers.start(() -> assertMonotonic(acknowledged, writing, seen -> readAll(engine, seen)));
-    workers.start(
-        () -> {
-          while (writing.get() > 0) {
-            engine.compact();
-          }
-        });
+    workers.start(() -> {
+      while (writing.get() > 0) {
+        engine.compact();
+      }
+    });
     workers.join();
     for (int k = 0; k < KEYS; k++) {
       assertThat(number(engine.get(table, key(k)))).as("key %s", k).isPositive();
@@ -148,14 +146,13 @@ abstract class ConcurrencyTck extends StorageSuite {
     assertReadsAgree(
         writes(),
         number ->
-            writeInBatch(
-                batch -> {
-                  batch.put(table, key(0), value(number));
-                  for (int k = 1; k <= KEYS; k++) {
-                    batch.delete(table, key((number - 1) % 2 * KEYS + k));
-                    batch.put(table, key(number % 2 * KEYS + k), value(number));
-                  }
-                }),
+            writeInBatch(batch -> {
+              batch.put(table, key(0), value(number));
+              for (int k = 1; k <= KEYS; k++) {
+                batch.delete(table, key((number - 1) % 2 * KEYS + k));
+                batch.put(table, key(number % 2 * KEYS + k), value(number));
+              }
+            }),
         (value, seen) -> number(value));
   }
 
@@ -188,35 +185,33 @@ abstract class ConcurrencyTck extends StorageSuite {
     AtomicInteger written = new AtomicInteger();
     AtomicInteger checked = new AtomicInteger();
     Workers workers = new Workers();
-    workers.start(
-        () -> {
-          ReadKind[] kinds = ReadKind.values();
-          for (int number = 1; number <= writes && !workers.hasFailed(); number++) {
-            ReadKind first = kinds[number / 2 % kinds.length];
-            ReadKind second = kinds[number / 2 / kinds.length % kinds.length];
-            for (int polls = 1;
-                written.get() < number
-                    && progress.apply(read(first, key), number - 1) < number
-                    && !workers.hasFailed();
-                polls++) {
-              if (polls % 200 == 0) {
-                Workers.pauseBriefly();
-              }
-            }
-            assertThat(progress.apply(read(second, key), number - 1))
-                .as("the write that %s sees after %s", second, first)
-                .isEqualTo(number);
-            checked.set(number);
+    workers.start(() -> {
+      ReadKind[] kinds = ReadKind.values();
+      for (int number = 1; number <= writes && !workers.hasFailed(); number++) {
+        ReadKind first = kinds[number / 2 % kinds.length];
+        ReadKind second = kinds[number / 2 / kinds.length % kinds.length];
+        for (int polls = 1;
+            written.get() < number
+                && progress.apply(read(first, key), number - 1) < number
+                && !workers.hasFailed();
+            polls++) {
+          if (polls % 200 == 0) {
+            Workers.pauseBriefly();
           }
-        });
-    workers.start(
-        () -> {
-          for (int number = 1; number <= writes && !workers.hasFailed(); number++) {
-            write.accept(number);
-            written.set(number);
-            awaitValue(checked, number, workers);
-          }
-        });
+        }
+        assertThat(progress.apply(read(second, key), number - 1))
+            .as("the write that %s sees after %s", second, first)
+            .isEqualTo(number);
+        checked.set(number);
+      }
+    });
+    workers.start(() -> {
+      for (int number = 1; number <= writes && !workers.hasFailed(); number++) {
+        write.accept(number);
+        written.set(number);
+        awaitValue(checked, number, workers);
+      }
+    });
     workers.join();
   }
 
@@ -254,22 +249,19 @@ abstract class ConcurrencyTck extends StorageSuite {
     AtomicInteger written = new AtomicInteger();
     AtomicInteger checked = new AtomicInteger();
     Workers workers = new Workers();
-    workers.start(
-        () -> {
-          for (int round = 1; round <= rounds; round++) {
-            awaitValue(written, round, workers);
-            assertThat(engine.get(table, key(round % 5)))
-                .as("overwritten key")
-                .isEqualTo(value(round));
-            assertThat(engine.get(table, key(100 + round))).as("new key").isEqualTo(value(round));
-            assertThat(engine.get(table, key(100 + round - 1))).as("deleted key").isNull();
-            if (round % 20 == 0) {
-              assertThat(Samples.keys(engine, table, KeyRange.atLeast(key(100))))
-                  .containsExactly(key(100 + round));
-            }
-            checked.set(round);
-          }
-        });
+    workers.start(() -> {
+      for (int round = 1; round <= rounds; round++) {
+        awaitValue(written, round, workers);
+        assertThat(engine.get(table, key(round % 5))).as("overwritten key").isEqualTo(value(round));
+        assertThat(engine.get(table, key(100 + round))).as("new key").isEqualTo(value(round));
+        assertThat(engine.get(table, key(100 + round - 1))).as("deleted key").isNull();
+        if (round % 20 == 0) {
+          assertThat(Samples.keys(engine, table, KeyRange.atLeast(key(100))))
+              .containsExactly(key(100 + round));
+        }
+        checked.set(round);
+      }
+    });
     for (int round = 1; round <= rounds && !workers.hasFailed(); round++) {
       engine.put(table, key(round % 5), value(round), durability(round));
       engine.put(table, key(100 + round), value(round), Durability.BUFFERED);
@@ -298,15 +290,14 @@ abstract class ConcurrencyTck extends StorageSuite {
     Workers workers = new Workers();
     for (int w = 0; w < 4; w++) {
       int writer = w;
-      workers.start(
-          () -> {
-            for (int i = 0; i < writes; i++) {
-              for (int k = 0; k < 4; k++) {
-                Bytes value = Bytes.utf8("by-" + writer + "-" + i);
-                engine.put(table, key(k), value, Durability.BUFFERED);
-              }
-            }
-          });
+      workers.start(() -> {
+        for (int i = 0; i < writes; i++) {
+          for (int k = 0; k < 4; k++) {
+            Bytes value = Bytes.utf8("by-" + writer + "-" + i);
+            engine.put(table, key(k), value, Durability.BUFFERED);
+          }
+        }
+      });
     }
     workers.join();
     List<Samples.Pair> finalEntries = Samples.pairs(engine, table);
@@ -344,39 +335,35 @@ abstract class ConcurrencyTck extends StorageSuite {
     writeNumber(other, 0);
     Workers workers = new Workers();
     for (int w = 0; w < 2; w++) {
-      workers.start(
-          () -> {
-            try {
-              for (int i = 0; i < writes && !workers.hasFailed(); i++) {
-                writeNumber(other, numbers.incrementAndGet());
-              }
-            } finally {
-              writing.decrementAndGet();
-            }
-          });
-    }
-    workers.start(
-        () -> {
-          do {
-            assertOneNumber(Samples.pairs(engine, table));
-            assertOneNumber(Samples.pairs(engine, other, ScanRange.reverse(KeyRange.all())));
-            assertOneNumber(engine.readConsistently(state -> readBoth(state, other)));
-          } while (writing.get() > 0);
-        });
-    workers.start(
-        () -> {
-          do {
-            try (Snapshot snapshot = engine.snapshot()) {
-              assertOneNumber(readBoth(snapshot, other));
-            }
-          } while (writing.get() > 0);
-        });
-    workers.start(
-        () -> {
-          while (writing.get() > 0) {
-            engine.compact();
+      workers.start(() -> {
+        try {
+          for (int i = 0; i < writes && !workers.hasFailed(); i++) {
+            writeNumber(other, numbers.incrementAndGet());
           }
-        });
+        } finally {
+          writing.decrementAndGet();
+        }
+      });
+    }
+    workers.start(() -> {
+      do {
+        assertOneNumber(Samples.pairs(engine, table));
+        assertOneNumber(Samples.pairs(engine, other, ScanRange.reverse(KeyRange.all())));
+        assertOneNumber(engine.readConsistently(state -> readBoth(state, other)));
+      } while (writing.get() > 0);
+    });
+    workers.start(() -> {
+      do {
+        try (Snapshot snapshot = engine.snapshot()) {
+          assertOneNumber(readBoth(snapshot, other));
+        }
+      } while (writing.get() > 0);
+    });
+    workers.start(() -> {
+      while (writing.get() > 0) {
+        engine.compact();
+      }
+    });
     workers.join();
     assertOneNumber(Samples.pairs(engine, table));
     assertThat(Samples.pairs(engine, other)).isEqualTo(Samples.pairs(engine, table));
@@ -409,46 +396,42 @@ abstract class ConcurrencyTck extends StorageSuite {
   @Test
   void scansAreOrderedAndCompleteDuringWritesAndCompaction() {
     int writes = writes();
-    writeInBatch(
-        batch -> {
-          for (int k = 0; k < 600; k += 2) {
-            batch.put(table, key(k), value(k));
-          }
-        });
+    writeInBatch(batch -> {
+      for (int k = 0; k < 600; k += 2) {
+        batch.put(table, key(k), value(k));
+      }
+    });
     AtomicInteger writing = new AtomicInteger(2);
     Workers workers = new Workers();
     for (int w = 0; w < 2; w++) {
       SplittableRandom random = new SplittableRandom(w);
-      workers.start(
-          () -> {
-            try {
-              for (int i = 0; i < writes && !workers.hasFailed(); i++) {
-                int k = random.nextInt(300) * 2 + 1;
-                if (random.nextBoolean()) {
-                  put(k);
-                } else {
-                  delete(key(k));
-                }
-              }
-            } finally {
-              writing.decrementAndGet();
+      workers.start(() -> {
+        try {
+          for (int i = 0; i < writes && !workers.hasFailed(); i++) {
+            int k = random.nextInt(300) * 2 + 1;
+            if (random.nextBoolean()) {
+              put(k);
+            } else {
+              delete(key(k));
             }
-          });
+          }
+        } finally {
+          writing.decrementAndGet();
+        }
+      });
     }
     for (boolean reverse : new boolean[] {false, true}) {
-      workers.start(
-          () -> {
-            do {
-              assertOrderedAndComplete(new ScanRange(KeyRange.all(), reverse, false));
-            } while (writing.get() > 0);
-          });
+      workers.start(() -> {
+        do {
+          assertOrderedAndComplete(new ScanRange(KeyRange.all(), reverse, false));
+        } while (writing.get() > 0);
+      });
     }
-    workers.start(
-        () -> {
-          while (writing.get() > 0) {
-            engine.compact();
-          }
-        });
+    workers.start(() -> {
+      while (writing.get() > 0) {
+        engine.compact();
+      }
+    });
     workers.join();
   }
 

@@ -69,17 +69,16 @@ final class CrashChild {
   /** Halts this process when its parent exits. */
   static void watchParent() {
     Thread watch =
-        new Thread(
-            () -> {
-              try {
-                while (System.in.read() >= 0) {
-                  Thread.onSpinWait();
-                }
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-              Runtime.getRuntime().halt(FAILED);
-            });
+        new Thread(() -> {
+          try {
+            while (System.in.read() >= 0) {
+              Thread.onSpinWait();
+            }
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+          Runtime.getRuntime().halt(FAILED);
+        });
     watch.setDaemon(true);
     watch.start();
   }
@@ -141,13 +140,12 @@ final class CrashChild {
   private void haltSoon() {
     long due = System.nanoTime() + plan.at() * 1000L;
     Thread timer =
-        new Thread(
-            () -> {
-              while (System.nanoTime() < due) {
-                Thread.onSpinWait();
-              }
-              halt();
-            });
+        new Thread(() -> {
+          while (System.nanoTime() < due) {
+            Thread.onSpinWait();
+          }
+          halt();
+        });
     timer.setDaemon(true);
     timer.start();
   }

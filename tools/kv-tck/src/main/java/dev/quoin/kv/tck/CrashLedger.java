@@ -69,11 +69,10 @@ final class CrashLedger {
     for (int thread = 0; thread < CrashPlan.THREADS; thread++) {
       allow(plan, thread, allowed);
     }
-    allowed.forEach(
-        (key, states) ->
-            assertThat(states.contains(Optional.ofNullable(found.get(key))))
-                .as("%s holds %s, but the allowed values are %s", key, found.get(key), states)
-                .isTrue());
+    allowed.forEach((key, states) ->
+        assertThat(states.contains(Optional.ofNullable(found.get(key))))
+            .as("%s holds %s, but the allowed values are %s", key, found.get(key), states)
+            .isTrue());
     assertThat(allowed.keySet()).as("keys ever written").containsAll(found.keySet());
     assertBatchesAtomic(found);
     assertTables(engine);
@@ -93,16 +92,14 @@ final class CrashLedger {
           turn <= synced || (turn <= last && operation.durability() != Durability.NONE);
       operation
           .effects()
-          .forEach(
-              (key, state) -> {
-                List<Optional<Bytes>> states =
-                    allowed.computeIfAbsent(
-                        key, unseen -> new ArrayList<>(List.of(Optional.empty())));
-                if (isDurable) {
-                  states.clear();
-                }
-                states.add(state);
-              });
+          .forEach((key, state) -> {
+            List<Optional<Bytes>> states =
+                allowed.computeIfAbsent(key, unseen -> new ArrayList<>(List.of(Optional.empty())));
+            if (isDurable) {
+              states.clear();
+            }
+            states.add(state);
+          });
     }
   }
 
@@ -121,15 +118,14 @@ final class CrashLedger {
   }
 
   private static void assertBatchesAtomic(Map<CrashKey, Bytes> found) {
-    found.forEach(
-        (key, value) -> {
-          if (key.key().startsWith(Bytes.utf8("pair-"))) {
-            String other = key.table().equals("a") ? "b" : "a";
-            assertThat(found.get(new CrashKey(other, key.key())))
-                .as("%s in table %s, which the same batch wrote", key, other)
-                .isEqualTo(value);
-          }
-        });
+    found.forEach((key, value) -> {
+      if (key.key().startsWith(Bytes.utf8("pair-"))) {
+        String other = key.table().equals("a") ? "b" : "a";
+        assertThat(found.get(new CrashKey(other, key.key())))
+            .as("%s in table %s, which the same batch wrote", key, other)
+            .isEqualTo(value);
+      }
+    });
   }
 
   /** Checks that a checkpoint is intact and has no partial batch; its age is not checked. */

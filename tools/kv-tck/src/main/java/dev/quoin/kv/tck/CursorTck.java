@@ -293,14 +293,13 @@ abstract class CursorTck extends StorageSuite {
       try (Cursor cursor = engine.scan(table, range);
           Cursor advanced = engine.scan(table, range)) {
         assertThat(advanced.next()).isTrue();
-        writeInBatch(
-            batch -> {
-              for (int i = 100; i < 1100; i += 3) {
-                batch.put(table, key(i), value(-i));
-                batch.delete(table, key(i + 1));
-                batch.put(table, key(i).concat(bytes(reverse ? 1 : 2)), value(i));
-              }
-            });
+        writeInBatch(batch -> {
+          for (int i = 100; i < 1100; i += 3) {
+            batch.put(table, key(i), value(-i));
+            batch.delete(table, key(i + 1));
+            batch.put(table, key(i).concat(bytes(reverse ? 1 : 2)), value(i));
+          }
+        });
         engine.sync();
         engine.compact();
         assertThat(Samples.rest(cursor)).as("reverse: %s", reverse).isEqualTo(expected);

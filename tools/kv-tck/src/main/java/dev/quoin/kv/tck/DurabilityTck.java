@@ -67,10 +67,9 @@ abstract class DurabilityTck extends StorageSuite {
     List<Samples.Pair> recovered = Samples.pairs(engine, table);
     assertThat(Samples.pairs(engine, engine.table("other"))).isEqualTo(recovered);
     assertThat(recovered)
-        .allSatisfy(
-            pair ->
-                assertThat(pair.value().toUtf8())
-                    .endsWith("-" + Integer.parseInt(pair.key().toUtf8().substring(4))));
+        .allSatisfy(pair ->
+            assertThat(pair.value().toUtf8())
+                .endsWith("-" + Integer.parseInt(pair.key().toUtf8().substring(4))));
   }
 
   @Test
@@ -256,14 +255,13 @@ abstract class DurabilityTck extends StorageSuite {
     Workers workers = new Workers();
     for (int t = 0; t < THREADS; t++) {
       int thread = t;
-      workers.start(
-          () -> {
-            start.await();
-            for (int i = 0; i < writes; i++) {
-              int number = thread * writes + i;
-              engine.put(table, key(number), value(number), Durability.SYNC);
-            }
-          });
+      workers.start(() -> {
+        start.await();
+        for (int i = 0; i < writes; i++) {
+          int number = thread * writes + i;
+          engine.put(table, key(number), value(number), Durability.SYNC);
+        }
+      });
     }
     start.countDown();
     workers.join();

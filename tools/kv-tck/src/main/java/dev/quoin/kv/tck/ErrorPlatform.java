@@ -126,13 +126,12 @@ final class ErrorPlatform {
 
   private String point(Method method) {
     return method.getName()
-        + STACK.walk(
-            frames ->
-                frames
-                    .filter(frame -> isUnderTest(frame.getDeclaringClass()))
-                    .limit(depth)
-                    .map(frame -> " < " + frame.getFileName() + ":" + frame.getLineNumber())
-                    .collect(Collectors.joining()));
+        + STACK.walk(frames ->
+            frames
+                .filter(frame -> isUnderTest(frame.getDeclaringClass()))
+                .limit(depth)
+                .map(frame -> " < " + frame.getFileName() + ":" + frame.getLineNumber())
+                .collect(Collectors.joining()));
   }
 
   private static boolean isUnderTest(Class<?> type) {

@@ -80,17 +80,16 @@ final class ErrorScript {
   }
 
   private void transact(Batch batch) {
-    kv.transact(
-        transaction -> {
-          for (Batch.Write write : batch.writes()) {
-            if (write instanceof Batch.Put put) {
-              transaction.put(BatchLedger.KEYSPACE, put.key(), put.value(), put.expiry());
-            } else {
-              transaction.delete(BatchLedger.KEYSPACE, write.key());
-            }
-          }
-          return true;
-        });
+    kv.transact(transaction -> {
+      for (Batch.Write write : batch.writes()) {
+        if (write instanceof Batch.Put put) {
+          transaction.put(BatchLedger.KEYSPACE, put.key(), put.value(), put.expiry());
+        } else {
+          transaction.delete(BatchLedger.KEYSPACE, write.key());
+        }
+      }
+      return true;
+    });
   }
 
   private void lock() {

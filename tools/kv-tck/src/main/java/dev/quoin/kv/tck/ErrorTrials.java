@@ -93,15 +93,14 @@ final class ErrorTrials {
     boolean closesCleanly = false;
     try {
       ErrorRecoveryCheck recoveryCheck =
-          onNewThread(
-              () -> {
-                ledger.check(kv);
-                ErrorRecoveryCheck check =
-                    new ErrorRecoveryCheck(kv, ledger, () -> time.advance(Duration.ofSeconds(1)));
-                errors.arm(random.nextBoolean() ? OutOfMemoryError::new : StackOverflowError::new);
-                new ErrorScript(kit, kv, ledger, time, errors).run();
-                return check;
-              });
+          onNewThread(() -> {
+            ledger.check(kv);
+            ErrorRecoveryCheck check =
+                new ErrorRecoveryCheck(kv, ledger, () -> time.advance(Duration.ofSeconds(1)));
+            errors.arm(random.nextBoolean() ? OutOfMemoryError::new : StackOverflowError::new);
+            new ErrorScript(kit, kv, ledger, time, errors).run();
+            return check;
+          });
       boolean resumed = onNewThread(() -> recoveryCheck.check(errors::fileBytes));
       assertThat(resumed || errors.thrown() != null).as("the store runs without errors").isTrue();
       stopped += resumed ? 0 : 1;
@@ -118,17 +117,16 @@ final class ErrorTrials {
   }
 
   static void close(Kv kv, boolean mustSucceed) throws InterruptedException {
-    onNewThread(
-        () -> {
-          try {
-            kv.close();
-          } catch (KvException e) {
-            if (mustSucceed) {
-              throw e;
-            }
-          }
-          return true;
-        });
+    onNewThread(() -> {
+      try {
+        kv.close();
+      } catch (KvException e) {
+        if (mustSucceed) {
+          throw e;
+        }
+      }
+      return true;
+    });
   }
 
   /** Runs work with a timeout, on a thread that cannot reenter a lock that another has leaked. */

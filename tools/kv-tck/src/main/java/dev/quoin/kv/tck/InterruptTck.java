@@ -112,13 +112,12 @@ abstract class InterruptTck extends StorageSuite {
     runInterrupted("put", () -> put(1));
     runInterrupted("scan", () -> Samples.pairs(engine, table));
     Workers workers = new Workers();
-    workers.start(
-        () -> {
-          put(2);
-          engine.put(table, key(3), value(3), Durability.SYNC);
-          assertThat(engine.get(table, key(1))).isEqualTo(value(1));
-          assertThat(Samples.pairs(engine, table)).hasSize(3);
-        });
+    workers.start(() -> {
+      put(2);
+      engine.put(table, key(3), value(3), Durability.SYNC);
+      assertThat(engine.get(table, key(1))).isEqualTo(value(1));
+      assertThat(Samples.pairs(engine, table)).hasSize(3);
+    });
     workers.join();
   }
 
@@ -135,25 +134,23 @@ abstract class InterruptTck extends StorageSuite {
       Durability durability = DURABILITIES.get(group);
       int base = group * 1000;
       targets.add(
-          workers.start(
-              () -> {
-                begun.countDown();
-                for (int i = 0; i < callsPerThread; i++) {
-                  engine.put(own, key(base + i), value(base + i), durability);
-                }
-                ended.incrementAndGet();
-              }));
+          workers.start(() -> {
+            begun.countDown();
+            for (int i = 0; i < callsPerThread; i++) {
+              engine.put(own, key(base + i), value(base + i), durability);
+            }
+            ended.incrementAndGet();
+          }));
     }
     targets.add(
-        workers.start(
-            () -> {
-              begun.countDown();
-              for (int i = 0; i < callsPerThread; i++) {
-                assertThat(engine.get(own, key(9999))).isNull();
-                Samples.pairs(engine, own);
-              }
-              ended.incrementAndGet();
-            }));
+        workers.start(() -> {
+          begun.countDown();
+          for (int i = 0; i < callsPerThread; i++) {
+            assertThat(engine.get(own, key(9999))).isNull();
+            Samples.pairs(engine, own);
+          }
+          ended.incrementAndGet();
+        }));
     workers.await(begun);
     while (ended.get() < 4 && !workers.hasFailed()) {
       targets.forEach(Thread::interrupt);

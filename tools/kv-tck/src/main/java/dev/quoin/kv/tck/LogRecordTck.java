@@ -171,14 +171,13 @@ abstract class LogRecordTck extends LogSuite {
   void diskBytesEqualsTheTotalFileSize() throws Exception {
     appendAll(0, 200);
     log.sync();
-    Awaits.until(
-        () -> {
-          long sum = 0;
-          for (var file : files.list(home())) {
-            sum += files.size(file);
-          }
-          return log.diskBytes() == sum;
-        });
+    Awaits.until(() -> {
+      long sum = 0;
+      for (var file : files.list(home())) {
+        sum += files.size(file);
+      }
+      return log.diskBytes() == sum;
+    });
     assertThat(log.diskBytes()).isGreaterThanOrEqualTo(200 * 200);
   }
 

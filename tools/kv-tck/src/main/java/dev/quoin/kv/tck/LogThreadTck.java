@@ -31,16 +31,15 @@ abstract class LogThreadTck extends LogSuite {
     Workers workers = new Workers();
     for (int t = 0; t < APPENDERS; t++) {
       int from = t * APPENDS_PER_THREAD;
-      workers.start(
-          () -> {
-            long last = 0;
-            for (int i = from; i < from + APPENDS_PER_THREAD; i++) {
-              long position = append(log, record(i));
-              assertThat(position).isGreaterThan(last);
-              assertThat(appended.put(position, record(i))).isNull();
-              last = position;
-            }
-          });
+      workers.start(() -> {
+        long last = 0;
+        for (int i = from; i < from + APPENDS_PER_THREAD; i++) {
+          long position = append(log, record(i));
+          assertThat(position).isGreaterThan(last);
+          assertThat(appended.put(position, record(i))).isNull();
+          last = position;
+        }
+      });
     }
     workers.join();
     List<StoredRecord> expected =
@@ -58,44 +57,40 @@ abstract class LogThreadTck extends LogSuite {
     Workers workers = new Workers();
     for (int t = 0; t < 2; t++) {
       int from = t * 10 * APPENDS_PER_THREAD;
-      workers.start(
-          () -> {
-            try {
-              for (int i = from; i < from + APPENDS_PER_THREAD; i++) {
-                appended.put(append(log, record(i)), record(i));
-                if (i % 50 == 0) {
-                  log.sync();
-                }
-              }
-            } finally {
-              running.decrementAndGet();
+      workers.start(() -> {
+        try {
+          for (int i = from; i < from + APPENDS_PER_THREAD; i++) {
+            appended.put(append(log, record(i)), record(i));
+            if (i % 50 == 0) {
+              log.sync();
             }
-          });
-    }
-    workers.start(
-        () -> {
-          while (running.get() > 0) {
-            log.dropBefore(log.endPosition() - 2 * FILE_BYTES);
-            assertThat(log.firstPosition()).isLessThanOrEqualTo(log.endPosition());
-            Thread.onSpinWait();
           }
-        });
+        } finally {
+          running.decrementAndGet();
+        }
+      });
+    }
+    workers.start(() -> {
+      while (running.get() > 0) {
+        log.dropBefore(log.endPosition() - 2 * FILE_BYTES);
+        assertThat(log.firstPosition()).isLessThanOrEqualTo(log.endPosition());
+        Thread.onSpinWait();
+      }
+    });
     for (int t = 0; t < 2; t++) {
-      workers.start(
-          () -> {
-            while (running.get() > 0) {
-              for (Map.Entry<Long, Bytes> entry : appended.entrySet()) {
-                assertReadableOrDropped(entry.getKey(), entry.getValue());
-              }
-            }
-          });
-    }
-    workers.start(
-        () -> {
-          while (running.get() > 0) {
-            scanUntilDropped();
+      workers.start(() -> {
+        while (running.get() > 0) {
+          for (Map.Entry<Long, Bytes> entry : appended.entrySet()) {
+            assertReadableOrDropped(entry.getKey(), entry.getValue());
           }
-        });
+        }
+      });
+    }
+    workers.start(() -> {
+      while (running.get() > 0) {
+        scanUntilDropped();
+      }
+    });
     workers.join();
     assertReadable(
         log,
@@ -142,13 +137,12 @@ abstract class LogThreadTck extends LogSuite {
     AtomicInteger appended = new AtomicInteger();
     for (int i = 1; i <= callers; i++) {
       int number = i;
-      workers.start(
-          () -> {
-            long position = append(log, record(number));
-            appended.incrementAndGet();
-            log.sync();
-            assertThat(log.syncedPosition()).isGreaterThan(position);
-          });
+      workers.start(() -> {
+        long position = append(log, record(number));
+        appended.incrementAndGet();
+        log.sync();
+        assertThat(log.syncedPosition()).isGreaterThan(position);
+      });
     }
     Awaits.until(() -> appended.get() == callers);
     release.countDown();
@@ -170,12 +164,11 @@ abstract class LogThreadTck extends LogSuite {
     long position = append(log, record(1));
     assertThat(log.syncedPosition()).isLessThanOrEqualTo(position);
     AtomicBoolean returned = new AtomicBoolean();
-    workers.start(
-        () -> {
-          log.sync();
-          assertThat(log.syncedPosition()).isGreaterThan(position);
-          returned.set(true);
-        });
+    workers.start(() -> {
+      log.sync();
+      assertThat(log.syncedPosition()).isGreaterThan(position);
+      returned.set(true);
+    });
     assertThat(log.read(position)).isEqualTo(record(1));
     assertThat(returned).isFalse();
     release.countDown();
@@ -186,17 +179,16 @@ abstract class LogThreadTck extends LogSuite {
   /** Makes the next file sync count down {@code held} and then wait for {@code release}. */
   private void blockNextSync(CountDownLatch held, CountDownLatch release) {
     AtomicBoolean first = new AtomicBoolean(true);
-    files.probe(
-        (operation, file) -> {
-          if (operation == FileOperation.SYNC && first.getAndSet(false)) {
-            held.countDown();
-            try {
-              release.await();
-            } catch (InterruptedException e) {
-              throw new AssertionError(e);
-            }
-          }
-        });
+    files.probe((operation, file) -> {
+      if (operation == FileOperation.SYNC && first.getAndSet(false)) {
+        held.countDown();
+        try {
+          release.await();
+        } catch (InterruptedException e) {
+          throw new AssertionError(e);
+        }
+      }
+    });
   }
 
   @Test
@@ -221,20 +213,18 @@ abstract class LogThreadTck extends LogSuite {
       AtomicBoolean closed = new AtomicBoolean();
       Workers workers = new Workers();
       for (Workers.Work call : calls) {
-        workers.start(
-            () -> {
-              started.countDown();
-              while (!closed.get()) {
-                assertRefusedOrDone(ErrorCode.CLOSED, call::run);
-              }
-            });
+        workers.start(() -> {
+          started.countDown();
+          while (!closed.get()) {
+            assertRefusedOrDone(ErrorCode.CLOSED, call::run);
+          }
+        });
       }
-      workers.start(
-          () -> {
-            started.await();
-            log.close();
-            closed.set(true);
-          });
+      workers.start(() -> {
+        started.await();
+        log.close();
+        closed.set(true);
+      });
       workers.join();
       log = open();
       log.dropBefore(log.endPosition()); // each file stays mapped until the next GC

@@ -184,12 +184,11 @@ abstract class MaintenanceTck extends StorageSuite {
     assertThat(full.entries()).as("entries").isBetween(500L, 2000L);
     assertThat(full.liveBytes()).as("live bytes").isBetween(500_000L, 4_000_000L);
 
-    writeInBatch(
-        batch -> {
-          for (int i = 0; i < 1000; i++) {
-            batch.delete(table, key(i));
-          }
-        });
+    writeInBatch(batch -> {
+      for (int i = 0; i < 1000; i++) {
+        batch.delete(table, key(i));
+      }
+    });
     engine.sync();
     engine.compact();
     assertThat(engine.statistics().entries()).as("entries after deletes").isLessThan(500);

@@ -404,12 +404,11 @@ final class ModelRun implements AutoCloseable {
       NavigableMap<Bytes, Bytes> entries = table(name);
       List<Samples.Pair> pairs = new ArrayList<>();
       (range.reverse() ? entries.descendingMap() : entries)
-          .forEach(
-              (key, value) -> {
-                if (range.keys().contains(key)) {
-                  pairs.add(new Samples.Pair(key, range.keysOnly() ? Bytes.EMPTY : value));
-                }
-              });
+          .forEach((key, value) -> {
+            if (range.keys().contains(key)) {
+              pairs.add(new Samples.Pair(key, range.keysOnly() ? Bytes.EMPTY : value));
+            }
+          });
       return pairs;
     }
   }

@@ -73,12 +73,11 @@ abstract class SnapshotTck extends StorageSuite {
       for (int round = 1; round <= 4; round++) {
         int shift = 1000 * round;
         putAll(0, 500, i -> value(i + shift));
-        writeInBatch(
-            batch -> {
-              for (int i = 0; i < 500; i += 2) {
-                batch.delete(table, key(i));
-              }
-            });
+        writeInBatch(batch -> {
+          for (int i = 0; i < 500; i += 2) {
+            batch.delete(table, key(i));
+          }
+        });
         engine.compact();
       }
       assertThat(Samples.pairs(snapshot, table)).isEqualTo(before);
@@ -119,13 +118,12 @@ abstract class SnapshotTck extends StorageSuite {
       List<Samples.Pair> before = Samples.pairs(snapshot, table);
       try (Cursor early = snapshot.scan(table, ScanRange.all())) {
         assertThat(early.next()).isTrue();
-        writeInBatch(
-            batch -> {
-              for (int i = 0; i < 1000; i += 2) {
-                batch.delete(table, key(i));
-                batch.put(table, key(i + 1), value(0));
-              }
-            });
+        writeInBatch(batch -> {
+          for (int i = 0; i < 1000; i += 2) {
+            batch.delete(table, key(i));
+            batch.put(table, key(i + 1), value(0));
+          }
+        });
         engine.compact();
         assertThat(Samples.rest(early)).isEqualTo(before.subList(1, 1000));
         assertThat(Samples.pairs(snapshot, table)).as("scan after the writes").isEqualTo(before);
@@ -216,13 +214,12 @@ abstract class SnapshotTck extends StorageSuite {
       List<Samples.Pair> before = Samples.pairs(snapshot, table);
       Workers workers = new Workers();
       for (int t = 0; t < 4; t++) {
-        workers.start(
-            () -> {
-              for (int round = 0; round < 5; round++) {
-                assertThat(Samples.pairs(snapshot, table)).isEqualTo(before);
-                assertThat(snapshot.get(table, key(77))).isEqualTo(value(77));
-              }
-            });
+        workers.start(() -> {
+          for (int round = 0; round < 5; round++) {
+            assertThat(Samples.pairs(snapshot, table)).isEqualTo(before);
+            assertThat(snapshot.get(table, key(77))).isEqualTo(value(77));
+          }
+        });
       }
       for (int i = 0; i < 500; i++) {
         put(key(i), value(-i));
@@ -238,16 +235,15 @@ abstract class SnapshotTck extends StorageSuite {
       Snapshot snapshot = engine.snapshot();
       Workers workers = new Workers();
       for (int t = 0; t < 3; t++) {
-        workers.start(
-            () ->
-                assertRefused(
-                    ErrorCode.CLOSED,
-                    () -> {
-                      while (true) {
-                        assertThat(snapshot.get(table, key(5))).isEqualTo(value(5));
-                        assertThat(Samples.pairs(snapshot, table)).hasSize(1000);
-                      }
-                    }));
+        workers.start(() ->
+            assertRefused(
+                ErrorCode.CLOSED,
+                () -> {
+                  while (true) {
+                    assertThat(snapshot.get(table, key(5))).isEqualTo(value(5));
+                    assertThat(Samples.pairs(snapshot, table)).hasSize(1000);
+                  }
+                }));
       }
       assertThat(snapshot.get(table, key(5))).isEqualTo(value(5));
       snapshot.close();

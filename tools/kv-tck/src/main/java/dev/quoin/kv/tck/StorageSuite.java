@@ -79,12 +79,9 @@ abstract class StorageSuite {
     Map<String, List<Samples.Pair>> before = contents();
     reopen();
     assertThat(contents()).as("after reopen").isEqualTo(before);
-    before.forEach(
-        (name, pairs) ->
-            pairs.forEach(
-                pair ->
-                    assertThat(engine.get(engine.table(name), pair.key()))
-                        .isEqualTo(pair.value())));
+    before.forEach((name, pairs) ->
+        pairs.forEach(pair ->
+            assertThat(engine.get(engine.table(name), pair.key())).isEqualTo(pair.value())));
   }
 
   private Map<String, List<Samples.Pair>> contents() {
@@ -109,12 +106,11 @@ abstract class StorageSuite {
   }
 
   final void putAll(int from, int to, IntFunction<Bytes> values) {
-    writeInBatch(
-        batch -> {
-          for (int number = from; number < to; number++) {
-            batch.put(table, Samples.key(number), values.apply(number));
-          }
-        });
+    writeInBatch(batch -> {
+      for (int number = from; number < to; number++) {
+        batch.put(table, Samples.key(number), values.apply(number));
+      }
+    });
   }
 
   /** Writes test data in one batch, which is much faster on engines that flush every write. */

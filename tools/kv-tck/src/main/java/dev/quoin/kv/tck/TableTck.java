@@ -273,9 +273,8 @@ abstract class TableTck extends StorageSuite {
     Workers workers = new Workers();
     for (int i = 0; i < 8; i++) {
       int number = i;
-      workers.start(
-          () ->
-              engine.put(engine.table("shared"), key(number), value(number), Durability.BUFFERED));
+      workers.start(() ->
+          engine.put(engine.table("shared"), key(number), value(number), Durability.BUFFERED));
     }
     workers.join();
     assertThat(Samples.pairs(engine, engine.table("shared"))).hasSize(8);

@@ -105,9 +105,8 @@ final class TestNode {
     founders.forEach(
         (node, at) -> text.append("quoin.cluster.founders.%s = \"%s\"%n".formatted(node, at)));
     settings()
-        .forEach(
-            (setting, value) ->
-                text.append("quoin.store.settings.%s = \"%s\"%n".formatted(setting, value)));
+        .forEach((setting, value) ->
+            text.append("quoin.store.settings.%s = \"%s\"%n".formatted(setting, value)));
     return text.append(
             """
             quoin.cluster.peer.transport = %s
@@ -225,10 +224,9 @@ final class TestNode {
     record Real(FaultyFiles files, Path directory) implements Disk {
       @Override
       public Disk next() {
-        files.probe(
-            (operation, file) -> {
-              throw new IOException("the node was killed");
-            });
+        files.probe((operation, file) -> {
+          throw new IOException("the node was killed");
+        });
         return at(directory);
       }
     }

@@ -60,10 +60,9 @@ final class MapViewTest {
     assertThat(result.runCount()).isGreaterThan(900);
     // Entries do not support setValue, and toString omits them.
     assertThat(failed.map(TestFailure::toString))
-        .allMatch(
-            failure ->
-                failure.matches(
-                    "(?s)(test(Iterator)?SetValue.*MapEntrySetTester|testToString.*MapToStringTester).*"));
+        .allMatch(failure ->
+            failure.matches(
+                "(?s)(test(Iterator)?SetValue.*MapEntrySetTester|testToString.*MapToStringTester).*"));
   }
 
   @Test

@@ -31,11 +31,10 @@ class OtherStoreTest {
   private static void put(Kv keyspaceOf, Kv transactionOf) {
     TypedKeyspace<String, String> orders =
         keyspaceOf.keyspace("orders").typed(Codec.utf8(), Codec.utf8());
-    transactionOf.transact(
-        tx -> {
-          orders.in(tx).put("17", "an apple");
-          return null;
-        });
+    transactionOf.transact(tx -> {
+      orders.in(tx).put("17", "an apple");
+      return null;
+    });
     assertThat(orders.delete("17")).isTrue();
   }
 

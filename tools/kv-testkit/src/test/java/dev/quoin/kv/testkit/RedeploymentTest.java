@@ -38,11 +38,10 @@ class RedeploymentTest {
           Kv client =
               KvClient.builder().transport(NettyTransport.client()).endpoints(endpoint).build()) {
         for (Kv kv : List.of(store, client)) {
-          kv.transact(
-              tx -> {
-                tx.increment("visits", utf8("all"), 1);
-                return true;
-              });
+          kv.transact(tx -> {
+            tx.increment("visits", utf8("all"), 1);
+            return true;
+          });
         }
       }
     }

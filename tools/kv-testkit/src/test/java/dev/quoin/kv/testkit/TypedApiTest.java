@@ -71,28 +71,23 @@ final class TypedApiTest {
   void typedTransactionCommitsOnReturnAndRollsBackOnException(Kv kv) {
     TypedKeyspace<String, Long> stock = counts(kv, "stock");
     stock.put("old", 1L);
-    assertThatThrownBy(
-            () ->
-                kv.transact(
-                    tx -> {
-                      stock.in(tx).put("a", 1L);
-                      throw new ArithmeticException();
-                    }))
+    assertThatThrownBy(() ->
+            kv.transact(tx -> {
+              stock.in(tx).put("a", 1L);
+              throw new ArithmeticException();
+            }))
         .isInstanceOf(ArithmeticException.class);
     assertThat(stock.get("a")).isEmpty();
-    kv.transact(
-        tx -> {
-          TypedTransaction<String, Long> view = stock.in(tx);
-          view.put("a", 1L, Expiry.at(LATER));
-          view.increment("a", 2);
-          view.delete("old");
-          assertThat(view.get("a").map(TypedEntry::value)).contains(3L);
-          assertThat(view.getAll(List.of("a", "old"))).containsOnlyKeys("a");
-          assertThat(view.scan(Scan.all()).entries())
-              .extracting(TypedEntry::key)
-              .containsExactly("a");
-          return true;
-        });
+    kv.transact(tx -> {
+      TypedTransaction<String, Long> view = stock.in(tx);
+      view.put("a", 1L, Expiry.at(LATER));
+      view.increment("a", 2);
+      view.delete("old");
+      assertThat(view.get("a").map(TypedEntry::value)).contains(3L);
+      assertThat(view.getAll(List.of("a", "old"))).containsOnlyKeys("a");
+      assertThat(view.scan(Scan.all()).entries()).extracting(TypedEntry::key).containsExactly("a");
+      return true;
+    });
     assertThat(stock.asMap()).containsOnly(Map.entry("a", 3L));
     assertThat(stock.expiry("a")).contains(LATER);
   }
@@ -114,11 +109,10 @@ final class TypedApiTest {
     logger.addHandler(handler);
     try {
       counts(kv, name).put("before", 1L);
-      kv.transact(
-          tx -> {
-            counts(kv, name).in(tx).put("a", 1L);
-            return counts(kv, name).get("before");
-          });
+      kv.transact(tx -> {
+        counts(kv, name).in(tx).put("a", 1L);
+        return counts(kv, name).get("before");
+      });
       assertThat(warnings).isEmpty();
       kv.transact(tx -> counts(kv, name).put("b", 1L));
       kv.transact(tx -> counts(kv, name).increment("b", 1));
@@ -142,29 +136,26 @@ final class TypedApiTest {
     var logger = java.util.logging.Logger.getLogger(EscapedWrites.class.getName());
     logger.setFilter(record -> warnings.add(record.getMessage()));
     try {
-      kv.transact(
-          tx -> {
-            var unused =
-                List.of(
-                    counts.getAll(List.of("read", "scanned", "added", "unwritten")),
-                    counts.in(tx).get("read"),
-                    counts.in(tx).scan(Scan.prefix(utf8("s"))),
-                    elsewhere.get("copied"));
-            List.of("read", "scanned", "copied", "blind")
-                .forEach(key -> counts.in(tx).put(key, 1L));
-            counts.in(tx).increment("added", 1);
-            if (!counts.in(tx).tryDecrement("tokens", 1)) {
-              counts.in(tx).put("tokens", 9L);
-            }
-            return counts.get("blind");
-          });
+      kv.transact(tx -> {
+        var unused =
+            List.of(
+                counts.getAll(List.of("read", "scanned", "added", "unwritten")),
+                counts.in(tx).get("read"),
+                counts.in(tx).scan(Scan.prefix(utf8("s"))),
+                elsewhere.get("copied"));
+        List.of("read", "scanned", "copied", "blind").forEach(key -> counts.in(tx).put(key, 1L));
+        counts.in(tx).increment("added", 1);
+        if (!counts.in(tx).tryDecrement("tokens", 1)) {
+          counts.in(tx).put("tokens", 9L);
+        }
+        return counts.get("blind");
+      });
       assertThat(warnings).isEmpty();
       for (int i = 0; i < 2; i++) {
-        kv.transact(
-            tx -> {
-              counts.in(tx).put("read", counts.get("read").orElseThrow().value() + 1);
-              return true;
-            });
+        kv.transact(tx -> {
+          counts.in(tx).put("read", counts.get("read").orElseThrow().value() + 1);
+          return true;
+        });
       }
       assertThat(warnings).singleElement().asString().contains(name, "has read outside", "in(tx)");
     } finally {
@@ -310,14 +301,13 @@ final class TypedApiTest {
     codes.put("kept", 1L, PutOptions.ALWAYS.expiresAt(LATER));
     try (TypedWatch<String, Long> watch = codes.watch(codes.single("brief"))) {
       Version version =
-          codes.batch(
-              batch ->
-                  batch
-                      .put("plain", 1L)
-                      .put("kept", 1L)
-                      .put("kept", 2L, Expiry.KEPT)
-                      .put("later", 1L, Expiry.at(LATER))
-                      .put("brief", 1L, Expiry.after(Duration.ofMillis(1))));
+          codes.batch(batch ->
+              batch
+                  .put("plain", 1L)
+                  .put("kept", 1L)
+                  .put("kept", 2L, Expiry.KEPT)
+                  .put("later", 1L, Expiry.at(LATER))
+                  .put("brief", 1L, Expiry.after(Duration.ofMillis(1))));
       assertThat(codes.getAll(List.of("plain", "kept", "later")).values())
           .extracting(TypedEntry::version)
           .containsExactly(version, version, version);
@@ -334,9 +324,8 @@ final class TypedApiTest {
     client.admin().createPool("fast", PoolMode.EVENTUAL, 1, "");
     client.admin().createKeyspace("carts", "fast", RouteRule.single());
     TypedKeyspace<String, Long> carts = counts(client, "carts");
-    carts.batch(
-        batch ->
-            batch.put("gone", 1L, Expiry.at(Instant.EPOCH)).put("later", 1L, Expiry.at(LATER)));
+    carts.batch(batch ->
+        batch.put("gone", 1L, Expiry.at(Instant.EPOCH)).put("later", 1L, Expiry.at(LATER)));
     Awaits.until(() -> carts.getAll(List.of("gone", "later")).keySet().equals(Set.of("later")));
     assertThatThrownBy(() -> carts.batch(batch -> batch.put("later", 2L, Expiry.KEPT)))
         .isInstanceOfSatisfying(

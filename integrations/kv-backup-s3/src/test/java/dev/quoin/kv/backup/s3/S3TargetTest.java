@@ -191,11 +191,9 @@ class S3TargetTest {
         BackupTarget faulty = Targets.open(LOCATION, Targets.environment(link.port()))) {
       CompletableFuture<KvException> failure = new CompletableFuture<>();
       Thread writer =
-          new Thread(
-              () ->
-                  failure.complete(
-                      catchThrowableOfType(
-                          KvException.class, () -> faulty.write("up", "n", LARGE))));
+          new Thread(() ->
+              failure.complete(
+                  catchThrowableOfType(KvException.class, () -> faulty.write("up", "n", LARGE))));
       writer.start();
       Awaits.until(link::isStalled);
       if (code == ErrorCode.CLOSED) {

@@ -31,10 +31,8 @@ final class JCacheModel {
 
     @Override
     public void onCreated(Iterable<CacheEntryEvent<? extends String, ? extends Integer>> all) {
-      all.forEach(
-          it ->
-              events.add(
-                  new Seen(it.getKey(), it.getEventType(), it.getOldValue(), it.getValue())));
+      all.forEach(it ->
+          events.add(new Seen(it.getKey(), it.getEventType(), it.getOldValue(), it.getValue())));
     }
 
     @Override

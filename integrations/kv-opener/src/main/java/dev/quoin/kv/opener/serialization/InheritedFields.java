@@ -90,11 +90,10 @@ final class InheritedFields {
         || Externalizable.class.isAssignableFrom(type)
         || hierarchy(type)
             .flatMap(each -> Stream.of(each.getDeclaredMethods()))
-            .anyMatch(
-                method ->
-                    CUSTOM_FORMS.contains(method.getName())
-                        && (method.getParameterCount() == 0
-                            || Serializable.class.isAssignableFrom(method.getDeclaringClass())));
+            .anyMatch(method ->
+                CUSTOM_FORMS.contains(method.getName())
+                    && (method.getParameterCount() == 0
+                        || Serializable.class.isAssignableFrom(method.getDeclaringClass())));
   }
 
   boolean isEmpty() {

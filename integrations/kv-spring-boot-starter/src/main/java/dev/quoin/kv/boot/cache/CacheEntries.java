@@ -167,11 +167,10 @@ final class CacheEntries {
         version == null
             ? keyspace.async().putIfAbsent(id, value, expiry)
             : keyspace.async().compareAndSet(id, version, value, expiry);
-    return write.exceptionally(
-        failure -> {
-          fillFailed(unwrap(failure));
-          return Optional.empty();
-        });
+    return write.exceptionally(failure -> {
+      fillFailed(unwrap(failure));
+      return Optional.empty();
+    });
   }
 
   private void fillFailed(KvException failure) {
@@ -276,14 +275,13 @@ final class CacheEntries {
           .async()
           .put(id, value, PutOptions.ALWAYS.expires(expiry))
           .thenApply(version -> true)
-          .exceptionallyCompose(
-              failure -> {
-                if (!doesNotFit(unwrap(failure))) {
-                  return CompletableFuture.failedFuture(failure);
-                }
-                failures.notCached(unwrap(failure));
-                return delete(id);
-              });
+          .exceptionallyCompose(failure -> {
+            if (!doesNotFit(unwrap(failure))) {
+              return CompletableFuture.failedFuture(failure);
+            }
+            failures.notCached(unwrap(failure));
+            return delete(id);
+          });
     }
 
     private CompletableFuture<Boolean> delete(Bytes id) {

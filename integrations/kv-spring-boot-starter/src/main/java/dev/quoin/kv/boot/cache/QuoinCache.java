@@ -275,31 +275,29 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
     CompletableFuture<@Nullable Object> retrieved =
         entries
             .readAsync(id)
-            .<@Nullable Object>thenCompose(
-                entry -> {
-                  Object found = count(decode(entry));
-                  if (found != null) {
-                    return CompletableFuture.completedFuture(fromStoreValue(found));
-                  }
-                  Load running = loads.putIfAbsent(id, own);
-                  if (running != null) {
-                    return own.isWithin(running)
-                        ? own.run(loader).<@Nullable Object>thenApply(value -> value)
-                        : running.result();
-                  }
-                  var unused =
-                      loadAsync(id, own, loader)
-                          .whenComplete(
-                              (value, failure) -> {
-                                loads.remove(id, own);
-                                if (failure == null) {
-                                  own.result().complete(value);
-                                } else {
-                                  own.result().completeExceptionally(failure);
-                                }
-                              });
-                  return own.result();
-                });
+            .<@Nullable Object>thenCompose(entry -> {
+              Object found = count(decode(entry));
+              if (found != null) {
+                return CompletableFuture.completedFuture(fromStoreValue(found));
+              }
+              Load running = loads.putIfAbsent(id, own);
+              if (running != null) {
+                return own.isWithin(running)
+                    ? own.run(loader).<@Nullable Object>thenApply(value -> value)
+                    : running.result();
+              }
+              var unused =
+                  loadAsync(id, own, loader)
+                      .whenComplete((value, failure) -> {
+                        loads.remove(id, own);
+                        if (failure == null) {
+                          own.result().complete(value);
+                        } else {
+                          own.result().completeExceptionally(failure);
+                        }
+                      });
+              return own.result();
+            });
     return (CompletableFuture<T>) Futures.unwrapping(retrieved);
   }
 
@@ -307,13 +305,12 @@ public final class QuoinCache extends AbstractValueAdaptingCache {
       Bytes id, Load own, Supplier<CompletableFuture<T>> loader) {
     return CompletableFuture.completedFuture(id)
         .thenCompose(entries::readAsync)
-        .thenCompose(
-            entry -> {
-              Object found = decode(entry);
-              return found != null
-                  ? CompletableFuture.<@Nullable Object>completedFuture(fromStoreValue(found))
-                  : own.run(loader).thenCompose(value -> fillAsync(id, own, entry, value));
-            });
+        .thenCompose(entry -> {
+          Object found = decode(entry);
+          return found != null
+              ? CompletableFuture.<@Nullable Object>completedFuture(fromStoreValue(found))
+              : own.run(loader).thenCompose(value -> fillAsync(id, own, entry, value));
+        });
   }
 
   private CompletableFuture<@Nullable Object> fillAsync(

@@ -40,13 +40,12 @@ final class Threads {
     }
     Platform.system()
         .scheduler()
-        .execute(
-            () -> {
-              try {
-                continuation.run();
-              } finally {
-                WORKERS.release();
-              }
-            });
+        .execute(() -> {
+          try {
+            continuation.run();
+          } finally {
+            WORKERS.release();
+          }
+        });
   }
 }

@@ -200,14 +200,13 @@ public final class QuoinSessionRepository
 
   @Override
   public void deleteById(String id) {
-    kv.transact(
-        tx -> {
-          StoredSession session = read(tx, id);
-          if (session != null) {
-            delete(tx, id, session);
-          }
-          return true;
-        });
+    kv.transact(tx -> {
+      StoredSession session = read(tx, id);
+      if (session != null) {
+        delete(tx, id, session);
+      }
+      return true;
+    });
   }
 
   @Override
@@ -215,14 +214,13 @@ public final class QuoinSessionRepository
     Map<String, QuoinSession> sessions = new HashMap<>();
     if (PRINCIPAL_NAME_INDEX_NAME.equals(index)) {
       new ScanIterator(keyspace, Scan.prefix(indexPrefix(principal)))
-          .forEachRemaining(
-              entry -> {
-                QuoinSession session =
-                    find(entry.value().toUtf8(), stored -> principal.equals(stored.principal()));
-                if (session != null) {
-                  sessions.put(session.getId(), session);
-                }
-              });
+          .forEachRemaining(entry -> {
+            QuoinSession session =
+                find(entry.value().toUtf8(), stored -> principal.equals(stored.principal()));
+            if (session != null) {
+              sessions.put(session.getId(), session);
+            }
+          });
     }
     return sessions;
   }

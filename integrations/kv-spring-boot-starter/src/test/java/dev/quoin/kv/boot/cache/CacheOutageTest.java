@@ -146,16 +146,15 @@ final class CacheOutageTest {
     QuoinCacheManager manager = manager(PATIENT);
     QuoinCache cache = (QuoinCache) manager.getCache("c");
     node.close();
-    onEventLoop(
-        () -> {
-          cache.put("cleared", "new");
-          cache.clear();
-          cache.put("put", "first");
-          cache.put("put", "second");
-          cache.put("evicted", "new");
-          cache.evict("evicted");
-          cache.put("large", new byte[2 << 20]);
-        });
+    onEventLoop(() -> {
+      cache.put("cleared", "new");
+      cache.clear();
+      cache.put("put", "first");
+      cache.put("put", "second");
+      cache.put("evicted", "new");
+      cache.evict("evicted");
+      cache.put("large", new byte[2 << 20]);
+    });
     assertThat(cache.retrieve("put").join().get()).isEqualTo("second");
     assertThat(cache.retrieve("kept").join()).isNull();
     startNode();
@@ -170,11 +169,10 @@ final class CacheOutageTest {
     QuoinCacheManager manager = manager(PATIENT);
     Cache cache = manager.getCache("c");
     for (int i = 0; i < 100; i++) {
-      onEventLoop(
-          () -> {
-            cache.clear();
-            cache.put("k", "v");
-          });
+      onEventLoop(() -> {
+        cache.clear();
+        cache.put("k", "v");
+      });
       cache.evict("k");
       manager.destroy();
       assertThat(elsewhere.get("k")).isNull();
@@ -188,14 +186,11 @@ final class CacheOutageTest {
     CompletableFuture<Boolean> isHandedOff =
         cache
             .retrieve("absent")
-            .thenApply(
-                miss ->
-                    StackWalker.getInstance()
-                        .walk(
-                            frames ->
-                                frames.noneMatch(
-                                    frame ->
-                                        frame.getClassName().startsWith("dev.quoin.kv.client"))));
+            .thenApply(miss ->
+                StackWalker.getInstance()
+                    .walk(frames ->
+                        frames.noneMatch(
+                            frame -> frame.getClassName().startsWith("dev.quoin.kv.client"))));
     startNode();
     assertThat(isHandedOff.join()).isTrue();
   }

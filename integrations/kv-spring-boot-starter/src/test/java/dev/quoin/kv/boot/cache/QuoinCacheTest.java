@@ -100,13 +100,12 @@ final class QuoinCacheTest {
   @Test
   void springCachePropagatesAValueLoaderExceptionAndCachesNothing() {
     Cache cache = cache("a", true);
-    assertThatThrownBy(
-            () ->
-                cache.get(
-                    "k",
-                    () -> {
-                      throw new IOException();
-                    }))
+    assertThatThrownBy(() ->
+            cache.get(
+                "k",
+                () -> {
+                  throw new IOException();
+                }))
         .isInstanceOf(Cache.ValueRetrievalException.class)
         .hasCauseInstanceOf(IOException.class);
     assertThatThrownBy(
@@ -158,14 +157,13 @@ final class QuoinCacheTest {
 
   @Test
   void failureOfALoaderEscapesControlCharactersInTheKey() {
-    assertThatThrownBy(
-            () ->
-                cache("a", true)
-                    .get(
-                        "a\nb",
-                        () -> {
-                          throw new IOException();
-                        }))
+    assertThatThrownBy(() ->
+            cache("a", true)
+                .get(
+                    "a\nb",
+                    () -> {
+                      throw new IOException();
+                    }))
         .message()
         .contains("x0ab")
         .doesNotContain("\n");

@@ -56,12 +56,10 @@ final class QuoinLockProviderTest extends AbstractExtensibleLockProviderIntegrat
         getLockProvider()
             .lock(new LockConfiguration(Instant.now(), "job", Duration.ofMillis(1), Duration.ZERO))
             .orElseThrow();
-    Awaits.until(
-        () ->
-            getLockProvider()
-                .lock(
-                    new LockConfiguration(Instant.now(), "job", Duration.ofHours(1), Duration.ZERO))
-                .isPresent());
+    Awaits.until(() ->
+        getLockProvider()
+            .lock(new LockConfiguration(Instant.now(), "job", Duration.ofHours(1), Duration.ZERO))
+            .isPresent());
     late.unlock();
     assertLocked("job");
   }

@@ -69,10 +69,9 @@ final class QuoinLockRegistryTest {
     CompletableFuture<Throwable> failure = new CompletableFuture<>();
     Thread waiter = new Thread(() -> failure.complete(catchThrowable(lock::lockInterruptibly)));
     waiter.start();
-    Awaits.until(
-        () ->
-            waiter.getState() == Thread.State.TIMED_WAITING
-                || waiter.getState() == Thread.State.WAITING);
+    Awaits.until(() ->
+        waiter.getState() == Thread.State.TIMED_WAITING
+            || waiter.getState() == Thread.State.WAITING);
     waiter.interrupt();
     assertThat(failure.join()).isInstanceOf(InterruptedException.class);
   }
@@ -116,14 +115,13 @@ final class QuoinLockRegistryTest {
     Lock lock = here.obtain("a");
     assertThat(lock.tryLock()).isTrue();
     kv.keyspace("locks").deleteRange(KeyRange.all());
-    Awaits.until(
-        () -> {
-          boolean isHeld = lock.tryLock();
-          if (isHeld) {
-            lock.unlock();
-          }
-          return !isHeld;
-        });
+    Awaits.until(() -> {
+      boolean isHeld = lock.tryLock();
+      if (isHeld) {
+        lock.unlock();
+      }
+      return !isHeld;
+    });
     assertThatThrownBy(lock::unlock)
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("was lost");
@@ -153,18 +151,16 @@ final class QuoinLockRegistryTest {
     Lock lock = here.obtain("job");
     assertThat(lock.tryLock()).isTrue();
     FutureTask<Boolean> shutdown =
-        new FutureTask<>(
-            () -> {
-              here.obtain("own").lock();
-              here.closeWhenReleased();
-              return true;
-            });
+        new FutureTask<>(() -> {
+          here.obtain("own").lock();
+          here.closeWhenReleased();
+          return true;
+        });
     Thread closer = new Thread(shutdown);
     closer.start();
-    Awaits.until(
-        () ->
-            Stream.of(closer.getStackTrace())
-                .anyMatch(frame -> frame.getMethodName().equals("closeWhenReleased")));
+    Awaits.until(() ->
+        Stream.of(closer.getStackTrace())
+            .anyMatch(frame -> frame.getMethodName().equals("closeWhenReleased")));
     assertThat(there.obtain("job").tryLock(50, TimeUnit.MILLISECONDS)).isFalse();
     lock.unlock();
     assertThat(shutdown.get()).isTrue();

@@ -68,14 +68,13 @@ final class QuoinSessionRepositoryTest {
     views.get(0).removeAttribute("old");
     views.get(1).setMaxInactiveInterval(Duration.ofSeconds(-1));
     IntStream.range(0, 8)
-        .mapToObj(
-            i ->
-                CompletableFuture.runAsync(
-                    () -> {
-                      views.get(i).setAttribute("a" + i, i);
-                      sessions.save(views.get(i));
-                    },
-                    task -> new Thread(task).start()))
+        .mapToObj(i ->
+            CompletableFuture.runAsync(
+                () -> {
+                  views.get(i).setAttribute("a" + i, i);
+                  sessions.save(views.get(i));
+                },
+                task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
     QuoinSession merged = sessions.findById(id);

@@ -502,13 +502,11 @@ public record CatalogState(
   /** Returns the groups that keep a node from being removed, by a replica or by a move. */
   public Set<Long> involving(Node node) {
     Set<Long> found = new TreeSet<>(held(node));
-    moves.forEach(
-        (group, active) -> {
-          if (node.isIncarnation(active.move().add())
-              || node.isIncarnation(active.move().remove())) {
-            found.add(group);
-          }
-        });
+    moves.forEach((group, active) -> {
+      if (node.isIncarnation(active.move().add()) || node.isIncarnation(active.move().remove())) {
+        found.add(group);
+      }
+    });
     return found;
   }
 

@@ -121,19 +121,16 @@ final class CatalogStateCodec {
 
   private static CatalogState withElastic(BinaryReader in, CatalogState state) {
     CatalogDraft draft = new CatalogDraft(state);
-    draft.nodes.replaceAll(
-        (name, node) ->
-            node.withTraits(
-                new Traits(
-                    CatalogFields.text(in, "zone"), in.flag("lost"), in.flag("maintenance"))));
-    draft.pools.replaceAll(
-        (name, pool) ->
-            new Pool(
-                name,
-                pool.engine(),
-                pool.groups(),
-                pool.mode(),
-                in.number("replicas", Placement.COPIES, Placement.MAX_COPIES)));
+    draft.nodes.replaceAll((name, node) ->
+        node.withTraits(
+            new Traits(CatalogFields.text(in, "zone"), in.flag("lost"), in.flag("maintenance"))));
+    draft.pools.replaceAll((name, pool) ->
+        new Pool(
+            name,
+            pool.engine(),
+            pool.groups(),
+            pool.mode(),
+            in.number("replicas", Placement.COPIES, Placement.MAX_COPIES)));
     draft.pinned.addAll(in.list("pinned groups", BinaryReader::number));
     for (int left = CatalogFields.count(in, "quotas"); left > 0; left--) {
       draft.quotas.put(

@@ -68,10 +68,9 @@ public record Lineage(List<Split> splits, Map<Long, Long> recoveries) {
   /** Returns whether a group is a parent or a child of a split in progress. */
   public boolean isChanging(long group) {
     return splits.stream()
-        .anyMatch(
-            split ->
-                split.stage() != Split.Stage.DONE
-                    && (split.isChild(group) || split.parents().contains(group)));
+        .anyMatch(split ->
+            split.stage() != Split.Stage.DONE
+                && (split.isChild(group) || split.parents().contains(group)));
   }
 
   /** Returns whether any pool, or the one given, has got new shards after an epoch. Cheap. */
@@ -87,11 +86,8 @@ public record Lineage(List<Split> splits, Map<Long, Long> recoveries) {
   /** Returns whether a split has replaced a group. */
   public boolean isRetired(long group) {
     return splits.stream()
-        .anyMatch(
-            split ->
-                split.cutover() != 0
-                    && split.boundaries().containsKey(group)
-                    && !split.isChild(group));
+        .anyMatch(split ->
+            split.cutover() != 0 && split.boundaries().containsKey(group) && !split.isChild(group));
   }
 
   /** Returns whether a group is kept only for its change history, and so needs no majority. */

@@ -25,16 +25,15 @@ final class AsyncLoops {
     var unused =
         CompletableFuture.completedFuture(step)
             .thenComposeAsync(Supplier::get, executor)
-            .whenComplete(
-                (isLast, failure) -> {
-                  if (failure != null) {
-                    done.completeExceptionally(failure);
-                  } else if (isLast) {
-                    done.complete(null);
-                  } else {
-                    repeat(executor, step, done);
-                  }
-                });
+            .whenComplete((isLast, failure) -> {
+              if (failure != null) {
+                done.completeExceptionally(failure);
+              } else if (isLast) {
+                done.complete(null);
+              } else {
+                repeat(executor, step, done);
+              }
+            });
   }
 
   /** Runs a task for every item, at most {@code limit} at a time. Fails once all have ended. */

@@ -166,15 +166,14 @@ final class CapacityKeeper {
         var unused =
             CompletableFuture.completedFuture(this)
                 .thenComposeAsync(Round::run, remote.executor())
-                .whenComplete(
-                    (isComplete, failure) -> {
-                      if (failure == null && isComplete) {
-                        busy.remove(evictor);
-                        startIfDue();
-                      } else {
-                        retryLater(failure == null ? null : Futures.unwrap(failure));
-                      }
-                    });
+                .whenComplete((isComplete, failure) -> {
+                  if (failure == null && isComplete) {
+                    busy.remove(evictor);
+                    startIfDue();
+                  } else {
+                    retryLater(failure == null ? null : Futures.unwrap(failure));
+                  }
+                });
       }
     }
 

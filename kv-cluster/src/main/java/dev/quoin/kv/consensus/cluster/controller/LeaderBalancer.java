@@ -120,13 +120,12 @@ final class LeaderBalancer {
     for (NodeHeartbeat heartbeat : live.values()) {
       heartbeat
           .leads()
-          .forEach(
-              (group, term) -> {
-                if (term > terms.getOrDefault(group, -1)) {
-                  terms.put(group, term);
-                  leaders.put(group, heartbeat.identity().id().text());
-                }
-              });
+          .forEach((group, term) -> {
+            if (term > terms.getOrDefault(group, -1)) {
+              terms.put(group, term);
+              leaders.put(group, heartbeat.identity().id().text());
+            }
+          });
     }
     return leaders;
   }

@@ -51,22 +51,21 @@ public final class LeadershipHandover {
   private static CompletableFuture<Void> repeat(
       List<GroupMember> members, PeerNodes peerNodes, Platform platform, long endNanos) {
     return handOver(members, Map.of(), node -> false, peerNodes, platform)
-        .thenCompose(
-            done -> {
-              Map<String, NodeHeartbeat> staying = new HashMap<>(peerNodes.reachable());
-              staying.values().removeIf(NodeHeartbeat::leaving);
-              boolean isPending =
-                  members.stream()
-                      .filter(GroupMember::leads)
-                      .flatMap(member -> member.voters().stream())
-                      .anyMatch(voter -> staying.containsKey(voter.name()));
-              if (!isPending || platform.clock().nanos() - endNanos >= 0) {
-                return CompletableFuture.completedFuture(null);
-              }
-              CompletableFuture<Void> paused = new CompletableFuture<>();
-              platform.scheduler().schedule(() -> paused.complete(null), RETRY_PAUSE);
-              return paused.thenCompose(over -> repeat(members, peerNodes, platform, endNanos));
-            });
+        .thenCompose(done -> {
+          Map<String, NodeHeartbeat> staying = new HashMap<>(peerNodes.reachable());
+          staying.values().removeIf(NodeHeartbeat::leaving);
+          boolean isPending =
+              members.stream()
+                  .filter(GroupMember::leads)
+                  .flatMap(member -> member.voters().stream())
+                  .anyMatch(voter -> staying.containsKey(voter.name()));
+          if (!isPending || platform.clock().nanos() - endNanos >= 0) {
+            return CompletableFuture.completedFuture(null);
+          }
+          CompletableFuture<Void> paused = new CompletableFuture<>();
+          platform.scheduler().schedule(() -> paused.complete(null), RETRY_PAUSE);
+          return paused.thenCompose(over -> repeat(members, peerNodes, platform, endNanos));
+        });
   }
 
   /**

@@ -79,14 +79,13 @@ final class LostNodes {
       inFlight =
           catalog
               .change(new SetLost(node, isLost), clock.nanos() + TIMEOUT.toNanos())
-              .thenRun(
-                  () ->
-                      LOG.log(
-                          isLost ? System.Logger.Level.WARNING : System.Logger.Level.INFO,
-                          isLost
-                              ? "node {0} stays down or stalled; rebuilding its replicas on the other nodes"
-                              : "node {0} is back and gets replicas again",
-                          node));
+              .thenRun(() ->
+                  LOG.log(
+                      isLost ? System.Logger.Level.WARNING : System.Logger.Level.INFO,
+                      isLost
+                          ? "node {0} stays down or stalled; rebuilding its replicas on the other nodes"
+                          : "node {0} is back and gets replicas again",
+                      node));
     }
   }
 }

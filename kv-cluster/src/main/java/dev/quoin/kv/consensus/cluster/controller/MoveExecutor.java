@@ -98,9 +98,8 @@ final class MoveExecutor {
     }
     long copying =
         state.moves().values().stream()
-            .filter(
-                active ->
-                    active.stage() == Stage.ADDING && hasMajority(state, active.move().group()))
+            .filter(active ->
+                active.stage() == Stage.ADDING && hasMajority(state, active.move().group()))
             .count();
     if (copying < MAX_COPYING) {
       state
@@ -267,15 +266,14 @@ final class MoveExecutor {
    * either retries the step or finds it done.
    */
   private static CompletableFuture<?> ignoreFailure(CompletableFuture<?> change) {
-    return change.handle(
-        (done, failure) -> {
-          if (failure != null) {
-            LOG.log(
-                System.Logger.Level.DEBUG,
-                "a step of a replica move failed and will be retried",
-                failure);
-          }
-          return done;
-        });
+    return change.handle((done, failure) -> {
+      if (failure != null) {
+        LOG.log(
+            System.Logger.Level.DEBUG,
+            "a step of a replica move failed and will be retried",
+            failure);
+      }
+      return done;
+    });
   }
 }

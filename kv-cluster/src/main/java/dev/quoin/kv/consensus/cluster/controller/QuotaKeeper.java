@@ -79,15 +79,13 @@ final class QuotaKeeper {
         CompletableFuture.allOf(
                 state.nodes().values().stream()
                     .filter(CatalogState.Node::isMember)
-                    .map(
-                        node ->
-                            usage
-                                .of(node.name(), nextNanos)
-                                .thenAccept(report -> nodes.put(node.name(), report)))
+                    .map(node ->
+                        usage
+                            .of(node.name(), nextNanos)
+                            .thenAccept(report -> nodes.put(node.name(), report)))
                     .toArray(CompletableFuture[]::new))
-            .whenComplete(
-                (done, failure) ->
-                    state.keyspaces().values().forEach(keyspace -> check(state, keyspace, nodes)));
+            .whenComplete((done, failure) ->
+                state.keyspaces().values().forEach(keyspace -> check(state, keyspace, nodes)));
   }
 
   private void check(
@@ -98,31 +96,29 @@ final class QuotaKeeper {
       return;
     }
     Map<String, Long> admitted = new HashMap<>();
-    nodes.forEach(
-        (node, report) ->
-            admitted.put(node, report.admittedBytes().getOrDefault((long) number, 0L)));
+    nodes.forEach((node, report) ->
+        admitted.put(node, report.admittedBytes().getOrDefault((long) number, 0L)));
     if (!isDue(measured.get(number), quota, admitted) || !measuring.add(number)) {
       return;
     }
     long began = remote.nanos();
     var unused =
         measure(number, Objects.requireNonNull(state.pools().get(keyspace.pool())).groups())
-            .thenCompose(
-                bytes -> {
-                  measured.compute(
-                      number,
-                      (same, last) ->
-                          new Measured(
-                              bytes,
-                              admitted,
-                              remote.nanos(),
-                              remote.nanos() - began,
-                              last != null && last.bytes() == bytes));
-                  boolean isExceeded = bytes >= quota.bytes();
-                  return isExceeded == quota.isExceeded()
-                      ? CompletableFuture.completedFuture(null)
-                      : remote.change(new JudgeQuota(number, quota.bytes(), isExceeded));
-                })
+            .thenCompose(bytes -> {
+              measured.compute(
+                  number,
+                  (same, last) ->
+                      new Measured(
+                          bytes,
+                          admitted,
+                          remote.nanos(),
+                          remote.nanos() - began,
+                          last != null && last.bytes() == bytes));
+              boolean isExceeded = bytes >= quota.bytes();
+              return isExceeded == quota.isExceeded()
+                  ? CompletableFuture.completedFuture(null)
+                  : remote.change(new JudgeQuota(number, quota.bytes(), isExceeded));
+            })
             .whenComplete((done, failure) -> measuring.remove(number));
   }
 
@@ -158,13 +154,12 @@ final class QuotaKeeper {
                               new Query.ReadSize(keyspace, Objects.requireNonNull(rest.get())),
                               Consistency.EVENTUAL,
                               remote.deadline())
-                          .thenApply(
-                              response -> {
-                                Query.ReadSize.Size size = Query.ReadSize.Size.of(response);
-                                total.addAndGet(size.bytes());
-                                rest.set(new KeyRange(size.next(), null));
-                                return size.next() == null;
-                              }));
+                          .thenApply(response -> {
+                            Query.ReadSize.Size size = Query.ReadSize.Size.of(response);
+                            total.addAndGet(size.bytes());
+                            rest.set(new KeyRange(size.next(), null));
+                            return size.next() == null;
+                          }));
             })
         .thenApply(done -> total.get());
   }

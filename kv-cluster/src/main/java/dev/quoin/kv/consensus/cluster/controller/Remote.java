@@ -57,13 +57,12 @@ record Remote(
     return shards
         .apply(group)
         .submit(Submission.of(command), deadlineNanos)
-        .thenApply(
-            applied -> {
-              if (applied.result() instanceof Result.Refused refused) {
-                throw refused.toException();
-              }
-              return applied;
-            });
+        .thenApply(applied -> {
+          if (applied.result() instanceof Result.Refused refused) {
+            throw refused.toException();
+          }
+          return applied;
+        });
   }
 
   CompletableFuture<Response> read(

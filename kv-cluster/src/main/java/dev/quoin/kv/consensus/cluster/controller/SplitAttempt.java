@@ -116,42 +116,35 @@ final class SplitAttempt {
   private CompletableFuture<Boolean> isCloseBehind() {
     long began = remote.nanos();
     AtomicBoolean isAll = new AtomicBoolean(true);
-    return forAll(
-            copy ->
-                copy.page(remote.deadline())
-                    .thenAccept(isLast -> isAll.compareAndSet(true, isLast)))
-        .thenApply(
-            done -> {
-              long nanos = remote.nanos() - began;
-              boolean isShort = nanos < SHORT_ROUND.toNanos() || nanos >= lastRoundNanos;
-              lastRoundNanos = isAll.get() ? nanos : Long.MAX_VALUE;
-              return isAll.get() && isShort;
-            });
+    return forAll(copy ->
+            copy.page(remote.deadline()).thenAccept(isLast -> isAll.compareAndSet(true, isLast)))
+        .thenApply(done -> {
+          long nanos = remote.nanos() - began;
+          boolean isShort = nanos < SHORT_ROUND.toNanos() || nanos >= lastRoundNanos;
+          lastRoundNanos = isAll.get() ? nanos : Long.MAX_VALUE;
+          return isAll.get() && isShort;
+        });
   }
 
   private CompletableFuture<?> cutOver() {
     isBlocking = true;
     long drainedBy = remote.nanos() + CUTOVER_TIMEOUT.toNanos();
-    return forAll(
-            copy ->
-                AsyncLoops.until(
-                    remote.executor(),
-                    () ->
-                        copy.setRole(ShardRole.DRAINING, drainedBy)
-                            .thenApply(applied -> unfinished(applied) == 0)))
+    return forAll(copy ->
+            AsyncLoops.until(
+                remote.executor(),
+                () ->
+                    copy.setRole(ShardRole.DRAINING, drainedBy)
+                        .thenApply(applied -> unfinished(applied) == 0)))
         .thenCompose(done -> forAll(copy -> copy.catchUp(drainedBy)))
-        .thenCompose(
-            done -> {
-              long end = remote.nanos() + CUTOVER_TIMEOUT.toNanos();
-              return forAll(
-                  copy ->
-                      copy.setRole(ShardRole.SEALED, end)
-                          .thenCompose(
-                              seal -> {
-                                boundaries.put(copy.parent, seal.index());
-                                return copy.catchUp(end);
-                              }));
-            })
+        .thenCompose(done -> {
+          long end = remote.nanos() + CUTOVER_TIMEOUT.toNanos();
+          return forAll(copy ->
+              copy.setRole(ShardRole.SEALED, end)
+                  .thenCompose(seal -> {
+                    boundaries.put(copy.parent, seal.index());
+                    return copy.catchUp(end);
+                  }));
+        })
         .thenCompose(
             done -> remote.change(new FinishSplit(split.firstChild(), attempt, boundaries)));
   }
@@ -205,11 +198,10 @@ final class SplitAttempt {
         long child, Command step, long deadlineNanos) {
       return remote
           .submit(child, step, deadlineNanos)
-          .thenApply(
-              applied -> {
-                boundaries.put(child, applied.index());
-                return ((Result.Filled) applied.result()).position();
-              });
+          .thenApply(applied -> {
+            boundaries.put(child, applied.index());
+            return ((Result.Filled) applied.result()).position();
+          });
     }
 
     boolean hasScanned() {
@@ -270,21 +262,20 @@ final class SplitAttempt {
     CompletableFuture<?> keepPreviousValues() {
       return CompletableFuture.allOf(
           LongStream.of(lower, upper)
-              .mapToObj(
-                  child ->
-                      remote
-                          .shards()
-                          .apply(child)
-                          .changes(
-                              new Query.ReadChanges(
-                                  Query.ReadChanges.NO_KEYSPACE,
-                                  KeyRange.all(),
-                                  child,
-                                  Query.ReadChanges.NOW,
-                                  true,
-                                  1,
-                                  0),
-                              remote.deadline()))
+              .mapToObj(child ->
+                  remote
+                      .shards()
+                      .apply(child)
+                      .changes(
+                          new Query.ReadChanges(
+                              Query.ReadChanges.NO_KEYSPACE,
+                              KeyRange.all(),
+                              child,
+                              Query.ReadChanges.NOW,
+                              true,
+                              1,
+                              0),
+                          remote.deadline()))
               .toArray(CompletableFuture[]::new));
     }
   }

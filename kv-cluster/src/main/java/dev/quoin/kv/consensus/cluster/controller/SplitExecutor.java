@@ -93,10 +93,9 @@ final class SplitExecutor {
     }
     List<Split> open =
         state.lineage().splits().stream()
-            .filter(
-                split ->
-                    split.stage() == Split.Stage.RETAINED
-                        || (leadsCatalog && split.stage() != Split.Stage.DONE))
+            .filter(split ->
+                split.stage() == Split.Stage.RETAINED
+                    || (leadsCatalog && split.stage() != Split.Stage.DONE))
             .toList();
     byFirstChild.keySet().retainAll(open.stream().map(Split::firstChild).toList());
     for (Split split : open) {
@@ -164,13 +163,12 @@ final class SplitExecutor {
       progress.yielding =
           remote
               .change(new CancelSplit(split.pool()))
-              .thenRun(
-                  () ->
-                      LOG.log(
-                          System.Logger.Level.WARNING,
-                          "cancelled the split of pool {0}, because memory or disk space ran short on {1}; make room or add nodes, and split again",
-                          split.pool(),
-                          String.join(", ", lacking.keySet())));
+              .thenRun(() ->
+                  LOG.log(
+                      System.Logger.Level.WARNING,
+                      "cancelled the split of pool {0}, because memory or disk space ran short on {1}; make room or add nodes, and split again",
+                      split.pool(),
+                      String.join(", ", lacking.keySet())));
     }
   }
 
@@ -186,15 +184,14 @@ final class SplitExecutor {
     if (split.stage() == Split.Stage.COPYING) {
       return remote
           .change(new RenewSplit(split.firstChild()))
-          .thenCompose(
-              renewed -> {
-                SplitAttempt attempt = new SplitAttempt(remote, split, renewed.number());
-                progress.attempt = attempt;
-                // Requests are waiting, so activate the children without waiting for a tick.
-                return attempt
-                    .run(progress.nextCutoverNanos)
-                    .thenCompose(done -> activate(split, renewed.number(), progress));
-              });
+          .thenCompose(renewed -> {
+            SplitAttempt attempt = new SplitAttempt(remote, split, renewed.number());
+            progress.attempt = attempt;
+            // Requests are waiting, so activate the children without waiting for a tick.
+            return attempt
+                .run(progress.nextCutoverNanos)
+                .thenCompose(done -> activate(split, renewed.number(), progress));
+          });
     } else if (split.stage() == Split.Stage.CANCELLING) {
       return forAll(split.parents(), parent -> setRole(parent, split.attempt(), ShardRole.SERVING))
           .thenCompose(done -> remote.change(new EndSplit(split.firstChild(), split.stage())));
@@ -229,11 +226,10 @@ final class SplitExecutor {
             parent ->
                 setRole(parent, split.attempt(), ShardRole.SEALED)
                     .thenAccept(applied -> unfinished.addAndGet(SplitAttempt.unfinished(applied))))
-        .thenCompose(
-            done ->
-                unfinished.get() > 0
-                    ? CompletableFuture.completedFuture(null)
-                    : remote.change(new EndSplit(split.firstChild(), split.stage())));
+        .thenCompose(done ->
+            unfinished.get() > 0
+                ? CompletableFuture.completedFuture(null)
+                : remote.change(new EndSplit(split.firstChild(), split.stage())));
   }
 
   private CompletableFuture<Applied> setRole(long group, long attempt, ShardRole role) {

@@ -38,14 +38,13 @@ record SplitPlanner(Remote remote, UsageReports usage, Comparisons comparisons) 
         state.dataPools().stream()
             .filter(each -> each.name().equals(name))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    KvException.notApplied(
-                        ErrorCode.NOT_FOUND,
-                        "cannot split pool %s; the pools that hold data are %s"
-                            .formatted(
-                                name,
-                                state.dataPools().stream().map(CatalogState.Pool::name).toList())));
+            .orElseThrow(() ->
+                KvException.notApplied(
+                    ErrorCode.NOT_FOUND,
+                    "cannot split pool %s; the pools that hold data are %s"
+                        .formatted(
+                            name,
+                            state.dataPools().stream().map(CatalogState.Pool::name).toList())));
     if (pool.mode() != PoolMode.RAFT) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
@@ -68,14 +67,13 @@ record SplitPlanner(Remote remote, UsageReports usage, Comparisons comparisons) 
           id,
           usage
               .of(node, deadlineNanos)
-              .exceptionally(
-                  failure -> {
-                    throw KvException.notApplied(
-                        ErrorCode.UNAVAILABLE,
-                        "cannot check the memory and disk of node %s (%s); start or drain the node before splitting"
-                            .formatted(node, Failure.of(failure).getMessage()),
-                        failure);
-                  }));
+              .exceptionally(failure -> {
+                throw KvException.notApplied(
+                    ErrorCode.UNAVAILABLE,
+                    "cannot check the memory and disk of node %s (%s); start or drain the node before splitting"
+                        .formatted(node, Failure.of(failure).getMessage()),
+                    failure);
+              }));
     }
     return CompletableFuture.allOf(reports.values().toArray(CompletableFuture[]::new))
         .thenCompose(done -> checkUndisputed(pool))
@@ -92,19 +90,17 @@ record SplitPlanner(Remote remote, UsageReports usage, Comparisons comparisons) 
   private CompletableFuture<Void> checkUndisputed(CatalogState.Pool pool) {
     return CompletableFuture.allOf(
         pool.groups().stream()
-            .map(
-                group ->
-                    comparisons
-                        .isDisputed(group)
-                        .thenAccept(
-                            isDisputed -> {
-                              if (isDisputed) {
-                                throw KvException.notApplied(
-                                    ErrorCode.CONDITION_FAILED,
-                                    "cannot split pool %s while the replicas of group %s differ; see entry 16 of docs/guides/operations.md"
-                                        .formatted(pool.name(), group));
-                              }
-                            }))
+            .map(group ->
+                comparisons
+                    .isDisputed(group)
+                    .thenAccept(isDisputed -> {
+                      if (isDisputed) {
+                        throw KvException.notApplied(
+                            ErrorCode.CONDITION_FAILED,
+                            "cannot split pool %s while the replicas of group %s differ; see entry 16 of docs/guides/operations.md"
+                                .formatted(pool.name(), group));
+                      }
+                    }))
             .toArray(CompletableFuture[]::new));
   }
 
@@ -113,38 +109,35 @@ record SplitPlanner(Remote remote, UsageReports usage, Comparisons comparisons) 
     List<List<String>> children = state.place(pool.name(), 2 * pool.groups().size(), pool.copies());
     List<Long> sizes =
         pool.groups().stream()
-            .map(
-                group ->
-                    nodes.values().stream()
-                        .map(node -> node.liveBytes().get(group))
-                        .filter(Objects::nonNull)
-                        .max(Comparator.naturalOrder())
-                        .orElseThrow(
-                            () ->
-                                KvException.notApplied(
-                                    ErrorCode.UNAVAILABLE,
-                                    "no node has opened group " + group + " yet; see kv status")))
+            .map(group ->
+                nodes.values().stream()
+                    .map(node -> node.liveBytes().get(group))
+                    .filter(Objects::nonNull)
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow(() ->
+                        KvException.notApplied(
+                            ErrorCode.UNAVAILABLE,
+                            "no node has opened group " + group + " yet; see kv status")))
             .toList();
-    nodes.forEach(
-        (id, node) -> {
-          long disk = 0;
-          long memory = 0;
-          for (int child = 0; child < children.size(); child++) {
-            if (children.get(child).contains(id)) {
-              disk += (long) (OVERHEAD * sizes.get(child / 2) / 2);
-              long half = indexBytes(pool.groups().get(child / 2), nodes) / 2;
-              memory += half + Math.min(half, MAX_FIXED_INDEX_BYTES);
-            }
-          }
-          disk += Math.min(disk, MAX_LOG_GROWTH_BYTES);
-          String shortage = node.shortage(new NodeId(id).name(), Priority.BACKGROUND, memory, disk);
-          if (shortage != null) {
-            throw KvException.notApplied(
-                ErrorCode.NO_SPACE,
-                "splitting pool %s needs %s, because the old shards remain until the new ones serve; make room or add nodes first"
-                    .formatted(pool.name(), shortage));
-          }
-        });
+    nodes.forEach((id, node) -> {
+      long disk = 0;
+      long memory = 0;
+      for (int child = 0; child < children.size(); child++) {
+        if (children.get(child).contains(id)) {
+          disk += (long) (OVERHEAD * sizes.get(child / 2) / 2);
+          long half = indexBytes(pool.groups().get(child / 2), nodes) / 2;
+          memory += half + Math.min(half, MAX_FIXED_INDEX_BYTES);
+        }
+      }
+      disk += Math.min(disk, MAX_LOG_GROWTH_BYTES);
+      String shortage = node.shortage(new NodeId(id).name(), Priority.BACKGROUND, memory, disk);
+      if (shortage != null) {
+        throw KvException.notApplied(
+            ErrorCode.NO_SPACE,
+            "splitting pool %s needs %s, because the old shards remain until the new ones serve; make room or add nodes first"
+                .formatted(pool.name(), shortage));
+      }
+    });
     long lastIndex = nodes.values().stream().mapToLong(Usage::lastIndex).max().orElse(0);
     return new StartSplit(
         pool.name(),

@@ -53,13 +53,12 @@ final class UsageReports {
     replication
         .groups()
         .engines()
-        .forEach(
-            (group, engine) -> {
-              EngineStatistics statistics = engine.statistics();
-              live.put(group, statistics.liveBytes());
-              disk.put(group, statistics.diskBytes());
-              index.put(group, engine.indexMemory().peakBytes());
-            });
+        .forEach((group, engine) -> {
+          EngineStatistics statistics = engine.statistics();
+          live.put(group, statistics.liveBytes());
+          disk.put(group, statistics.diskBytes());
+          index.put(group, engine.indexMemory().peakBytes());
+        });
     long lastIndex = 0;
     for (GroupReplica replica : replication.groups().all()) {
       lastIndex = Math.max(lastIndex, replica.replica().appliedIndex());

@@ -71,12 +71,11 @@ public final class CatalogReplica implements GroupStateMachine, AutoCloseable {
             .member
             .consensus()
             .start()
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    parts.consensus().halt(failure);
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              if (failure != null) {
+                parts.consensus().halt(failure);
+              }
+            });
     return replica;
   }
 

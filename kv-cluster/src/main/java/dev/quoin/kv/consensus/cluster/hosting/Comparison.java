@@ -76,11 +76,10 @@ final class Comparison {
     } else {
       var unused =
           provenances()
-              .thenAccept(
-                  known -> {
-                    atStart = known;
-                    step(ContentPages.BEGIN);
-                  });
+              .thenAccept(known -> {
+                atStart = known;
+                step(ContentPages.BEGIN);
+              });
     }
     return verdict;
   }
@@ -93,21 +92,19 @@ final class Comparison {
     var unused =
         CompletableFuture.completedFuture(from)
             .thenCompose(digests::fetch)
-            .thenCompose(
-                first ->
-                    Set.copyOf(first.values()).size() <= 1
-                        ? CompletableFuture.completedFuture(judge(first, first))
-                        : digests.fetch(from).thenApply(second -> judge(first, second)))
+            .thenCompose(first ->
+                Set.copyOf(first.values()).size() <= 1
+                    ? CompletableFuture.completedFuture(judge(first, first))
+                    : digests.fetch(from).thenApply(second -> judge(first, second)))
             .thenAccept(this::continueAfter)
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    verdict.complete(
-                        new Verdict(
-                            Kind.INCOMPLETE,
-                            "the comparison of group " + group + " has failed: " + failure));
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              if (failure != null) {
+                verdict.complete(
+                    new Verdict(
+                        Kind.INCOMPLETE,
+                        "the comparison of group " + group + " has failed: " + failure));
+              }
+            });
   }
 
   /** Records what two looks at a range show. Returns the majority's digest, or null if none. */
@@ -118,19 +115,18 @@ final class Comparison {
             .filter(digest -> isMajority(Collections.frequency(second.values(), digest)))
             .findFirst()
             .orElse(null);
-    second.forEach(
-        (node, digest) -> {
-          boolean differsTwice =
-              second.keySet().stream()
-                  .filter(other -> !digest.equals(second.get(other)))
-                  .filter(other -> first.containsKey(node) && first.containsKey(other))
-                  .anyMatch(other -> !Objects.equals(first.get(node), first.get(other)));
-          if (differsTwice && !digest.equals(majority)) {
-            differing.add(node);
-          } else if (majority != null && !digest.equals(majority)) {
-            skipped.add(node);
-          }
-        });
+    second.forEach((node, digest) -> {
+      boolean differsTwice =
+          second.keySet().stream()
+              .filter(other -> !digest.equals(second.get(other)))
+              .filter(other -> first.containsKey(node) && first.containsKey(other))
+              .anyMatch(other -> !Objects.equals(first.get(node), first.get(other)));
+      if (differsTwice && !digest.equals(majority)) {
+        differing.add(node);
+      } else if (majority != null && !digest.equals(majority)) {
+        skipped.add(node);
+      }
+    });
     return majority;
   }
 
@@ -178,12 +174,11 @@ final class Comparison {
       return record(replicas.keySet(), false, known).thenApply(done -> undecided(known));
     }
     return record(agreeing, true, known)
-        .thenCompose(
-            done ->
-                CompletableFuture.allOf(
-                    differing.stream()
-                        .map(node -> Objects.requireNonNull(replicas.get(node)).rebuild())
-                        .toArray(CompletableFuture<?>[]::new)))
+        .thenCompose(done ->
+            CompletableFuture.allOf(
+                differing.stream()
+                    .map(node -> Objects.requireNonNull(replicas.get(node)).rebuild())
+                    .toArray(CompletableFuture<?>[]::new)))
         .handle((done, failure) -> failure == null ? rebuilding() : undecided(known));
   }
 
@@ -191,15 +186,13 @@ final class Comparison {
   private CompletableFuture<?> record(
       Set<String> nodes, boolean isConfirmed, Map<String, Provenance> known) {
     List<CompletableFuture<?>> calls = new ArrayList<>();
-    known.forEach(
-        (node, own) -> {
-          boolean isNew =
-              isConfirmed ? own.isDisputed() || own.copyOf() != null : !own.isDisputed();
-          if (isNew && nodes.contains(node) && !own.equals(Provenance.UNKNOWN)) {
-            Finding finding = new Finding(own.engine(), isConfirmed);
-            calls.add(Objects.requireNonNull(replicas.get(node)).record(finding));
-          }
-        });
+    known.forEach((node, own) -> {
+      boolean isNew = isConfirmed ? own.isDisputed() || own.copyOf() != null : !own.isDisputed();
+      if (isNew && nodes.contains(node) && !own.equals(Provenance.UNKNOWN)) {
+        Finding finding = new Finding(own.engine(), isConfirmed);
+        calls.add(Objects.requireNonNull(replicas.get(node)).record(finding));
+      }
+    });
     return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
         .handle((done, failure) -> null);
   }
@@ -222,10 +215,9 @@ final class Comparison {
     String copies =
         known.entrySet().stream()
             .filter(replica -> replica.getValue().copyOf() != null)
-            .map(
-                copy ->
-                    " (%s has a copy of the data of %s)"
-                        .formatted(copy.getKey(), copy.getValue().copyOf()))
+            .map(copy ->
+                " (%s has a copy of the data of %s)"
+                    .formatted(copy.getKey(), copy.getValue().copyOf()))
             .collect(Collectors.joining());
     return new Verdict(
         Kind.UNDECIDED,

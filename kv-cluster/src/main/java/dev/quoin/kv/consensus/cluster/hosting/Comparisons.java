@@ -109,16 +109,14 @@ public final class Comparisons {
   private void compareFrom(List<Long> shards, int position) {
     if (position < shards.size()) {
       long group = shards.get(position);
-      scheduler.execute(
-          () -> {
-            var unused =
-                compare(group, Duration.ZERO, this::addBytes)
-                    .thenAccept(
-                        verdict -> {
-                          addVerdict(group, verdict);
-                          compareFrom(shards, position + 1);
-                        });
-          });
+      scheduler.execute(() -> {
+        var unused =
+            compare(group, Duration.ZERO, this::addBytes)
+                .thenAccept(verdict -> {
+                  addVerdict(group, verdict);
+                  compareFrom(shards, position + 1);
+                });
+      });
     }
   }
 

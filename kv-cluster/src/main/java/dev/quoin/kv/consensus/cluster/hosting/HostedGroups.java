@@ -309,19 +309,18 @@ public final class HostedGroups implements AutoCloseable {
     parts
         .platform()
         .scheduler()
-        .execute(
-            () -> {
-              try {
-                task.run();
-                inFlight.remove(group);
-              } catch (RuntimeException | Error e) {
-                // Leave the group in inFlight so that the task is not retried.
-                failed.accept(e);
-              } finally {
-                done.complete(null);
-              }
-              reconcile();
-            });
+        .execute(() -> {
+          try {
+            task.run();
+            inFlight.remove(group);
+          } catch (RuntimeException | Error e) {
+            // Leave the group in inFlight so that the task is not retried.
+            failed.accept(e);
+          } finally {
+            done.complete(null);
+          }
+          reconcile();
+        });
   }
 
   private void open(GroupSpec spec) {
@@ -330,12 +329,11 @@ public final class HostedGroups implements AutoCloseable {
     var unused =
         replica
             .start()
-            .whenComplete(
-                (started, failure) -> {
-                  if (failure != null) {
-                    failed.accept(failure);
-                  }
-                });
+            .whenComplete((started, failure) -> {
+              if (failure != null) {
+                failed.accept(failure);
+              }
+            });
   }
 
   private void retire(long group) {
@@ -396,10 +394,9 @@ public final class HostedGroups implements AutoCloseable {
     eventual.close();
     CompletableFuture.allOf(
             last.stream()
-                .map(
-                    replica ->
-                        CompletableFuture.runAsync(
-                            replica::close, parts.platform().scheduler()::execute))
+                .map(replica ->
+                    CompletableFuture.runAsync(
+                        replica::close, parts.platform().scheduler()::execute))
                 .toArray(CompletableFuture[]::new))
         .join();
   }

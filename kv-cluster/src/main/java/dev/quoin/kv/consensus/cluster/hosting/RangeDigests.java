@@ -38,18 +38,16 @@ final class RangeDigests {
       Position from, long committed, int number) {
     long index = committed + distance;
     return ask(new Request(index, from))
-        .thenCompose(
-            replies -> {
-              Map<String, Digest> digests = new TreeMap<>();
-              replies.forEach(
-                  (node, reply) -> digests.compute(node, (same, none) -> reply.digest()));
-              if (digests.size() == replies.size() || number == MAX_ATTEMPTS) {
-                return CompletableFuture.completedFuture(digests);
-              }
-              long now = commitIndex(replies);
-              distance = now > index ? 2 * distance + 2 : 0;
-              return attempt(from, now, number + 1);
-            });
+        .thenCompose(replies -> {
+          Map<String, Digest> digests = new TreeMap<>();
+          replies.forEach((node, reply) -> digests.compute(node, (same, none) -> reply.digest()));
+          if (digests.size() == replies.size() || number == MAX_ATTEMPTS) {
+            return CompletableFuture.completedFuture(digests);
+          }
+          long now = commitIndex(replies);
+          distance = now > index ? 2 * distance + 2 : 0;
+          return attempt(from, now, number + 1);
+        });
   }
 
   private static long commitIndex(Map<String, Reply> replies) {
@@ -66,10 +64,8 @@ final class RangeDigests {
     Map<String, T> replies = new ConcurrentSkipListMap<>();
     return CompletableFuture.allOf(
             replicas.entrySet().stream()
-                .map(
-                    it ->
-                        call.apply(it.getValue())
-                            .thenAccept(reply -> replies.put(it.getKey(), reply)))
+                .map(it ->
+                    call.apply(it.getValue()).thenAccept(reply -> replies.put(it.getKey(), reply)))
                 .toArray(CompletableFuture<?>[]::new))
         .handle((done, failure) -> replies);
   }

@@ -370,13 +370,12 @@ public final class Replication implements AutoCloseable {
 
   /** Passes the terms that another node leads to the local members of those groups. */
   public void recordLeaders(Map<Long, Integer> terms) {
-    terms.forEach(
-        (group, term) -> {
-          GroupMember member = member(group);
-          if (member != null) {
-            member.recordLeaderOf(term);
-          }
-        });
+    terms.forEach((group, term) -> {
+      GroupMember member = member(group);
+      if (member != null) {
+        member.recordLeaderOf(term);
+      }
+    });
   }
 
   public PeerHealth peerHealth() {

@@ -51,13 +51,11 @@ final class SpaceReclaimer {
     Map<Long, StorageEngine> engines = groups.engines();
     compacted.keySet().retainAll(engines.keySet());
     sizes.keySet().retainAll(engines.keySet());
-    engines.forEach(
-        (group, engine) ->
-            tryTo(
-                () -> {
-                  reclaim(group, engine);
-                  sizes.put(group, engine.statistics());
-                }));
+    engines.forEach((group, engine) ->
+        tryTo(() -> {
+          reclaim(group, engine);
+          sizes.put(group, engine.statistics());
+        }));
     tryTo(this::recordSizes);
     return PERIOD.plusNanos(PAUSE_FACTOR * (parts.platform().clock().nanos() - began));
   }

@@ -37,19 +37,17 @@ public final class CatalogBootstrap {
     List<String> ids = new ArrayList<>();
     founding
         .disks()
-        .forEach(
-            (name, disk) -> {
-              Endpoint at = options.founders().get(name);
-              Map<String, Endpoint> endpoints =
-                  at == null ? Map.of() : Map.of(NodeAddresses.PEER, at);
-              NodeHeartbeat heartbeat = others.get(name);
-              int level =
-                  name.equals(options.node())
-                      ? Feature.LATEST_LEVEL
-                      : heartbeat == null ? Feature.MIN_LEVEL : heartbeat.featureLevel();
-              nodes.add(new NewNode(name, disk, level, endpoints));
-              ids.add(name + "#1");
-            });
+        .forEach((name, disk) -> {
+          Endpoint at = options.founders().get(name);
+          Map<String, Endpoint> endpoints = at == null ? Map.of() : Map.of(NodeAddresses.PEER, at);
+          NodeHeartbeat heartbeat = others.get(name);
+          int level =
+              name.equals(options.node())
+                  ? Feature.LATEST_LEVEL
+                  : heartbeat == null ? Feature.MIN_LEVEL : heartbeat.featureLevel();
+          nodes.add(new NewNode(name, disk, level, endpoints));
+          ids.add(name + "#1");
+        });
     InitialLayout first = options.first();
     List<PlacedGroup> groups = new ArrayList<>();
     for (long group = 1; group <= first.shards(); group++) {

@@ -70,13 +70,12 @@ public final class CatalogView {
   private void noteNewKeyspaces(CatalogState next) {
     firstEpochs.keySet().retainAll(next.keyspaces().keySet());
     next.keyspaces()
-        .forEach(
-            (name, keyspace) -> {
-              KeyspaceRoute known = state.keyspaces().get(name);
-              if (known == null || known.number() != keyspace.number()) {
-                firstEpochs.put(name, next.epoch());
-              }
-            });
+        .forEach((name, keyspace) -> {
+          KeyspaceRoute known = state.keyspaces().get(name);
+          if (known == null || known.number() != keyspace.number()) {
+            firstEpochs.put(name, next.epoch());
+          }
+        });
   }
 
   /** Implements {@link dev.quoin.kv.consensus.cluster.ClusterData#firstEpochOf}. */

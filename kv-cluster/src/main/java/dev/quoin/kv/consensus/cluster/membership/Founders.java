@@ -117,12 +117,11 @@ public final class Founders {
       return Step.await("the members of an existing cluster, if any");
     }
     Map<String, Long> disks = new TreeMap<>(Map.of(self.node(), self.disk()));
-    others.forEach(
-        (name, other) -> {
-          if (founders.contains(name)) {
-            disks.put(name, other.identity().disk());
-          }
-        });
+    others.forEach((name, other) -> {
+      if (founders.contains(name)) {
+        disks.put(name, other.identity().disk());
+      }
+    });
     return Step.become(
         self.asFounder(new FoundingRecord("%016x".formatted(random.nextLong()), disks)));
   }

@@ -59,15 +59,14 @@ public final class MembershipCheck {
     Map<Endpoint, String> names = new HashMap<>();
     options
         .founders()
-        .forEach(
-            (name, endpoint) -> {
-              String other = isLeaving(stored, name) ? null : names.put(endpoint, name);
-              if (other != null) {
-                throw invalid(
-                    "the founders %s and %s have the same address %s; give each node its own"
-                        .formatted(other, name, endpoint));
-              }
-            });
+        .forEach((name, endpoint) -> {
+          String other = isLeaving(stored, name) ? null : names.put(endpoint, name);
+          if (other != null) {
+            throw invalid(
+                "the founders %s and %s have the same address %s; give each node its own"
+                    .formatted(other, name, endpoint));
+          }
+        });
     FoundingRecord founding = directory.identity().founding();
     // The founders of an imported or restored cluster did not come from the list.
     if (founding == null || directory.isImported()) {

@@ -52,14 +52,13 @@ public final class NodeAddresses {
     Map<String, List<Endpoint>> candidates = new TreeMap<>();
     options
         .founders()
-        .forEach(
-            (name, configured) -> {
-              CatalogState.Node known = state.nodes().get(name);
-              Endpoint last = known == null ? null : known.endpoints().get(PEER);
-              if (last != null && !last.equals(configured) && !name.equals(options.node())) {
-                candidates.put(name, List.of(last, configured));
-              }
-            });
+        .forEach((name, configured) -> {
+          CatalogState.Node known = state.nodes().get(name);
+          Endpoint last = known == null ? null : known.endpoints().get(PEER);
+          if (last != null && !last.equals(configured) && !name.equals(options.node())) {
+            candidates.put(name, List.of(last, configured));
+          }
+        });
     return candidates;
   }
 

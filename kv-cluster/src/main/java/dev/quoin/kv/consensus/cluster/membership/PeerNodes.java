@@ -226,11 +226,10 @@ public final class PeerNodes implements AutoCloseable {
       return;
     }
     Peer added = new Peer(other, endpoint, linkFactory, clock.nanos());
-    added.urgent.onRefused(
-        () -> {
-          refusedNanos.put(endpoint, clock.nanos());
-          users.forEach(user -> user.refusedBy(other));
-        });
+    added.urgent.onRefused(() -> {
+      refusedNanos.put(endpoint, clock.nanos());
+      users.forEach(user -> user.refusedBy(other));
+    });
     peers.put(other, added);
     calls.connect(other, added.urgent, added.bulk);
     users.forEach(user -> user.connect(other, added.urgent, added.bulk));
@@ -246,25 +245,24 @@ public final class PeerNodes implements AutoCloseable {
    */
   void tryOtherAddresses(Map<String, List<Endpoint>> addresses) {
     long now = clock.nanos();
-    addresses.forEach(
-        (name, candidates) -> {
-          Peer known = peers.get(name);
-          if (known != null && now - known.lastResponseNanos >= OTHER_ADDRESS_AFTER.toNanos()) {
-            Endpoint next =
-                candidates.get((candidates.indexOf(known.endpoint) + 1) % candidates.size());
-            if (!next.equals(known.endpoint)) {
-              if (loggedAddresses.add(name + " at " + next)) {
-                LOG.log(
-                    System.Logger.Level.INFO,
-                    "node {0} does not respond at {1}; also trying {2}",
-                    name,
-                    known.endpoint,
-                    next);
-              }
-              addPeer(name, next);
-            }
+    addresses.forEach((name, candidates) -> {
+      Peer known = peers.get(name);
+      if (known != null && now - known.lastResponseNanos >= OTHER_ADDRESS_AFTER.toNanos()) {
+        Endpoint next =
+            candidates.get((candidates.indexOf(known.endpoint) + 1) % candidates.size());
+        if (!next.equals(known.endpoint)) {
+          if (loggedAddresses.add(name + " at " + next)) {
+            LOG.log(
+                System.Logger.Level.INFO,
+                "node {0} does not respond at {1}; also trying {2}",
+                name,
+                known.endpoint,
+                next);
           }
-        });
+          addPeer(name, next);
+        }
+      }
+    });
   }
 
   /** Disconnects and forgets the peers that have long been silent, unless they are expected. */

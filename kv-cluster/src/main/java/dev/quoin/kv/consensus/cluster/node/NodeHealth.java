@@ -118,10 +118,9 @@ record NodeHealth(
     }
     peerNodes
         .problems()
-        .forEach(
-            (node, why) ->
-                warnings.put(
-                    "link_" + node, "node %s cannot connect to %s: %s".formatted(self, node, why)));
+        .forEach((node, why) ->
+            warnings.put(
+                "link_" + node, "node %s cannot connect to %s: %s".formatted(self, node, why)));
     peerNodes.conflicts().current().forEach((node, why) -> warnings.put("member_" + node, why));
     return warnings;
   }

@@ -211,13 +211,12 @@ final class NodeLifecycle implements AutoCloseable {
     context.peerNodes().use(created);
     context
         .peerNodes()
-        .onHeartbeat(
-            heartbeat -> {
-              if (heartbeat.identity().clusterId().equals(clusterId)
-                  && heartbeat.epoch() > context.view().state().epoch()) {
-                created.catalog().fetch(heartbeat.node());
-              }
-            });
+        .onHeartbeat(heartbeat -> {
+          if (heartbeat.identity().clusterId().equals(clusterId)
+              && heartbeat.epoch() > context.view().state().epoch()) {
+            created.catalog().fetch(heartbeat.node());
+          }
+        });
     calls = created;
     return created;
   }
@@ -275,13 +274,12 @@ final class NodeLifecycle implements AutoCloseable {
     context.peerNodes().onHeartbeat(routes::onHeartbeat);
     context
         .peerNodes()
-        .onHeartbeat(
-            heartbeat -> {
-              opened.admission().report(heartbeat.node(), heartbeat.fullness());
-              if (heartbeat.identity().clusterId().equals(identity.clusterId())) {
-                opened.recordLeaders(heartbeat.leads());
-              }
-            });
+        .onHeartbeat(heartbeat -> {
+          opened.admission().report(heartbeat.node(), heartbeat.fullness());
+          if (heartbeat.identity().clusterId().equals(identity.clusterId())) {
+            opened.recordLeaders(heartbeat.leads());
+          }
+        });
     return member;
   }
 

@@ -104,11 +104,10 @@ final class PeriodicWork {
     PeriodicTask maintenance =
         PeriodicTask.start(platform.scheduler(), this::maintain, context.failed());
     opened.add(maintenance::close);
-    pace.onWake(
-        () -> {
-          ticks.runWithin(TICK);
-          maintenance.runWithin(TICK);
-        });
+    pace.onWake(() -> {
+      ticks.runWithin(TICK);
+      maintenance.runWithin(TICK);
+    });
   }
 
   NodeHeartbeat heartbeat() {
@@ -157,12 +156,11 @@ final class PeriodicWork {
       Map<String, PeerHealth.Report> live = new TreeMap<>();
       peerNodes
           .live()
-          .forEach(
-              (node, heartbeat) ->
-                  live.put(
-                      node,
-                      new PeerHealth.Report(
-                          heartbeat.identity().id(), heartbeat.epoch(), heartbeat.health())));
+          .forEach((node, heartbeat) ->
+              live.put(
+                  node,
+                  new PeerHealth.Report(
+                      heartbeat.identity().id(), heartbeat.epoch(), heartbeat.health())));
       joined.replication().peerHealth().update(live);
     }
     return pace.isIdle() ? peerNodes.untilNextHeartbeat() : pace.isRelaxed() ? RELAXED_TICK : TICK;

@@ -104,12 +104,10 @@ final class Registration {
     var unused =
         catalog
             .change(register, now + TIMEOUT.toNanos())
-            .whenComplete(
-                (accepted, failure) ->
-                    platform
-                        .scheduler()
-                        .execute(
-                            () -> onResponse(accepted == null ? 0 : accepted.number(), failure)));
+            .whenComplete((accepted, failure) ->
+                platform
+                    .scheduler()
+                    .execute(() -> onResponse(accepted == null ? 0 : accepted.number(), failure)));
   }
 
   /**

@@ -232,15 +232,13 @@ public final class ClusterExport implements Export {
             .findFirst()
             .orElse(group);
     return rows.stream()
-        .filter(
-            row -> {
-              RouteRule rule = rules.get(row.keyspace());
-              return group
-                  == (rule == null
-                      ? first
-                      : shards.get(
-                          KeyHash.shard(rule.hash(row.keyspace(), row.key()), shards.size())));
-            })
+        .filter(row -> {
+          RouteRule rule = rules.get(row.keyspace());
+          return group
+              == (rule == null
+                  ? first
+                  : shards.get(KeyHash.shard(rule.hash(row.keyspace(), row.key()), shards.size())));
+        })
         .map(row -> new Row(group, row.keyspace(), row.key(), row.millis(), row.stored()))
         .toList();
   }
@@ -270,11 +268,10 @@ public final class ClusterExport implements Export {
     return Optional.ofNullable(known).stream()
         .flatMap(found -> found.replicas().stream())
         .map(id -> new NodeId(id).name())
-        .filter(
-            node ->
-                node.equals(cluster.node())
-                    || peerNodes.live().containsKey(node)
-                    || peerNodes.via(node) != null)
+        .filter(node ->
+            node.equals(cluster.node())
+                || peerNodes.live().containsKey(node)
+                || peerNodes.via(node) != null)
         .sorted(Comparator.comparing(node -> !node.equals(first)))
         .toList();
   }

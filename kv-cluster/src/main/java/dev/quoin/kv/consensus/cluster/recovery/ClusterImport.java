@@ -117,17 +117,14 @@ public final class ClusterImport {
     List<CatalogCommand.NewNode> founders = new ArrayList<>();
     founding
         .disks()
-        .forEach(
-            (name, disk) ->
-                founders.add(
-                    new CatalogCommand.NewNode(name, disk, Feature.LATEST_LEVEL, Map.of())));
+        .forEach((name, disk) ->
+            founders.add(new CatalogCommand.NewNode(name, disk, Feature.LATEST_LEVEL, Map.of())));
     List<PlacedGroup> groups = new ArrayList<>();
     layout
         .pools()
-        .forEach(
-            pool ->
-                pool.groups()
-                    .forEach(group -> groups.add(new PlacedGroup(group, pool.name(), List.of()))));
+        .forEach(pool ->
+            pool.groups()
+                .forEach(group -> groups.add(new PlacedGroup(group, pool.name(), List.of()))));
     Map<String, String> zones = new TreeMap<>();
     nodes.keySet().forEach(name -> zones.put(id(name), ""));
     Map<String, Integer> replicas = new TreeMap<>();

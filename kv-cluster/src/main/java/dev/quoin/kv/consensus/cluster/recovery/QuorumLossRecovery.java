@@ -119,12 +119,11 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
       storage = new NodeStorage(platform, log, engine.apply(layout.engine()), Map.of());
       for (Layout.Pool pool : layout.pools()) {
         pool.groups()
-            .forEach(
-                group ->
-                    read(
-                        Objects.requireNonNull(state.groups().get(group)),
-                        pool.mode(),
-                        state.lineage()));
+            .forEach(group ->
+                read(
+                    Objects.requireNonNull(state.groups().get(group)),
+                    pool.mode(),
+                    state.lineage()));
       }
       machines.values().forEach(this::resolveTransactions);
     } catch (RuntimeException e) {
@@ -152,9 +151,8 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
                 .map(disk -> catalogOf(disk.log().group(CatalogState.CATALOG_GROUP))))
         .filter(CatalogState::isBootstrapped)
         .max(Comparator.comparingLong(CatalogState::epoch))
-        .orElseThrow(
-            () ->
-                KvException.notApplied(ErrorCode.DAMAGED, "none of the directories has a catalog"));
+        .orElseThrow(() ->
+            KvException.notApplied(ErrorCode.DAMAGED, "none of the directories has a catalog"));
   }
 
   private static CatalogState catalogOf(GroupLog log) {
@@ -233,11 +231,10 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
       // A recovered group has an empty log until it has taken over its engine.
       List<Disk> holders =
           holders(source).stream()
-              .filter(
-                  disk ->
-                      !lineage.recoveries().containsKey(source)
-                          || disk.log().group(source).lastIndex() > 0
-                          || storage.platform().files().exists(disk.directory().engine(source)))
+              .filter(disk ->
+                  !lineage.recoveries().containsKey(source)
+                      || disk.log().group(source).lastIndex() > 0
+                      || storage.platform().files().exists(disk.directory().engine(source)))
               .toList();
       for (int best = 0; best < holders.size(); best++) {
         GroupLogView log = new GroupLogView(holders.get(best).log().group(source));
@@ -386,11 +383,8 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
     String place =
         layout.routes().values().stream()
             .filter(keyspace -> StoreLayout.table(keyspace.number()).equals(loss.table()))
-            .map(
-                keyspace ->
-                    ", keyspace "
-                        + keyspace.name()
-                        + (loss.key() == null ? "" : ", key " + loss.key()))
+            .map(keyspace ->
+                ", keyspace " + keyspace.name() + (loss.key() == null ? "" : ", key " + loss.key()))
             .findFirst()
             .orElse("");
     losses
@@ -401,19 +395,17 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
   private void resolveTransactions(KeyspaceStateMachine machine) {
     machine
         .preparedBefore(Long.MAX_VALUE)
-        .forEach(
-            (id, decider) -> {
-              KeyspaceStateMachine deciding = machines.get(decider);
-              Decision decision =
-                  deciding == null ? null : deciding.decidedBefore(Long.MAX_VALUE).get(id);
-              if (decision == null) {
-                undecided++;
-              } else {
-                Submission resolve = Submission.of(new Command.Resolve(id, decision.time()));
-                machine.apply(
-                    List.of(new LogEntry(machine.appliedIndex() + 1, 0, List.of(resolve))));
-              }
-            });
+        .forEach((id, decider) -> {
+          KeyspaceStateMachine deciding = machines.get(decider);
+          Decision decision =
+              deciding == null ? null : deciding.decidedBefore(Long.MAX_VALUE).get(id);
+          if (decision == null) {
+            undecided++;
+          } else {
+            Submission resolve = Submission.of(new Command.Resolve(id, decision.time()));
+            machine.apply(List.of(new LogEntry(machine.appliedIndex() + 1, 0, List.of(resolve))));
+          }
+        });
   }
 
   private void forEachCell(StorageEngine engine, Consumer<Cell> action) {
@@ -456,12 +448,10 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
 
   @Override
   public void replay(Consumer<Row> sink) {
-    engines.forEach(
-        (group, engine) ->
-            forEachCell(
-                engine,
-                cell ->
-                    sink.accept(new Row(group, cell.keyspace(), cell.key(), 0, cell.stored()))));
+    engines.forEach((group, engine) ->
+        forEachCell(
+            engine,
+            cell -> sink.accept(new Row(group, cell.keyspace(), cell.key(), 0, cell.stored()))));
   }
 
   @Override

@@ -44,12 +44,11 @@ public record ReplicaExport(
     while (replica.read(machine -> !machine.preparedBefore(sealed).isEmpty())) {
       index = Failure.await(scheduler, replica.sequential(index + 1, deadline));
     }
-    return replica.read(
-        machine ->
-            new Mark(
-                StoredChange.endOf(machine.appliedIndex()),
-                HybridLogicalClock.millis(machine.appliedTimestamp()),
-                witness));
+    return replica.read(machine ->
+        new Mark(
+            StoredChange.endOf(machine.appliedIndex()),
+            HybridLogicalClock.millis(machine.appliedTimestamp()),
+            witness));
   }
 
   @Override

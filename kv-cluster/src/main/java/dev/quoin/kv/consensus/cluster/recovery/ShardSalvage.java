@@ -277,12 +277,11 @@ final class ShardSalvage {
     Loss wanted = new Loss(name, keys, null, "");
     try (WriteBatch batch = target.newBatch()) {
       TableReader.of(source)
-          .reporting(
-              range -> {
-                if (Loss.of(range).overlaps(wanted)) {
-                  skipped.accept(range);
-                }
-              })
+          .reporting(range -> {
+            if (Loss.of(range).overlaps(wanted)) {
+              skipped.accept(range);
+            }
+          })
           .read(
               source.table(name),
               keys.from(),

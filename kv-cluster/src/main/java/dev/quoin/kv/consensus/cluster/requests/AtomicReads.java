@@ -96,20 +96,18 @@ record AtomicReads(
       RoutingContext routing, Request.GetAll all, Observed before, int comparison) {
     return reads
         .getAll(routing, all)
-        .thenCompose(
-            answer -> {
-              Observed after = Observed.of(answer);
-              return isUnchanged(routing, all, before, after)
-                  .thenCompose(
-                      isUnchanged -> {
-                        if (isUnchanged) {
-                          return CompletableFuture.completedFuture(answer);
-                        }
-                        return comparison < MAX_COMPARISONS
-                            ? confirm(routing, all, after, comparison + 1)
-                            : readLocked(routing, all);
-                      });
-            });
+        .thenCompose(answer -> {
+          Observed after = Observed.of(answer);
+          return isUnchanged(routing, all, before, after)
+              .thenCompose(isUnchanged -> {
+                if (isUnchanged) {
+                  return CompletableFuture.completedFuture(answer);
+                }
+                return comparison < MAX_COMPARISONS
+                    ? confirm(routing, all, after, comparison + 1)
+                    : readLocked(routing, all);
+              });
+        });
   }
 
   private CompletableFuture<Boolean> isUnchanged(
@@ -143,16 +141,15 @@ record AtomicReads(
                     StoredChange.endOf(before.indexes.index(targets.get(i).group())),
                     MAX_CHANGED_BYTES),
             Consistency.LINEARIZABLE)
-        .thenApply(
-            answers -> {
-              for (int i = 0; i < answers.size(); i++) {
-                List<Bytes> changed = Query.ReadKeys.Keys.of(answers.get(i).response()).keys();
-                if (changed == null || changed.stream().anyMatch(absent.get(i)::contains)) {
-                  return false;
-                }
-              }
-              return true;
-            });
+        .thenApply(answers -> {
+          for (int i = 0; i < answers.size(); i++) {
+            List<Bytes> changed = Query.ReadKeys.Keys.of(answers.get(i).response()).keys();
+            if (changed == null || changed.stream().anyMatch(absent.get(i)::contains)) {
+              return false;
+            }
+          }
+          return true;
+        });
   }
 
   private CompletableFuture<Answer> readLocked(RoutingContext routing, Request.GetAll all) {
@@ -168,21 +165,20 @@ record AtomicReads(
     }
     return commit
         .apply(routing, new Request.Transact(List.of(), gets, List.of()))
-        .handle(
-            (answer, failure) -> {
-              if (failure != null) {
-                KvException why = Failure.of(failure);
-                throw why.outcome() == Outcome.NOT_APPLIED
-                    ? why
-                    : KvException.notApplied(why.code(), String.valueOf(why.getMessage()), why);
-              }
-              List<Entry> entries =
-                  ((Response.Transacted) answer.response())
-                      .responses().stream()
-                          .map(found -> ((Response.Found) found).entry())
-                          .filter(Objects::nonNull)
-                          .toList();
-              return new Answer(new Response.Entries(entries), answer.seen());
-            });
+        .handle((answer, failure) -> {
+          if (failure != null) {
+            KvException why = Failure.of(failure);
+            throw why.outcome() == Outcome.NOT_APPLIED
+                ? why
+                : KvException.notApplied(why.code(), String.valueOf(why.getMessage()), why);
+          }
+          List<Entry> entries =
+              ((Response.Transacted) answer.response())
+                  .responses().stream()
+                      .map(found -> ((Response.Found) found).entry())
+                      .filter(Objects::nonNull)
+                      .toList();
+          return new Answer(new Response.Entries(entries), answer.seen());
+        });
   }
 }

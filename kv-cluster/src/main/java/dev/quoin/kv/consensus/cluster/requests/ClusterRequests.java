@@ -264,11 +264,10 @@ public final class ClusterRequests implements RequestService {
         && UnknownKeyspaces.isUnknown(routing, request)) {
       return unknown
           .find(routing, request)
-          .thenCompose(
-              found ->
-                  found
-                      ? answer(routing.withMap(shards.map()), request)
-                      : completed(Answer.ofAbsentKeyspace(request)));
+          .thenCompose(found ->
+              found
+                  ? answer(routing.withMap(shards.map()), request)
+                  : completed(Answer.ofAbsentKeyspace(request)));
     }
     return switch (type) {
       case REVALIDATE -> watches.revalidate(routing, (Request.Revalidate) request);
@@ -294,11 +293,10 @@ public final class ClusterRequests implements RequestService {
       case GET_KEYSPACE ->
           cluster
               .catchUp(routing.deadlineNanos())
-              .thenApply(
-                  current -> {
-                    shards.checkFeatures(request);
-                    return catalog.definition((Request.GetKeyspace) request);
-                  });
+              .thenApply(current -> {
+                shards.checkFeatures(request);
+                return catalog.definition((Request.GetKeyspace) request);
+              });
       case GET_CAPACITY ->
           cluster
               .catchUp(routing.deadlineNanos())
@@ -335,11 +333,10 @@ public final class ClusterRequests implements RequestService {
   private CompletableFuture<Answer> administer(RoutingContext routing, Request.Administer command) {
     return cluster
         .catchUp(routing.deadlineNanos())
-        .thenCompose(
-            current -> {
-              shards.checkFeatures(command);
-              return catalog.administer(routing, command);
-            });
+        .thenCompose(current -> {
+          shards.checkFeatures(command);
+          return catalog.administer(routing, command);
+        });
   }
 
   private CompletableFuture<Answer> setCapacity(RoutingContext routing, Request.SetCapacity set) {
@@ -383,11 +380,10 @@ public final class ClusterRequests implements RequestService {
         ? commit(routing, transact)
         : unknown
             .find(routing, missing)
-            .thenCompose(
-                found ->
-                    found
-                        ? transact(routing.withMap(shards.map()), transact)
-                        : commit(routing, transact));
+            .thenCompose(found ->
+                found
+                    ? transact(routing.withMap(shards.map()), transact)
+                    : commit(routing, transact));
   }
 
   private CompletableFuture<Answer> commit(RoutingContext routing, Request.Transact request) {
@@ -424,19 +420,17 @@ public final class ClusterRequests implements RequestService {
     }
     return shards
         .readOne(routing, shard, new ReadOnlyTransaction(operation), Consistency.LINEARIZABLE)
-        .thenCompose(
-            answer -> {
-              Response response = answer.response();
-              if (response.equals(CompoundQuery.LOCKED)) {
-                return shards.writeOne(routing, shard, transact, operation);
-              }
-              return CompletableFuture.completedFuture(
-                  response instanceof Response.Moved
-                      ? answer
-                      : new Answer(
-                          ReadOnlyTransaction.resultOf(response).toResponse(transact),
-                          answer.seen()));
-            });
+        .thenCompose(answer -> {
+          Response response = answer.response();
+          if (response.equals(CompoundQuery.LOCKED)) {
+            return shards.writeOne(routing, shard, transact, operation);
+          }
+          return CompletableFuture.completedFuture(
+              response instanceof Response.Moved
+                  ? answer
+                  : new Answer(
+                      ReadOnlyTransaction.resultOf(response).toResponse(transact), answer.seen()));
+        });
   }
 
   /**

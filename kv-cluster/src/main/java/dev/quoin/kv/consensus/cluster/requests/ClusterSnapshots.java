@@ -89,10 +89,9 @@ final class ClusterSnapshots {
     return coordinator
         .take(
             routing.context(), parts, open.lifetimeMillis(), () -> checkStillAbsent(routing, open))
-        .thenApply(
-            taken ->
-                new Answer(
-                    new Response.SnapshotOpened(token(map, open, taken).encode()), taken.seen()));
+        .thenApply(taken ->
+            new Answer(
+                new Response.SnapshotOpened(token(map, open, taken).encode()), taken.seen()));
   }
 
   /**
@@ -104,13 +103,12 @@ final class ClusterSnapshots {
     return before.isEmpty()
         ? CompletableFuture.completedFuture(true)
         : withCurrentMap(routing)
-            .thenAccept(
-                current -> {
-                  if (!absent(current.map(), open).containsAll(before)) {
-                    throw KvException.notApplied(
-                        ErrorCode.UNAVAILABLE, "a keyspace was created meanwhile");
-                  }
-                });
+            .thenAccept(current -> {
+              if (!absent(current.map(), open).containsAll(before)) {
+                throw KvException.notApplied(
+                    ErrorCode.UNAVAILABLE, "a keyspace was created meanwhile");
+              }
+            });
   }
 
   private SnapshotToken token(
@@ -142,12 +140,11 @@ final class ClusterSnapshots {
     return new ShardMap.Pool(
         pool.name(),
         pool.shards().stream()
-            .map(
-                shard ->
-                    new ShardMap.Shard(
-                        shard.group(),
-                        Optional.ofNullable(taken.nodes().get(shard.group())).stream().toList(),
-                        null))
+            .map(shard ->
+                new ShardMap.Shard(
+                    shard.group(),
+                    Optional.ofNullable(taken.nodes().get(shard.group())).stream().toList(),
+                    null))
             .toList());
   }
 

@@ -96,13 +96,10 @@ final class ClusterWatches {
     List<Query.ReadKeys> queries = call.queries();
     return shards
         .gather(routing, targets, queries::get, Consistency.LINEARIZABLE)
-        .thenApply(
-            answers ->
-                Answer.of(
-                    call.respond(
-                        answers.stream()
-                            .map(it -> Query.ReadKeys.Keys.of(it.response()))
-                            .toList())));
+        .thenApply(answers ->
+            Answer.of(
+                call.respond(
+                    answers.stream().map(it -> Query.ReadKeys.Keys.of(it.response())).toList())));
   }
 
   /** Adds the history as the first part, so that the token of every change includes it. */
@@ -258,20 +255,17 @@ final class ClusterWatches {
     }
     Request.Watch next = from(token.after(changes), request);
     return poll(routing, next)
-        .thenApply(
-            later -> {
-              Response.Changes more = (Response.Changes) later.response();
-              Set<Long> reported =
-                  more.parts().stream().map(Part::group).collect(Collectors.toSet());
-              return Answer.of(
-                  new Response.Changes(
-                      more.keyspace(),
-                      Stream.concat(
-                              changes.parts().stream()
-                                  .filter(part -> !reported.contains(part.group())),
-                              more.parts().stream())
-                          .toList()));
-            });
+        .thenApply(later -> {
+          Response.Changes more = (Response.Changes) later.response();
+          Set<Long> reported = more.parts().stream().map(Part::group).collect(Collectors.toSet());
+          return Answer.of(
+              new Response.Changes(
+                  more.keyspace(),
+                  Stream.concat(
+                          changes.parts().stream().filter(part -> !reported.contains(part.group())),
+                          more.parts().stream())
+                      .toList()));
+        });
   }
 
   private static Request.Watch from(WatchToken token, Request.Watch request) {
@@ -332,8 +326,7 @@ final class ClusterWatches {
       RoutingContext routing, Request.Watch request) {
     Answer unchanged = Answer.of(new Response.Changes(WatchToken.NO_KEYSPACE, List.of()));
     return catchUpAndPoll(routing, from(WatchToken.NOW, request))
-        .thenCompose(
-            reached ->
-                unknown.find(routing, request).thenApply(exists -> exists ? unchanged : reached));
+        .thenCompose(reached ->
+            unknown.find(routing, request).thenApply(exists -> exists ? unchanged : reached));
   }
 }

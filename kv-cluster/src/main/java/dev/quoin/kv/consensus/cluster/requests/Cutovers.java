@@ -89,11 +89,10 @@ record Cutovers(ClusterData cluster) {
     CompletableFuture<Answer> first = attempt.apply(routing);
     return !lineage().isChanging()
         ? first
-        : first.exceptionallyCompose(
-            failure ->
-                Failure.isUnserved(failure) && isOutdated(routing)
-                    ? across(routing.withMap(cluster.shardMap()), attempt)
-                    : CompletableFuture.failedFuture(failure));
+        : first.exceptionallyCompose(failure ->
+            Failure.isUnserved(failure) && isOutdated(routing)
+                ? across(routing.withMap(cluster.shardMap()), attempt)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /** Returns whether any pool has got new shards since a request was routed. */

@@ -39,11 +39,10 @@ final class DeferredScan implements RequestService.Pages {
     var unused =
         found
             .thenAccept(exists -> first(exists, caller))
-            .exceptionally(
-                failure -> {
-                  caller.fail(Futures.unwrap(failure));
-                  return null;
-                });
+            .exceptionally(failure -> {
+              caller.fail(Futures.unwrap(failure));
+              return null;
+            });
   }
 
   private void first(boolean exists, RequestService.Caller caller) {

@@ -40,11 +40,10 @@ record Drops(Cluster cluster, Clock clock) {
     long deadlineNanos = routing.deadlineNanos();
     return cluster
         .change(new CatalogCommand.DropKeyspace(drop.name(), drop.number()), deadlineNanos)
-        .thenCompose(
-            accepted ->
-                CompletableFuture.allOf(
-                    cluster.spread(accepted.epoch(), deadlineNanos),
-                    beginPurge(routing, drop.name(), (int) accepted.number())))
+        .thenCompose(accepted ->
+            CompletableFuture.allOf(
+                cluster.spread(accepted.epoch(), deadlineNanos),
+                beginPurge(routing, drop.name(), (int) accepted.number())))
         .thenApply(known -> Answer.DONE);
   }
 
@@ -85,23 +84,21 @@ record Drops(Cluster cluster, Clock clock) {
     }
     return cluster
         .catchUp(routing.deadlineNanos())
-        .handle(
-            (current, behind) -> {
-              if (hasDropSince(routing.map())) {
-                return routing.withMap(cluster.shardMap());
-              }
-              KvException why = Failure.of(behind == null ? failure : behind);
-              throw KvException.notApplied(why.code(), String.valueOf(why.getMessage()), why);
-            });
+        .handle((current, behind) -> {
+          if (hasDropSince(routing.map())) {
+            return routing.withMap(cluster.shardMap());
+          }
+          KvException why = Failure.of(behind == null ? failure : behind);
+          throw KvException.notApplied(why.code(), String.valueOf(why.getMessage()), why);
+        });
   }
 
   private boolean hasDropSince(ShardMap map) {
     Map<String, KeyspaceRoute> current = cluster.catalog().keyspaces();
     return map.keyspaces().values().stream()
-        .anyMatch(
-            earlier -> {
-              KeyspaceRoute now = current.get(earlier.name());
-              return now == null || now.number() != earlier.number();
-            });
+        .anyMatch(earlier -> {
+          KeyspaceRoute now = current.get(earlier.name());
+          return now == null || now.number() != earlier.number();
+        });
   }
 }

@@ -58,11 +58,10 @@ record Exchanges(
     CompletableFuture<Boolean> judged =
         CompletableFuture.completedFuture(routing)
             .thenCompose(before -> isExchange(before.withMap(shards.map())))
-            .exceptionally(
-                unjudged -> {
-                  rejection.addSuppressed(unjudged);
-                  return false;
-                });
+            .exceptionally(unjudged -> {
+              rejection.addSuppressed(unjudged);
+              return false;
+            });
     receiver.after(
         judged,
         isExchange -> {
@@ -89,14 +88,13 @@ record Exchanges(
             keyspaces.stream()
                 .map(keyspace -> read(now, keyspace, exchange, stored))
                 .toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all ->
-                exchange.isOutdated(stored)
-                    || (exchange.addsNoKey(stored::containsKey)
-                        && keyspaces.stream()
-                            .map(KeyspaceRoute::number)
-                            .filter(shards::isOverQuota)
-                            .allMatch(keyspace -> exchange.addsNoBytes(keyspace, stored))));
+        .thenApply(all ->
+            exchange.isOutdated(stored)
+                || (exchange.addsNoKey(stored::containsKey)
+                    && keyspaces.stream()
+                        .map(KeyspaceRoute::number)
+                        .filter(shards::isOverQuota)
+                        .allMatch(keyspace -> exchange.addsNoBytes(keyspace, stored))));
   }
 
   private Operation operation(RoutingContext now) {
@@ -147,13 +145,12 @@ record Exchanges(
             i -> new Query.GetAll(keyspace.number(), keys.get(i)),
             Consistency.LINEARIZABLE,
             ResponseBudget.MAX_BYTES)
-        .thenAccept(
-            answers -> {
-              for (Answer answer : answers) {
-                for (Entry entry : ((Response.Entries) answer.response()).entries()) {
-                  stored.put(new Exchange.Key(keyspace.number(), entry.key()), entry);
-                }
-              }
-            });
+        .thenAccept(answers -> {
+          for (Answer answer : answers) {
+            for (Entry entry : ((Response.Entries) answer.response()).entries()) {
+              stored.put(new Exchange.Key(keyspace.number(), entry.key()), entry);
+            }
+          }
+        });
   }
 }

@@ -80,25 +80,24 @@ final class GatherLimit {
     var unused =
         CompletableFuture.completedFuture(read)
             .thenCompose(Supplier::get)
-            .whenComplete(
-                (answers, failure) -> {
-                  long bytes = answers == null ? 0 : bytes(answers);
-                  synchronized (this) {
-                    reservedBytes.addAndGet(-running * expectedBytes);
-                    // The estimate rises at once, and falls within a few dozen reads.
-                    if (failure == null) {
-                      expectedBytes = Math.max(bytes, expectedBytes - expectedBytes / 8);
-                    }
-                    running--;
-                    reservedBytes.addAndGet(running * expectedBytes);
-                  }
-                  if (failure == null) {
-                    result.complete(answers);
-                  } else {
-                    result.completeExceptionally(failure);
-                  }
-                  starts.run();
-                });
+            .whenComplete((answers, failure) -> {
+              long bytes = answers == null ? 0 : bytes(answers);
+              synchronized (this) {
+                reservedBytes.addAndGet(-running * expectedBytes);
+                // The estimate rises at once, and falls within a few dozen reads.
+                if (failure == null) {
+                  expectedBytes = Math.max(bytes, expectedBytes - expectedBytes / 8);
+                }
+                running--;
+                reservedBytes.addAndGet(running * expectedBytes);
+              }
+              if (failure == null) {
+                result.complete(answers);
+              } else {
+                result.completeExceptionally(failure);
+              }
+              starts.run();
+            });
   }
 
   private static long bytes(List<Answer> answers) {

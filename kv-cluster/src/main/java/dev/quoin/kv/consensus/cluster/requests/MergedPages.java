@@ -96,15 +96,14 @@ final class MergedPages implements RequestService.Pages {
             .across(
                 cutovers.isOutdated(routing) ? routing.withMap(shards.map()) : routing,
                 now -> page(now, scan))
-            .whenComplete(
-                (answer, failure) -> {
-                  if (failure == null) {
-                    routing = routing.withSeen(answer.seen());
-                    caller.answer(routing.envelope(answer));
-                  } else {
-                    caller.fail(Futures.unwrap(failure));
-                  }
-                });
+            .whenComplete((answer, failure) -> {
+              if (failure == null) {
+                routing = routing.withSeen(answer.seen());
+                caller.answer(routing.envelope(answer));
+              } else {
+                caller.fail(Futures.unwrap(failure));
+              }
+            });
   }
 
   /** Reads only the first page, from the shards of the map that the request was routed by. */
@@ -157,14 +156,13 @@ final class MergedPages implements RequestService.Pages {
             i -> queries.apply(from + i),
             consistency,
             Long.MAX_VALUE)
-        .thenCompose(
-            answers -> {
-              List<Answer> all = new ArrayList<>(earlier);
-              all.addAll(answers);
-              return to == targets.size()
-                  ? CompletableFuture.completedFuture(all)
-                  : readInWaves(scan, queries, to, List.of(merge(scan, all)));
-            });
+        .thenCompose(answers -> {
+          List<Answer> all = new ArrayList<>(earlier);
+          all.addAll(answers);
+          return to == targets.size()
+              ? CompletableFuture.completedFuture(all)
+              : readInWaves(scan, queries, to, List.of(merge(scan, all)));
+        });
   }
 
   private int bytes(int pageBytes, double share) {

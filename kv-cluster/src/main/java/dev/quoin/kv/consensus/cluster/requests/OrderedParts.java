@@ -80,26 +80,24 @@ record OrderedParts(
     var unused =
         run(0, parts.size())
             .whenComplete((done, failure) -> use.end())
-            .exceptionally(
-                failure -> {
-                  answers.abandon(Futures.unwrap(failure));
-                  return true;
-                });
+            .exceptionally(failure -> {
+              answers.abandon(Futures.unwrap(failure));
+              return true;
+            });
   }
 
   /** Executes a range of the parts, and completes once each has its outcome. */
   private CompletableFuture<Boolean> run(int from, int to) {
     if (to - from == 1) {
       return send(parts.get(from))
-          .handle(
-              (answer, failure) -> {
-                if (failure == null) {
-                  answers.part(from).answer(answer);
-                } else {
-                  fail(from, to, failure);
-                }
-                return true;
-              });
+          .handle((answer, failure) -> {
+            if (failure == null) {
+              answers.part(from).answer(answer);
+            } else {
+              fail(from, to, failure);
+            }
+            return true;
+          });
     }
     int end = from + countTogether(parts.subList(from, to));
     if (end < to) {
@@ -108,26 +106,22 @@ record OrderedParts(
     List<Request> together = parts.subList(from, to);
     return CompletableFuture.completedFuture(together)
         .thenCompose(all -> all.stream().anyMatch(Request::isWrite) ? commit(all) : read(all))
-        .handle(
-            (responses, failure) -> {
-              if (failure != null) {
-                if (Futures.unwrap(failure) instanceof KvException why
-                    && why.outcome() == Outcome.NOT_APPLIED) {
-                  return false;
-                }
-                fail(from, to, failure);
-                return true;
-              }
-              for (int i = 0; i < responses.size(); i++) {
-                answers.part(from + i).answer(new Answer(responses.get(i), ReadToken.NOTHING));
-              }
-              return !responses.isEmpty();
-            })
-        .thenCompose(
-            isDone ->
-                isDone
-                    ? CompletableFuture.completedFuture(true)
-                    : inTurn(from, (from + to) / 2, to));
+        .handle((responses, failure) -> {
+          if (failure != null) {
+            if (Futures.unwrap(failure) instanceof KvException why
+                && why.outcome() == Outcome.NOT_APPLIED) {
+              return false;
+            }
+            fail(from, to, failure);
+            return true;
+          }
+          for (int i = 0; i < responses.size(); i++) {
+            answers.part(from + i).answer(new Answer(responses.get(i), ReadToken.NOTHING));
+          }
+          return !responses.isEmpty();
+        })
+        .thenCompose(isDone ->
+            isDone ? CompletableFuture.completedFuture(true) : inTurn(from, (from + to) / 2, to));
   }
 
   private CompletableFuture<Boolean> inTurn(int from, int middle, int to) {
@@ -176,11 +170,8 @@ record OrderedParts(
 
   private CompletableFuture<List<Response>> read(List<Request> gets) {
     return getAll(gets, part -> true, routing)
-        .thenApply(
-            found ->
-                gets.stream()
-                    .<Response>map(get -> new Response.Found(found.get(key(get))))
-                    .toList());
+        .thenApply(found ->
+            gets.stream().<Response>map(get -> new Response.Found(found.get(key(get)))).toList());
   }
 
   /**
@@ -190,12 +181,10 @@ record OrderedParts(
   private CompletableFuture<List<Response>> commit(List<Request> steps) {
     return getAll(
             steps, OrderedParts::isConditional, RoutingContext.of(routing.context(), shards.map()))
-        .thenCompose(
-            found ->
-                send(transaction(steps, found))
-                    .thenApply(
-                        answer ->
-                            responses(steps, found, (Response.Transacted) answer.response())));
+        .thenCompose(found ->
+            send(transaction(steps, found))
+                .thenApply(
+                    answer -> responses(steps, found, (Response.Transacted) answer.response())));
   }
 
   private Request transaction(List<Request> steps, Map<Bytes, Entry> found) {
@@ -241,14 +230,13 @@ record OrderedParts(
       return CompletableFuture.completedFuture(new HashMap<>());
     }
     return send(context, new Request.GetAll(keyspace(), keys, ReadOptions.DEFAULT))
-        .thenApply(
-            answer -> {
-              Map<Bytes, Entry> found = new HashMap<>();
-              ((Response.Entries) answer.response())
-                  .entries()
-                  .forEach(entry -> found.put(entry.key(), entry));
-              return found;
-            });
+        .thenApply(answer -> {
+          Map<Bytes, Entry> found = new HashMap<>();
+          ((Response.Entries) answer.response())
+              .entries()
+              .forEach(entry -> found.put(entry.key(), entry));
+          return found;
+        });
   }
 
   private CompletableFuture<Answer> send(Request request) {

@@ -96,14 +96,13 @@ final class RangeDeletions {
     }
     return checkSession(routing, targets, delete)
         .thenCompose(open -> writeAll(routing, targets, delete, command))
-        .thenApply(
-            answer -> {
-              if (((Response.Removed) answer.response()).more()) {
-                RequestContext done = routing.context();
-                expected.set(new Step(done.session(), done.sequence() + 1, delete.keyspace()));
-              }
-              return answer;
-            });
+        .thenApply(answer -> {
+          if (((Response.Removed) answer.response()).more()) {
+            RequestContext done = routing.context();
+            expected.set(new Step(done.session(), done.sequence() + 1, delete.keyspace()));
+          }
+          return answer;
+        });
   }
 
   /**
@@ -131,11 +130,10 @@ final class RangeDeletions {
     Command empty =
         new DeleteRangeOperation(routing.keyspace(delete.keyspace()).number(), NO_KEYS, 1);
     return writeAll(routing.withSequence(CHECK_SEQUENCE), targets, delete, empty)
-        .exceptionally(
-            failure -> {
-              KvException why = Failure.of(failure);
-              throw KvException.notApplied(why.code(), String.valueOf(why.getMessage()), why);
-            });
+        .exceptionally(failure -> {
+          KvException why = Failure.of(failure);
+          throw KvException.notApplied(why.code(), String.valueOf(why.getMessage()), why);
+        });
   }
 
   /** Each shard crosses a split on its own, because the others may have deleted their share. */
@@ -170,18 +168,17 @@ final class RangeDeletions {
       RoutingContext routing, int retries, Supplier<CompletableFuture<Answer>> attempt) {
     return attempt
         .get()
-        .exceptionallyCompose(
-            failure -> {
-              KvException why = Failure.of(failure);
-              boolean mayPass = why.outcome() == Outcome.NOT_APPLIED && why.code().isRetryable();
-              boolean hasTime = routing.deadlineNanos() - clock.nanos() > 2 * RETRY_PAUSE.toNanos();
-              if (retries == 0 || !mayPass || !hasTime) {
-                return CompletableFuture.failedFuture(why);
-              }
-              CompletableFuture<Boolean> paused = new CompletableFuture<>();
-              var unused = scheduler.schedule(() -> paused.complete(true), RETRY_PAUSE);
-              return paused.thenCompose(over -> retried(routing, retries - 1, attempt));
-            });
+        .exceptionallyCompose(failure -> {
+          KvException why = Failure.of(failure);
+          boolean mayPass = why.outcome() == Outcome.NOT_APPLIED && why.code().isRetryable();
+          boolean hasTime = routing.deadlineNanos() - clock.nanos() > 2 * RETRY_PAUSE.toNanos();
+          if (retries == 0 || !mayPass || !hasTime) {
+            return CompletableFuture.failedFuture(why);
+          }
+          CompletableFuture<Boolean> paused = new CompletableFuture<>();
+          var unused = scheduler.schedule(() -> paused.complete(true), RETRY_PAUSE);
+          return paused.thenCompose(over -> retried(routing, retries - 1, attempt));
+        });
   }
 
   private static CompletableFuture<Answer> sum(

@@ -19,17 +19,16 @@ interface Receiver {
   /** Continues once a step has succeeded. Reports a failure of the step or of {@code next}. */
   default <T> void after(CompletableFuture<T> step, Consumer<T> next) {
     var unused =
-        step.whenComplete(
-            (result, failure) -> {
-              if (failure != null) {
-                fail(Futures.unwrap(failure));
-                return;
-              }
-              try {
-                next.accept(result);
-              } catch (RuntimeException | Error e) {
-                fail(e);
-              }
-            });
+        step.whenComplete((result, failure) -> {
+          if (failure != null) {
+            fail(Futures.unwrap(failure));
+            return;
+          }
+          try {
+            next.accept(result);
+          } catch (RuntimeException | Error e) {
+            fail(e);
+          }
+        });
   }
 }

@@ -55,16 +55,14 @@ final class ReroutedScan implements RequestService.Pages {
       var unused =
           restart
               .apply(failure)
-              .thenAccept(
-                  restarted -> {
-                    pages = restarted;
-                    restarted.next(caller);
-                  })
-              .exceptionally(
-                  again -> {
-                    caller.fail(Futures.unwrap(again));
-                    return null;
-                  });
+              .thenAccept(restarted -> {
+                pages = restarted;
+                restarted.next(caller);
+              })
+              .exceptionally(again -> {
+                caller.fail(Futures.unwrap(again));
+                return null;
+              });
     }
   }
 }

@@ -69,14 +69,13 @@ record SafetyChecks(Cluster cluster, Clock clock, Scheduler scheduler) {
       Supplier<List<String>> obstacles, String problem, String remedy, long deadlineNanos) {
     long now = clock.nanos();
     return await(obstacles, now + Math.min(MAX_WAIT.toNanos(), (deadlineNanos - now) / 2))
-        .thenAccept(
-            left -> {
-              if (!left.isEmpty()) {
-                throw KvException.notApplied(
-                    ErrorCode.CONDITION_FAILED,
-                    "%s (%s); %s".formatted(problem, String.join("; ", left), remedy));
-              }
-            });
+        .thenAccept(left -> {
+          if (!left.isEmpty()) {
+            throw KvException.notApplied(
+                ErrorCode.CONDITION_FAILED,
+                "%s (%s); %s".formatted(problem, String.join("; ", left), remedy));
+          }
+        });
   }
 
   private CompletableFuture<List<String>> await(Supplier<List<String>> obstacles, long endNanos) {

@@ -56,16 +56,14 @@ final class SessionRegistration {
     Scheduler.Cancellable timer =
         scheduler.schedule(
             () ->
-                parts.forEach(
-                    part -> {
-                      var unused = part.thenRun(() -> ended.complete(null));
-                    }),
+                parts.forEach(part -> {
+                  var unused = part.thenRun(() -> ended.complete(null));
+                }),
             MAX_WAIT);
-    return ended.handle(
-        (all, failed) -> {
-          timer.cancel();
-          return result(parts);
-        });
+    return ended.handle((all, failed) -> {
+      timer.cancel();
+      return result(parts);
+    });
   }
 
   private static Answer result(List<CompletableFuture<Answer>> parts) {

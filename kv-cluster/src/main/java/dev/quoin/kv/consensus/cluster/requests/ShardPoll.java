@@ -84,14 +84,13 @@ final class ShardPoll {
     }
     inFlight.set(shard, poll);
     var unused =
-        poll.whenComplete(
-            (part, failure) -> {
-              if (failure == null) {
-                answered(shard, part);
-              } else {
-                failed(shard, Futures.unwrap(failure));
-              }
-            });
+        poll.whenComplete((part, failure) -> {
+          if (failure == null) {
+            answered(shard, part);
+          } else {
+            failed(shard, Futures.unwrap(failure));
+          }
+        });
   }
 
   /** Polls an idle shard again, unless another has failed and must be retried soon. */

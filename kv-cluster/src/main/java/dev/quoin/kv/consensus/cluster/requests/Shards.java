@@ -186,11 +186,9 @@ final class Shards {
         RequestType.acknowledgement(request) == Acknowledgement.STRONG
             ? shard.submitStrongly(submission, routing.deadlineNanos())
             : shard.submit(submission, routing.deadlineNanos());
-    return applying.thenApply(
-        applied ->
-            new Answer(
-                applied.result().toResponse(request),
-                seen(routing, shard.group(), applied.index())));
+    return applying.thenApply(applied ->
+        new Answer(
+            applied.result().toResponse(request), seen(routing, shard.group(), applied.index())));
   }
 
   /** Executes a query that makes up the whole request. May redirect the client to the leader. */
@@ -232,15 +230,13 @@ final class Shards {
     SnapshotQuery read = new SnapshotQuery.Read(snapshot.id(), snapshot.time(), query);
     return CompletableFuture.completedFuture(location.group())
         .thenCompose(group -> cluster.shard(group).readAt(node, read, routing.deadlineNanos()))
-        .exceptionally(
-            failure -> {
-              CatalogState.Group group = cluster.catalog().groups().get(location.group());
-              boolean isStillThere =
-                  group != null
-                      && group.replicas().stream()
-                          .anyMatch(id -> new NodeId(id).name().equals(node));
-              throw isStillThere ? Failure.of(failure) : HeldSnapshots.gone();
-            });
+        .exceptionally(failure -> {
+          CatalogState.Group group = cluster.catalog().groups().get(location.group());
+          boolean isStillThere =
+              group != null
+                  && group.replicas().stream().anyMatch(id -> new NodeId(id).name().equals(node));
+          throw isStillThere ? Failure.of(failure) : HeldSnapshots.gone();
+        });
   }
 
   /**
@@ -358,18 +354,17 @@ final class Shards {
   /** Converts UNAVAILABLE into a redirect that names the leader, if one is known. */
   private CompletableFuture<Answer> orRedirect(
       RoutingContext routing, Shard shard, CompletableFuture<Answer> answer) {
-    return answer.exceptionallyCompose(
-        failure -> {
-          String leader = shard.leader();
-          String other = cluster.node().equals(leader) ? null : leader;
-          // The client cannot wait for an election in an eventual shard, or in one that a split
-          // replaces.
-          boolean mayElect = !shard.isEventual() && !cutovers.lineage().isChanging(shard.group());
-          return Failure.isUnserved(failure) && (other != null || mayElect)
-              ? CompletableFuture.completedFuture(
-                  Answer.of(new Response.Moved(shard.group(), other, routing.map().epoch())))
-              : answer;
-        });
+    return answer.exceptionallyCompose(failure -> {
+      String leader = shard.leader();
+      String other = cluster.node().equals(leader) ? null : leader;
+      // The client cannot wait for an election in an eventual shard, or in one that a split
+      // replaces.
+      boolean mayElect = !shard.isEventual() && !cutovers.lineage().isChanging(shard.group());
+      return Failure.isUnserved(failure) && (other != null || mayElect)
+          ? CompletableFuture.completedFuture(
+              Answer.of(new Response.Moved(shard.group(), other, routing.map().epoch())))
+          : answer;
+    });
   }
 
   CompletableFuture<Response.Changes.Part> changes(

@@ -56,11 +56,10 @@ record SplitLeases(ClusterData cluster, Cutovers cutovers) {
                     new Response.Transacted(
                         done.failedCheck(), all.stream().map(Answer::response).toList()),
                     answer.seen().merge(AnswerCollector.seen(all))))
-        .exceptionally(
-            failure -> {
-              // The transaction has committed, so the lease is renewed in at least one shard.
-              throw Outcomes.after(Outcome.IN_DOUBT, Failure.of(failure));
-            });
+        .exceptionally(failure -> {
+          // The transaction has committed, so the lease is renewed in at least one shard.
+          throw Outcomes.after(Outcome.IN_DOUBT, Failure.of(failure));
+        });
   }
 
   private CompletableFuture<Answer> renew(
@@ -82,16 +81,14 @@ record SplitLeases(ClusterData cluster, Cutovers cutovers) {
     // The key's own shard is included, because it may have been split since it renewed the record.
     List<CompletableFuture<Answer>> parts =
         shards.subList(first, first + relatives).stream()
-            .map(
-                shard ->
-                    cluster
-                        .shard(shard.group())
-                        .submit(Submission.of(renewal), routing.deadlineNanos())
-                        .thenApply(
-                            applied ->
-                                new Answer(
-                                    stepOf(applied.result(), update),
-                                    Shards.seen(routing, shard.group(), applied.index()))))
+            .map(shard ->
+                cluster
+                    .shard(shard.group())
+                    .submit(Submission.of(renewal), routing.deadlineNanos())
+                    .thenApply(applied ->
+                        new Answer(
+                            stepOf(applied.result(), update),
+                            Shards.seen(routing, shard.group(), applied.index()))))
             .toList();
     return AnswerCollector.reads(
         parts,
@@ -100,9 +97,8 @@ record SplitLeases(ClusterData cluster, Cutovers cutovers) {
               edit.millis() == 0
                   || edit.action() == Edit.Lease.Action.ATTACH
                   || all.stream()
-                      .allMatch(
-                          each ->
-                              ((Response.Updated) each.response()).number() == renewed.number());
+                      .allMatch(each ->
+                          ((Response.Updated) each.response()).number() == renewed.number());
           return new Answer(
               new Response.Updated(null, isIntact ? renewed.number() : 0),
               AnswerCollector.seen(all));

@@ -82,15 +82,14 @@ final class UnknownKeyspaces {
     var unused =
         CompletableFuture.completedFuture(name)
             .thenCompose(it -> createKeyspace(routing, it))
-            .whenComplete(
-                (found, failure) -> {
-                  creating.remove(name);
-                  if (failure == null) {
-                    creation.complete(found);
-                  } else {
-                    creation.completeExceptionally(creationFailure(name, Futures.unwrap(failure)));
-                  }
-                });
+            .whenComplete((found, failure) -> {
+              creating.remove(name);
+              if (failure == null) {
+                creation.complete(found);
+              } else {
+                creation.completeExceptionally(creationFailure(name, Futures.unwrap(failure)));
+              }
+            });
     return creation;
   }
 
@@ -107,29 +106,27 @@ final class UnknownKeyspaces {
         name.equals(Leases.KEYSPACE) ? CatalogCommand.CreateKeyspace.NO_LIMIT : maxKeyspaces;
     if (present >= limit) {
       return lookUp(routing, name)
-          .thenApply(
-              found -> {
-                if (!found) {
-                  throw KvException.notApplied(
-                      ErrorCode.TOO_LARGE,
-                      "the cluster has %s keyspaces and the limit is %s; drop one, or raise quoin.store.keyspaces"
-                          .formatted(present, maxKeyspaces));
-                }
-                return true;
-              });
+          .thenApply(found -> {
+            if (!found) {
+              throw KvException.notApplied(
+                  ErrorCode.TOO_LARGE,
+                  "the cluster has %s keyspaces and the limit is %s; drop one, or raise quoin.store.keyspaces"
+                      .formatted(present, maxKeyspaces));
+            }
+            return true;
+          });
     }
     return catalog
         .create(routing, new Request.CreateKeyspace(name, "", RouteRule.single()), limit)
         .thenApply(created -> true)
-        .exceptionallyCompose(
-            failure -> {
-              Throwable cause = Futures.unwrap(failure);
-              return cause instanceof KvException why && why.code() == ErrorCode.CONDITION_FAILED
-                  // It already existed. If it is not found now, it has been dropped again.
-                  ? lookUp(routing, name)
-                      .thenCompose(found -> found ? DONE : createKeyspace(routing, name))
-                  : CompletableFuture.failedFuture(cause);
-            });
+        .exceptionallyCompose(failure -> {
+          Throwable cause = Futures.unwrap(failure);
+          return cause instanceof KvException why && why.code() == ErrorCode.CONDITION_FAILED
+              // It already existed. If it is not found now, it has been dropped again.
+              ? lookUp(routing, name)
+                  .thenCompose(found -> found ? DONE : createKeyspace(routing, name))
+              : CompletableFuture.failedFuture(cause);
+        });
   }
 
   /** Reports a failure as NOT_APPLIED: even if the keyspace was created, nothing was written. */

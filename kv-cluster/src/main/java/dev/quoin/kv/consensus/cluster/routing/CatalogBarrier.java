@@ -95,17 +95,16 @@ final class CatalogBarrier {
   private void awaitRound(CompletableFuture<Void> passed) {
     var unused =
         nextRound()
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure == null) {
-                    passed.complete(null);
-                  } else if (!(failure instanceof KvException why
-                      && why.code() == ErrorCode.DEADLINE_EXCEEDED)) {
-                    passed.completeExceptionally(failure);
-                  } else if (!passed.isDone()) {
-                    awaitRound(passed);
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              if (failure == null) {
+                passed.complete(null);
+              } else if (!(failure instanceof KvException why
+                  && why.code() == ErrorCode.DEADLINE_EXCEEDED)) {
+                passed.completeExceptionally(failure);
+              } else if (!passed.isDone()) {
+                awaitRound(passed);
+              }
+            });
   }
 
   private CompletableFuture<Void> nextRound() {
@@ -133,16 +132,15 @@ final class CatalogBarrier {
         CompletableFuture.completedFuture(view.state().featureLevel())
             .thenCompose(
                 level -> catalog.change(new CatalogCommand.RaiseFeatureLevel(level), deadlineNanos))
-            .whenComplete(
-                (accepted, failure) -> {
-                  if (failure != null) {
-                    round.completeExceptionally(Futures.unwrap(failure));
-                  } else if (view.state().epoch() < accepted.epoch()) {
-                    round.completeExceptionally(timedOut());
-                  } else {
-                    round.complete(null);
-                  }
-                });
+            .whenComplete((accepted, failure) -> {
+              if (failure != null) {
+                round.completeExceptionally(Futures.unwrap(failure));
+              } else if (view.state().epoch() < accepted.epoch()) {
+                round.completeExceptionally(timedOut());
+              } else {
+                round.complete(null);
+              }
+            });
   }
 
   private static KvException timedOut() {

@@ -102,12 +102,11 @@ public final class CatalogClient {
     int lastBefore = view.state().lastKeyspace();
     return (waitedNanos, earlier) ->
         attempt(encoded, retries.attemptDeadline(waitedNanos, deadlineNanos))
-            .thenCompose(
-                result ->
-                    earlier != Outcome.NOT_APPLIED && result instanceof CatalogResult.Refused
-                        ? leaderState(deadlineNanos)
-                            .thenApply(state -> earlierCreation(create, lastBefore, state, result))
-                        : CompletableFuture.completedFuture(result));
+            .thenCompose(result ->
+                earlier != Outcome.NOT_APPLIED && result instanceof CatalogResult.Refused
+                    ? leaderState(deadlineNanos)
+                        .thenApply(state -> earlierCreation(create, lastBefore, state, result))
+                    : CompletableFuture.completedFuture(result));
   }
 
   private static CatalogResult earlierCreation(
@@ -177,17 +176,14 @@ public final class CatalogClient {
   public CompletableFuture<Void> awaitKnown(String node, long epoch, long deadlineNanos) {
     return read(node, deadlineNanos)
         .handle((state, failure) -> state != null && state.epoch() < epoch)
-        .thenCompose(
-            isBehind -> {
-              if (!isBehind
-                  || deadlineNanos - platform.clock().nanos() <= POLL_INTERVAL.toNanos()) {
-                return CompletableFuture.completedFuture(null);
-              }
-              CompletableFuture<Void> paused = new CompletableFuture<>();
-              var unused =
-                  platform.scheduler().schedule(() -> paused.complete(null), POLL_INTERVAL);
-              return paused.thenCompose(over -> awaitKnown(node, epoch, deadlineNanos));
-            });
+        .thenCompose(isBehind -> {
+          if (!isBehind || deadlineNanos - platform.clock().nanos() <= POLL_INTERVAL.toNanos()) {
+            return CompletableFuture.completedFuture(null);
+          }
+          CompletableFuture<Void> paused = new CompletableFuture<>();
+          var unused = platform.scheduler().schedule(() -> paused.complete(null), POLL_INTERVAL);
+          return paused.thenCompose(over -> awaitKnown(node, epoch, deadlineNanos));
+        });
   }
 
   /** Updates the local view, in the background, with another node's catalog state. */
@@ -198,11 +194,10 @@ public final class CatalogClient {
   private CompletableFuture<CatalogState> read(String node, long deadlineNanos) {
     return calls
         .call(node, Kind.CATALOG_READ, Bytes.EMPTY, deadlineNanos)
-        .thenApply(
-            answer -> {
-              CatalogState state = CatalogState.decode(answer);
-              view.learn(state);
-              return state;
-            });
+        .thenApply(answer -> {
+          CatalogState state = CatalogState.decode(answer);
+          view.learn(state);
+          return state;
+        });
   }
 }

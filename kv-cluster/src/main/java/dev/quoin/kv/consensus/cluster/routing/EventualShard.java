@@ -224,28 +224,26 @@ public final class EventualShard implements Shard {
     CompletableFuture<Applied> stampAndSend(Command command, boolean mayRestamp) {
       long stamp = context.stamps.reserve();
       return send(EventualWrite.stamped(command, stamp))
-          .thenCompose(
-              applied -> {
-                if (!(applied.result() instanceof Result.ConditionFailed)) {
-                  return CompletableFuture.completedFuture(applied);
-                } else if (mayRestamp && earlier == Outcome.NOT_APPLIED) {
-                  // A batch has already stored the keys that had no newer write.
-                  earlier = command instanceof BatchOperation ? Outcome.IN_DOUBT : earlier;
-                  return stampAndSend(command, false);
-                }
-                Result overwritten =
-                    command instanceof DeleteOperation
-                        ? new Result.Deleted(0, false)
-                        : new Result.Written(new Version(stamp, 0));
-                return CompletableFuture.completedFuture(new Applied(stamp, overwritten));
-              });
+          .thenCompose(applied -> {
+            if (!(applied.result() instanceof Result.ConditionFailed)) {
+              return CompletableFuture.completedFuture(applied);
+            } else if (mayRestamp && earlier == Outcome.NOT_APPLIED) {
+              // A batch has already stored the keys that had no newer write.
+              earlier = command instanceof BatchOperation ? Outcome.IN_DOUBT : earlier;
+              return stampAndSend(command, false);
+            }
+            Result overwritten =
+                command instanceof DeleteOperation
+                    ? new Result.Deleted(0, false)
+                    : new Result.Written(new Version(stamp, 0));
+            return CompletableFuture.completedFuture(new Applied(stamp, overwritten));
+          });
     }
 
     CompletableFuture<Applied> send(EventualWrite write) {
       return send(write, 0)
-          .exceptionallyCompose(
-              failure ->
-                  CompletableFuture.failedFuture(Outcomes.after(earlier, Failure.of(failure))));
+          .exceptionallyCompose(failure ->
+              CompletableFuture.failedFuture(Outcomes.after(earlier, Failure.of(failure))));
     }
 
     private CompletableFuture<Applied> send(EventualWrite write, int attempt) {
@@ -259,23 +257,21 @@ public final class EventualShard implements Shard {
               group,
               write,
               isRepeatable ? attemptDeadline(write, deadlineNanos) : deadlineNanos)
-          .thenApply(
-              applied -> {
-                context.stamps.observe(applied.index());
-                return applied;
-              })
-          .exceptionallyCompose(
-              failure -> {
-                KvException why = Failure.of(failure);
-                boolean isLast = attempt + 1 == nodes.size() && local == null;
-                if (isLast
-                    || !(why.code().isRetryable() || why.code() == ErrorCode.NO_SPACE)
-                    || !(why.outcome() == Outcome.NOT_APPLIED || isRepeatable)) {
-                  return CompletableFuture.failedFuture(why);
-                }
-                earlier = Outcomes.combine(earlier, why.outcome());
-                return send(isRepeatable ? next(write) : write, attempt + 1);
-              });
+          .thenApply(applied -> {
+            context.stamps.observe(applied.index());
+            return applied;
+          })
+          .exceptionallyCompose(failure -> {
+            KvException why = Failure.of(failure);
+            boolean isLast = attempt + 1 == nodes.size() && local == null;
+            if (isLast
+                || !(why.code().isRetryable() || why.code() == ErrorCode.NO_SPACE)
+                || !(why.outcome() == Outcome.NOT_APPLIED || isRepeatable)) {
+              return CompletableFuture.failedFuture(why);
+            }
+            earlier = Outcomes.combine(earlier, why.outcome());
+            return send(isRepeatable ? next(write) : write, attempt + 1);
+          });
     }
 
     /**
@@ -306,20 +302,18 @@ public final class EventualShard implements Shard {
   public CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
     CompletableFuture<ReadResult> first = readPreferred(query, consistency, seen, deadlineNanos);
-    return first.exceptionallyCompose(
-        failure -> {
-          // A replica may be damaged, or closed for its rebuild, before its heartbeat says so.
-          KvException why = Failure.of(failure);
-          boolean isOfReplica = TableReader.isUnreadable(why) || why.code() == ErrorCode.CLOSED;
-          CompletableFuture<ReadResult> result = first;
-          for (String node : isOfReplica ? replicas.get() : List.<String>of()) {
-            result =
-                result.exceptionallyCompose(
-                    again ->
-                        context.others.read(node, group, query, consistency, seen, deadlineNanos));
-          }
-          return result.exceptionallyCompose(last -> first);
-        });
+    return first.exceptionallyCompose(failure -> {
+      // A replica may be damaged, or closed for its rebuild, before its heartbeat says so.
+      KvException why = Failure.of(failure);
+      boolean isOfReplica = TableReader.isUnreadable(why) || why.code() == ErrorCode.CLOSED;
+      CompletableFuture<ReadResult> result = first;
+      for (String node : isOfReplica ? replicas.get() : List.<String>of()) {
+        result =
+            result.exceptionallyCompose(
+                again -> context.others.read(node, group, query, consistency, seen, deadlineNanos));
+      }
+      return result.exceptionallyCompose(last -> first);
+    });
   }
 
   private CompletableFuture<ReadResult> readPreferred(

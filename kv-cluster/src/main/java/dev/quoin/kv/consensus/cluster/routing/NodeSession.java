@@ -47,21 +47,20 @@ final class NodeSession {
     long number = random.nextLong() | 1;
     return CompletableFuture.completedFuture(Submission.of(new Command.RegisterSession(number)))
         .thenCompose(leader::send)
-        .handle(
-            (applied, failure) -> {
-              if (applied != null && applied.result() instanceof Result.Done) {
-                open.compareAndSet(null, new Open(number, new SequenceWindow()));
-              }
-              isOpening.set(false);
-              KvException why = failure == null ? null : Failure.of(failure);
-              if (why != null && RetryQueue.isUnavailable(why)) {
-                // Even if the registration is in doubt, the write has not been sent.
-                throw KvException.notApplied(
-                    ErrorCode.UNAVAILABLE, String.valueOf(why.getMessage()), why);
-              }
-              // A group that has no room for another session may still accept the write.
-              return null;
-            });
+        .handle((applied, failure) -> {
+          if (applied != null && applied.result() instanceof Result.Done) {
+            open.compareAndSet(null, new Open(number, new SequenceWindow()));
+          }
+          isOpening.set(false);
+          KvException why = failure == null ? null : Failure.of(failure);
+          if (why != null && RetryQueue.isUnavailable(why)) {
+            // Even if the registration is in doubt, the write has not been sent.
+            throw KvException.notApplied(
+                ErrorCode.UNAVAILABLE, String.valueOf(why.getMessage()), why);
+          }
+          // A group that has no room for another session may still accept the write.
+          return null;
+        });
   }
 
   /** The attempts of one write, of which one runs at a time. */

@@ -277,9 +277,8 @@ public final class RoutedShard implements Shard {
     }
     return CompletableFuture.allOf(
         replicas.get().stream()
-            .map(
-                node ->
-                    context.others.read(node, group, query.begin(), Consistency.EVENTUAL, 0, end))
+            .map(node ->
+                context.others.read(node, group, query.begin(), Consistency.EVENTUAL, 0, end))
             .map(asked -> asked.handle((done, failure) -> null))
             .toArray(CompletableFuture[]::new));
   }
@@ -424,21 +423,20 @@ public final class RoutedShard implements Shard {
       Consistency consistency,
       long seen,
       long deadlineNanos) {
-    return first.exceptionallyCompose(
-        failure -> {
-          String leader = leader();
-          if (Failure.of(failure).code() != ErrorCode.CONFLICT
-              || query instanceof SnapshotQuery
-              || leader == null
-              || leader.equals(context.self)
-              || isSick(leader)) {
-            return first;
-          }
-          return context.retries.abandonIf(
-              () -> !leader.equals(leader()),
-              Outcome.NOT_APPLIED,
-              context.others.read(leader, group, query, consistency, seen, deadlineNanos));
-        });
+    return first.exceptionallyCompose(failure -> {
+      String leader = leader();
+      if (Failure.of(failure).code() != ErrorCode.CONFLICT
+          || query instanceof SnapshotQuery
+          || leader == null
+          || leader.equals(context.self)
+          || isSick(leader)) {
+        return first;
+      }
+      return context.retries.abandonIf(
+          () -> !leader.equals(leader()),
+          Outcome.NOT_APPLIED,
+          context.others.read(leader, group, query, consistency, seen, deadlineNanos));
+    });
   }
 
   /**
@@ -452,22 +450,20 @@ public final class RoutedShard implements Shard {
       Consistency consistency,
       long seen,
       long deadlineNanos) {
-    return first.exceptionallyCompose(
-        failure -> {
-          CompletableFuture<ReadResult> result = first;
-          KvException why = Failure.of(failure);
-          boolean isOfReplica =
-              TableReader.isUnreadable(why)
-                  || (query instanceof SnapshotQuery
-                      && (why.code() == ErrorCode.NO_SPACE || why.code() == ErrorCode.OVERLOADED));
-          for (String node : isOfReplica ? replicas.get() : List.<String>of()) {
-            result =
-                result.exceptionallyCompose(
-                    again ->
-                        context.others.read(node, group, query, consistency, seen, deadlineNanos));
-          }
-          return result;
-        });
+    return first.exceptionallyCompose(failure -> {
+      CompletableFuture<ReadResult> result = first;
+      KvException why = Failure.of(failure);
+      boolean isOfReplica =
+          TableReader.isUnreadable(why)
+              || (query instanceof SnapshotQuery
+                  && (why.code() == ErrorCode.NO_SPACE || why.code() == ErrorCode.OVERLOADED));
+      for (String node : isOfReplica ? replicas.get() : List.<String>of()) {
+        result =
+            result.exceptionallyCompose(
+                again -> context.others.read(node, group, query, consistency, seen, deadlineNanos));
+      }
+      return result;
+    });
   }
 
   private <T> CompletableFuture<T> unavailable() {

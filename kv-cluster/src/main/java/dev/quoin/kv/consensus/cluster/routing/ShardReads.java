@@ -25,27 +25,23 @@ public record ShardReads(RoutedShard.Context context, LongFunction<Shard> shards
       List<ShardQuery> queries, Consistency consistency, long deadlineNanos) {
     List<CompletableFuture<ReadResult>> results = new ArrayList<>(queries.size());
     Map<String, List<Remote>> byLeader = new TreeMap<>();
-    Burst.run(
-        () -> {
-          for (ShardQuery query : queries) {
-            String leader =
-                context.groups().get(query.group()) == null
-                    ? context.leads().of(query.group())
-                    : null;
-            if (leader == null) {
-              results.add(readAlone(query, consistency, deadlineNanos));
-            } else {
-              Remote remote = new Remote(query, new CompletableFuture<>());
-              byLeader.computeIfAbsent(leader, node -> new ArrayList<>()).add(remote);
-              results.add(
-                  remote.result.thenCompose(
-                      result ->
-                          result.isPresent()
-                              ? CompletableFuture.completedFuture(result.get())
-                              : readAlone(query, consistency, deadlineNanos)));
-            }
-          }
-        });
+    Burst.run(() -> {
+      for (ShardQuery query : queries) {
+        String leader =
+            context.groups().get(query.group()) == null ? context.leads().of(query.group()) : null;
+        if (leader == null) {
+          results.add(readAlone(query, consistency, deadlineNanos));
+        } else {
+          Remote remote = new Remote(query, new CompletableFuture<>());
+          byLeader.computeIfAbsent(leader, node -> new ArrayList<>()).add(remote);
+          results.add(
+              remote.result.thenCompose(result ->
+                  result.isPresent()
+                      ? CompletableFuture.completedFuture(result.get())
+                      : readAlone(query, consistency, deadlineNanos)));
+        }
+      }
+    });
     byLeader.forEach((leader, reads) -> send(leader, reads, consistency, deadlineNanos));
     return results;
   }
@@ -59,15 +55,14 @@ public record ShardReads(RoutedShard.Context context, LongFunction<Shard> shards
         context
             .others()
             .read(node, queries, consistency, context.retries().attemptDeadline(deadlineNanos))
-            .whenComplete(
-                (results, failure) -> {
-                  for (int i = 0; i < reads.size(); i++) {
-                    reads
-                        .get(i)
-                        .result
-                        .complete(Optional.ofNullable(results == null ? null : results.get(i)));
-                  }
-                });
+            .whenComplete((results, failure) -> {
+              for (int i = 0; i < reads.size(); i++) {
+                reads
+                    .get(i)
+                    .result
+                    .complete(Optional.ofNullable(results == null ? null : results.get(i)));
+              }
+            });
   }
 
   private CompletableFuture<ReadResult> readAlone(

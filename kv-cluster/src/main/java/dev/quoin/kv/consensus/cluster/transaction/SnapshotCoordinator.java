@@ -99,14 +99,13 @@ public final class SnapshotCoordinator {
     boolean needsLocks = parts.size() != 1;
     return CompletableFuture.completedFuture(new Attempt(context, parts, lifetimeMillis))
         .thenCompose(it -> needsLocks ? it.takeUnderLocks(check) : it.takeByRead(check))
-        .exceptionally(
-            failure -> {
-              KvException why = Failure.of(failure);
-              throw KvException.notApplied(
-                  TRANSIENT.contains(why.code()) ? ErrorCode.UNAVAILABLE : why.code(),
-                  "cannot take a snapshot: " + why.getMessage(),
-                  why);
-            });
+        .exceptionally(failure -> {
+          KvException why = Failure.of(failure);
+          throw KvException.notApplied(
+              TRANSIENT.contains(why.code()) ? ErrorCode.UNAVAILABLE : why.code(),
+              "cannot take a snapshot: " + why.getMessage(),
+              why);
+        });
   }
 
   /** Ends or renews a group's part of a snapshot, without waiting. The message may be lost. */
@@ -151,22 +150,20 @@ public final class SnapshotCoordinator {
       return cluster
           .shard(group)
           .read(take, Consistency.LINEARIZABLE, 0, context.deadlineNanos())
-          .thenCompose(
-              result -> {
-                if (result.response().equals(CompoundQuery.LOCKED)) {
-                  return new Attempt(context, parts, lifetimeMillis).takeUnderLocks(check);
-                }
-                SnapshotQuery.Opened opened = SnapshotQuery.Opened.of(result.response());
-                time = opened.time();
-                seen = seen.with(group, result.index());
-                return check.get().thenApply(checked -> taken(Map.of(group, opened)));
-              })
-          .whenComplete(
-              (taken, failure) -> {
-                if (failure != null) {
-                  discard(group);
-                }
-              });
+          .thenCompose(result -> {
+            if (result.response().equals(CompoundQuery.LOCKED)) {
+              return new Attempt(context, parts, lifetimeMillis).takeUnderLocks(check);
+            }
+            SnapshotQuery.Opened opened = SnapshotQuery.Opened.of(result.response());
+            time = opened.time();
+            seen = seen.with(group, result.index());
+            return check.get().thenApply(checked -> taken(Map.of(group, opened)));
+          })
+          .whenComplete((taken, failure) -> {
+            if (failure != null) {
+              discard(group);
+            }
+          });
     }
 
     CompletableFuture<Taken> takeUnderLocks(Supplier<CompletableFuture<?>> check) {
@@ -187,14 +184,13 @@ public final class SnapshotCoordinator {
           .thenCompose(agreed -> check.get())
           .thenCompose(checked -> openAll(false, deadline))
           .thenApply(this::taken)
-          .whenComplete(
-              (taken, failure) -> {
-                stopCoordinating.run();
-                locked.forEach(this::unlock);
-                if (failure != null) {
-                  locked.forEach(this::discard);
-                }
-              });
+          .whenComplete((taken, failure) -> {
+            stopCoordinating.run();
+            locked.forEach(this::unlock);
+            if (failure != null) {
+              locked.forEach(this::discard);
+            }
+          });
     }
 
     private CompletableFuture<?> lock(long group, long deadlineNanos) {
@@ -205,18 +201,17 @@ public final class SnapshotCoordinator {
       return cluster
           .shard(group)
           .submit(Submission.of(prepare), deadlineNanos)
-          .thenAccept(
-              applied -> {
-                if (applied.result() instanceof Result.Refused refused) {
-                  throw refused.toException();
-                } else if (applied.result() instanceof Result.Prepared prepared) {
-                  time = Math.max(time, prepared.time());
-                } else {
-                  throw KvException.notApplied(
-                      ErrorCode.UNAVAILABLE,
-                      "group " + group + " accepts no locks at the moment, as during a split");
-                }
-              });
+          .thenAccept(applied -> {
+            if (applied.result() instanceof Result.Refused refused) {
+              throw refused.toException();
+            } else if (applied.result() instanceof Result.Prepared prepared) {
+              time = Math.max(time, prepared.time());
+            } else {
+              throw KvException.notApplied(
+                  ErrorCode.UNAVAILABLE,
+                  "group " + group + " accepts no locks at the moment, as during a split");
+            }
+          });
     }
 
     /** Advances the groups that have expiring entries to the snapshot's time. */
@@ -225,13 +220,12 @@ public final class SnapshotCoordinator {
       // An Advance would extend leases, and frequent snapshots would then keep them forever.
       Submission commit = Submission.of(new Command.Resolve(NO_TRANSACTION, time));
       List<CompletableFuture<?>> logged = new ArrayList<>();
-      tried.forEach(
-          (group, trial) -> {
-            if (trial.time() != 0
-                && HybridLogicalClock.millis(trial.time()) < HybridLogicalClock.millis(time)) {
-              logged.add(cluster.shard(group).submit(commit, deadlineNanos));
-            }
-          });
+      tried.forEach((group, trial) -> {
+        if (trial.time() != 0
+            && HybridLogicalClock.millis(trial.time()) < HybridLogicalClock.millis(time)) {
+          logged.add(cluster.shard(group).submit(commit, deadlineNanos));
+        }
+      });
       return CompletableFuture.allOf(logged.toArray(CompletableFuture[]::new));
     }
 
@@ -254,16 +248,14 @@ public final class SnapshotCoordinator {
             group, cluster.shard(group).read(open, Consistency.LINEARIZABLE, 0, deadlineNanos));
       }
       return CompletableFuture.allOf(results.values().toArray(CompletableFuture[]::new))
-          .thenApply(
-              all -> {
-                Map<Long, SnapshotQuery.Opened> opened = new TreeMap<>();
-                results.forEach(
-                    (group, result) ->
-                        opened.put(group, SnapshotQuery.Opened.of(result.join().response())));
-                results.forEach((group, result) -> seen = seen.with(group, result.join().index()));
-                opened.values().forEach(part -> time = Math.max(time, part.time()));
-                return opened;
-              });
+          .thenApply(all -> {
+            Map<Long, SnapshotQuery.Opened> opened = new TreeMap<>();
+            results.forEach((group, result) ->
+                opened.put(group, SnapshotQuery.Opened.of(result.join().response())));
+            results.forEach((group, result) -> seen = seen.with(group, result.join().index()));
+            opened.values().forEach(part -> time = Math.max(time, part.time()));
+            return opened;
+          });
     }
 
     private void unlock(long group) {

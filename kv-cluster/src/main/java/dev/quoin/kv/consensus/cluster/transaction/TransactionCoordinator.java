@@ -175,16 +175,14 @@ public final class TransactionCoordinator {
 
     CompletableFuture<Answer> begin() {
       return CompletableFuture.completedFuture(plan.parts())
-          .thenCompose(
-              parts ->
-                  locksFirst
-                      ? lockNext(new ArrayList<>(parts.keySet()))
-                      : prepareNext(new ArrayList<>(parts.headMap(decider).keySet())))
-          .exceptionallyCompose(
-              failure -> {
-                recoverOutcome();
-                return CompletableFuture.failedFuture(failure);
-              })
+          .thenCompose(parts ->
+              locksFirst
+                  ? lockNext(new ArrayList<>(parts.keySet()))
+                  : prepareNext(new ArrayList<>(parts.headMap(decider).keySet())))
+          .exceptionallyCompose(failure -> {
+            recoverOutcome();
+            return CompletableFuture.failedFuture(failure);
+          })
           .whenComplete((answer, failure) -> memory.close());
     }
 
@@ -193,15 +191,12 @@ public final class TransactionCoordinator {
         return prepareNext(new ArrayList<>(prepared));
       }
       return prepare(groups.remove(0), PrepareMode.LOCK)
-          .thenCompose(
-              result -> {
-                if (result instanceof Result.Refused refused) {
-                  return replayOrFail(refused);
-                }
-                return result instanceof Result.Transacted
-                    ? lockNext(groups)
-                    : finishOrRetry(result);
-              });
+          .thenCompose(result -> {
+            if (result instanceof Result.Refused refused) {
+              return replayOrFail(refused);
+            }
+            return result instanceof Result.Transacted ? lockNext(groups) : finishOrRetry(result);
+          });
     }
 
     private CompletableFuture<Answer> prepareNext(List<Long> groups) {
@@ -210,23 +205,22 @@ public final class TransactionCoordinator {
       }
       TransactionPlan.Part part = plan.of(groups.get(0));
       return prepare(groups.get(0), locksFirst ? PrepareMode.AS_OF : PrepareMode.BOUNDED)
-          .thenCompose(
-              result -> {
-                if (!(result instanceof Result.Transacted done)) {
-                  return result instanceof Result.Refused refused
-                      ? onRefusal(refused, groups)
-                      : finishOrRetry(result);
-                } else if (done.failedCheck() != Result.Transacted.ALL_HOLD) {
-                  return onFailedCheck(part.checkIndexes().get(done.failedCheck()));
-                }
-                Result.Refused noRoom = failedStep == null ? hold(done.valueBytes()) : null;
-                if (noRoom != null) {
-                  return onRefusal(noRoom, groups);
-                }
-                collectResults(part, done);
-                groups.remove(0);
-                return prepareNext(groups);
-              });
+          .thenCompose(result -> {
+            if (!(result instanceof Result.Transacted done)) {
+              return result instanceof Result.Refused refused
+                  ? onRefusal(refused, groups)
+                  : finishOrRetry(result);
+            } else if (done.failedCheck() != Result.Transacted.ALL_HOLD) {
+              return onFailedCheck(part.checkIndexes().get(done.failedCheck()));
+            }
+            Result.Refused noRoom = failedStep == null ? hold(done.valueBytes()) : null;
+            if (noRoom != null) {
+              return onRefusal(noRoom, groups);
+            }
+            collectResults(part, done);
+            groups.remove(0);
+            return prepareNext(groups);
+          });
     }
 
     /** Prepares a group's part, and returns its result without the times. */
@@ -243,16 +237,15 @@ public final class TransactionCoordinator {
               mode,
               mode == PrepareMode.AS_OF ? preparedAt : 0);
       return send(group, Submission.of(prepare).asExchange(routing.isExchange()))
-          .thenApply(
-              applied -> {
-                advanceReadToken(group, applied);
-                if (applied.result() instanceof Result.Prepared timed) {
-                  preparedAt = Math.max(preparedAt, timed.time());
-                  untilMillis = Math.min(untilMillis, timed.untilMillis());
-                  return timed.done();
-                }
-                return applied.result();
-              });
+          .thenApply(applied -> {
+            advanceReadToken(group, applied);
+            if (applied.result() instanceof Result.Prepared timed) {
+              preparedAt = Math.max(preparedAt, timed.time());
+              untilMillis = Math.min(untilMillis, timed.untilMillis());
+              return timed.done();
+            }
+            return applied.result();
+          });
     }
 
     /** Continues after the first of the remaining groups has refused its part. */
@@ -300,17 +293,15 @@ public final class TransactionCoordinator {
           new Command.Decide(
               EXPIRED, List.of(), failedCheck, List.of(), List.of(), List.of(), List.of(), 0);
       return send(decider, routing.submission(late))
-          .thenCompose(
-              applied -> {
-                advanceReadToken(decider, applied);
-                if (applied.result() instanceof Result.Decided earlier) {
-                  return replay(earlier);
-                } else if (applied.result() instanceof Result.Transacted earlier) {
-                  return replay(declined(earlier));
-                }
-                throw (applied.result() instanceof Result.Refused own ? own : refused)
-                    .toException();
-              });
+          .thenCompose(applied -> {
+            advanceReadToken(decider, applied);
+            if (applied.result() instanceof Result.Decided earlier) {
+              return replay(earlier);
+            } else if (applied.result() instanceof Result.Transacted earlier) {
+              return replay(declined(earlier));
+            }
+            throw (applied.result() instanceof Result.Refused own ? own : refused).toException();
+          });
     }
 
     private void advanceReadToken(long group, Applied applied) {
@@ -377,21 +368,20 @@ public final class TransactionCoordinator {
       Submission submission =
           failedStep == null ? routing.submission(decide) : Submission.of(decide);
       return send(decider, submission)
-          .thenCompose(
-              applied -> {
-                advanceReadToken(decider, applied);
-                if (applied.result() instanceof Result.Transacted done) {
-                  if (done.failedCheck() == part.checks().size()) {
-                    // The added check has failed: an entry has expired since it was read.
-                    return retry(failedCheck, true);
-                  } else if (done.failedCheck() < Command.Decline.OFFSET) {
-                    return onFailedCheck(part.checkIndexes().get(done.failedCheck()));
-                  }
-                  abort();
-                  return replay(declined(done));
-                }
-                return finishOrRetry(applied.result());
-              });
+          .thenCompose(applied -> {
+            advanceReadToken(decider, applied);
+            if (applied.result() instanceof Result.Transacted done) {
+              if (done.failedCheck() == part.checks().size()) {
+                // The added check has failed: an entry has expired since it was read.
+                return retry(failedCheck, true);
+              } else if (done.failedCheck() < Command.Decline.OFFSET) {
+                return onFailedCheck(part.checkIndexes().get(done.failedCheck()));
+              }
+              abort();
+              return replay(declined(done));
+            }
+            return finishOrRetry(applied.result());
+          });
     }
 
     /** Returns the result for a failed check that the session has recorded. */
@@ -430,17 +420,16 @@ public final class TransactionCoordinator {
                 CompletableFuture.completedFuture(group).thenCompose(this::position),
                 ReadToken::merge);
       }
-      return token.handle(
-          (complete, failure) -> {
-            if (failure != null) {
-              throw KvException.inDoubt(
-                  ErrorCode.UNAVAILABLE,
-                  "a shard of the resent transaction is unavailable: "
-                      + Failure.of(failure).getMessage(),
-                  failure);
-            }
-            return new Answer(done.toTransactResponse(request), complete);
-          });
+      return token.handle((complete, failure) -> {
+        if (failure != null) {
+          throw KvException.inDoubt(
+              ErrorCode.UNAVAILABLE,
+              "a shard of the resent transaction is unavailable: "
+                  + Failure.of(failure).getMessage(),
+              failure);
+        }
+        return new Answer(done.toTransactResponse(request), complete);
+      });
     }
 
     /** Returns a group's current position, from a read of no keys, which no lock delays. */
@@ -510,20 +499,19 @@ public final class TransactionCoordinator {
       return routing.context().session() == RequestContext.NO_SESSION
           ? CompletableFuture.completedFuture(answer(done))
           : send(decider, routing.submission(new Command.Decline(Command.Decline.OFFSET + check)))
-              .thenCompose(
-                  applied -> {
-                    advanceReadToken(decider, applied);
-                    if (applied.result() instanceof Result.Refused refused) {
-                      throw refused.toException();
-                    }
-                    if (applied.result() instanceof Result.Decided decided) {
-                      return replay(decided);
-                    }
-                    Result.Transacted stored = declined((Result.Transacted) applied.result());
-                    return stored.equals(done)
-                        ? CompletableFuture.completedFuture(answer(done))
-                        : replay(stored);
-                  });
+              .thenCompose(applied -> {
+                advanceReadToken(decider, applied);
+                if (applied.result() instanceof Result.Refused refused) {
+                  throw refused.toException();
+                }
+                if (applied.result() instanceof Result.Decided decided) {
+                  return replay(decided);
+                }
+                Result.Transacted stored = declined((Result.Transacted) applied.result());
+                return stored.equals(done)
+                    ? CompletableFuture.completedFuture(answer(done))
+                    : replay(stored);
+              });
     }
 
     /** Resolves an in-doubt attempt: the decider returns its decision, or aborts the attempt. */
@@ -533,11 +521,10 @@ public final class TransactionCoordinator {
         var unused =
             participants
                 .cleanUp(decider, new Command.Abort(id))
-                .thenAccept(
-                    applied ->
-                        resolve(
-                            applied.result() instanceof Result.Decided decided ? decided.time() : 0,
-                            group -> false));
+                .thenAccept(applied ->
+                    resolve(
+                        applied.result() instanceof Result.Decided decided ? decided.time() : 0,
+                        group -> false));
       }
     }
 
@@ -585,14 +572,13 @@ public final class TransactionCoordinator {
     /** A failure is IN_DOUBT, so that the client resends the transaction and waits again. */
     private static CompletableFuture<?> awaitApplied(List<CompletableFuture<Applied>> resolutions) {
       return CompletableFuture.allOf(resolutions.toArray(CompletableFuture[]::new))
-          .exceptionally(
-              failure -> {
-                throw KvException.inDoubt(
-                    ErrorCode.UNAVAILABLE,
-                    "the transaction has committed, but a shard has yet to apply it: "
-                        + Failure.of(failure).getMessage(),
-                    failure);
-              });
+          .exceptionally(failure -> {
+            throw KvException.inDoubt(
+                ErrorCode.UNAVAILABLE,
+                "the transaction has committed, but a shard has yet to apply it: "
+                    + Failure.of(failure).getMessage(),
+                failure);
+          });
     }
   }
 }

@@ -103,14 +103,12 @@ public final class UnresolvedTransactions {
   private void resolveOrphans(
       Map<Work, Long> deciders, CompletableFuture<List<TransactionId>> orphans) {
     var unused =
-        orphans.thenAccept(
-            ids ->
-                deciders.forEach(
-                    (lock, decider) -> {
-                      if (ids.contains(lock.id())) {
-                        begin(lock, () -> resolve(lock, decider));
-                      }
-                    }));
+        orphans.thenAccept(ids ->
+            deciders.forEach((lock, decider) -> {
+              if (ids.contains(lock.id())) {
+                begin(lock, () -> resolve(lock, decider));
+              }
+            }));
   }
 
   private void begin(Work work, Supplier<CompletableFuture<?>> task) {
@@ -120,25 +118,23 @@ public final class UnresolvedTransactions {
     var unused =
         CompletableFuture.completedFuture(work)
             .thenCompose(same -> task.get())
-            .whenComplete(
-                (done, failure) -> {
-                  inFlight.remove(work);
-                  if (failure != null) {
-                    LOG.log(
-                        System.Logger.Level.DEBUG,
-                        "recovery of " + work + " failed and will be retried",
-                        failure);
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              inFlight.remove(work);
+              if (failure != null) {
+                LOG.log(
+                    System.Logger.Level.DEBUG,
+                    "recovery of " + work + " failed and will be retried",
+                    failure);
+              }
+            });
   }
 
   private CompletableFuture<?> resolve(Work lock, long decider) {
     return submit(decider, new Command.Abort(lock.id()))
-        .thenCompose(
-            applied -> {
-              long time = applied.result() instanceof Result.Decided decided ? decided.time() : 0;
-              return submit(lock.group(), new Command.Resolve(lock.id(), time));
-            });
+        .thenCompose(applied -> {
+          long time = applied.result() instanceof Result.Decided decided ? decided.time() : 0;
+          return submit(lock.group(), new Command.Resolve(lock.id(), time));
+        });
   }
 
   private CompletableFuture<?> propagate(long group, TransactionId id, Decision decision) {

@@ -117,11 +117,10 @@ class CatalogCodecTest {
   @Test
   void commandsEncodeToGoldenBytesAndBack() {
     commands()
-        .forEach(
-            (golden, command) -> {
-              assertThat(hex(command.encode())).isEqualTo(golden);
-              assertThat(CatalogCommand.decode(bytes(golden))).isEqualTo(command);
-            });
+        .forEach((golden, command) -> {
+          assertThat(hex(command.encode())).isEqualTo(golden);
+          assertThat(CatalogCommand.decode(bytes(golden))).isEqualTo(command);
+        });
   }
 
   @Test
@@ -144,11 +143,10 @@ class CatalogCodecTest {
           new CatalogResult.Refused(reason, "m"),
           "01" + HexFormat.of().toHexDigits((byte) reason.number()) + "016d");
     }
-    golden.forEach(
-        (result, hex) -> {
-          assertThat(hex(result.encode())).isEqualTo(hex);
-          assertThat(CatalogResult.decode(bytes(hex))).isEqualTo(result);
-        });
+    golden.forEach((result, hex) -> {
+      assertThat(hex(result.encode())).isEqualTo(hex);
+      assertThat(CatalogResult.decode(bytes(hex))).isEqualTo(result);
+    });
     assertThat(List.of(Refusal.values()).stream().map(Refusal::number))
         .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
     CatalogResult truncated = new CatalogResult.Refused(Refusal.INVALID, "x".repeat(5000));

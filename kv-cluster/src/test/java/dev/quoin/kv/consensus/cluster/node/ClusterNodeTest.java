@@ -56,11 +56,10 @@ class ClusterNodeTest {
     List<StorageEngine> engines = new CopyOnWriteArrayList<>();
     StorageEngineFactory factory =
         new ReferenceEngineFactory()
-            .decorate(
-                engine -> {
-                  engines.add(engine);
-                  return engine;
-                });
+            .decorate(engine -> {
+              engines.add(engine);
+              return engine;
+            });
     LongSupplier stored =
         () -> engines.stream().mapToLong(engine -> engine.statistics().entries()).sum();
     try (TestCluster cluster = new TestCluster(directory, 1, 2)) {

@@ -57,10 +57,9 @@ class DamagedStartTest {
     cluster.putAll("n1", "first");
     assertThat(cluster.getAll("n1")).containsOnly("first");
     // The read may have been forwarded, but the tests need the entry in every engine.
-    Awaits.until(
-        () ->
-            cluster.nodes.values().stream()
-                .allMatch(node -> node.replicaHealth().isEmpty() && hasEntry(node)));
+    Awaits.until(() ->
+        cluster.nodes.values().stream()
+            .allMatch(node -> node.replicaHealth().isEmpty() && hasEntry(node)));
     // A node that restarts alone finds its replicas in this file.
     CatalogFile saved =
         new CatalogFile(Platform.system().files(), cluster.directory("n1").resolve("catalog"));

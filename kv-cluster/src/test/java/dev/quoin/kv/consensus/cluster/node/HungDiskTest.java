@@ -131,12 +131,11 @@ class HungDiskTest {
     // Only the log hangs, because the reference engine's statistics wait for its writes.
     Path log = cluster.directory(frozen).resolve("log");
     Objects.requireNonNull(disks.get(frozen))
-        .probe(
-            (operation, file) -> {
-              if (file.startsWith(log)) {
-                hang();
-              }
-            });
+        .probe((operation, file) -> {
+          if (file.startsWith(log)) {
+            hang();
+          }
+        });
     for (int i = 0; i < 2; i++) {
       Command put = new PutOperation(1, Bytes.utf8("stuck"), Bytes.EMPTY, Condition.ALWAYS, 0);
       var unused = node(frozen).shard(1).submit(Submission.of(put), TestCluster.deadline());

@@ -142,13 +142,11 @@ public final class TestCluster implements AutoCloseable {
   /** Returns the node that leads the catalog. */
   String catalogLeader() {
     return nodes.values().stream()
-        .filter(
-            node ->
-                node.replicas().stream()
-                    .anyMatch(
-                        replica ->
-                            replica.group() == CatalogState.CATALOG_GROUP
-                                && replica.role() == ReplicaStatus.Role.LEADER))
+        .filter(node ->
+            node.replicas().stream()
+                .anyMatch(replica ->
+                    replica.group() == CatalogState.CATALOG_GROUP
+                        && replica.role() == ReplicaStatus.Role.LEADER))
         .findFirst()
         .orElseThrow()
         .node();

@@ -87,23 +87,22 @@ final class Writers {
     var unused =
         node.shard(number % shards + 1)
             .submit(Submission.of(put), TestCluster.deadline())
-            .whenCompleteAsync(
-                (applied, failure) -> {
-                  requestsAt(node).decrementAndGet();
-                  if (failure == null) {
-                    written.incrementAndGet();
-                  } else if (isUnavailable(failure)) {
-                    write(number);
-                    return;
-                  } else {
-                    failures.add(failure);
-                  }
-                  if (ended || failure != null) {
-                    inFlight.decrementAndGet();
-                  } else {
-                    write();
-                  }
-                });
+            .whenCompleteAsync((applied, failure) -> {
+              requestsAt(node).decrementAndGet();
+              if (failure == null) {
+                written.incrementAndGet();
+              } else if (isUnavailable(failure)) {
+                write(number);
+                return;
+              } else {
+                failures.add(failure);
+              }
+              if (ended || failure != null) {
+                inFlight.decrementAndGet();
+              } else {
+                write();
+              }
+            });
   }
 
   private static boolean isUnavailable(Throwable failure) {

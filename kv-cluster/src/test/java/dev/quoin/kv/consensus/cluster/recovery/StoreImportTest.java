@@ -148,12 +148,11 @@ class StoreImportTest {
       for (int allowed = 0; !done; allowed += 1 + allowed / 8) {
         AtomicInteger left = new AtomicInteger(allowed);
         FaultyFiles files = new FaultyFiles(Platform.system().files());
-        files.probe(
-            (operation, file) -> {
-              if (file.startsWith(cluster.directory("n1")) && left.getAndDecrement() <= 0) {
-                throw new IOException("simulated power loss");
-              }
-            });
+        files.probe((operation, file) -> {
+          if (file.startsWith(cluster.directory("n1")) && left.getAndDecrement() <= 0) {
+            throw new IOException("simulated power loss");
+          }
+        });
         try {
           ClusterParts parts =
               cluster.parts().toBuilder().platform(Platform.system().withFiles(files)).build();
@@ -180,10 +179,8 @@ class StoreImportTest {
   @Test
   void importRejectsAMissingStoreDirectory() {
     try (TestCluster cluster = new TestCluster(directory, 1, 2)) {
-      assertThatThrownBy(
-              () ->
-                  ClusterNode.create(
-                      cluster.options("n1"), cluster.parts(), directory.resolve("none")))
+      assertThatThrownBy(() ->
+              ClusterNode.create(cluster.options("n1"), cluster.parts(), directory.resolve("none")))
           .isInstanceOfSatisfying(
               KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
           .hasMessageContaining("does not exist");

@@ -101,11 +101,10 @@ class ClusterWatchesTest {
     fixture.cluster.shards.values().forEach(shard -> shard.changes.remove(BEGIN));
     RecordingCaller allFailed = poll();
     shards()
-        .forEach(
-            shard ->
-                pendingRead(shard)
-                    .completeExceptionally(
-                        KvException.notApplied(ErrorCode.UNAVAILABLE, "no replica")));
+        .forEach(shard ->
+            pendingRead(shard)
+                .completeExceptionally(
+                    KvException.notApplied(ErrorCode.UNAVAILABLE, "no replica")));
     assertThat(allFailed.failure).hasMessage("no replica");
   }
 
@@ -146,9 +145,8 @@ class ClusterWatchesTest {
     shards().forEach(shard -> pendingRead(shard).complete(part(shard, 101)));
     assertThat(token.changesIn((Response.Changes) reported.response))
         .isNotEmpty()
-        .allSatisfy(
-            change ->
-                assertThat(WatchToken.parse(change.token()).positions().history())
-                    .isEqualTo(ReadToken.historyOf("test")));
+        .allSatisfy(change ->
+            assertThat(WatchToken.parse(change.token()).positions().history())
+                .isEqualTo(ReadToken.historyOf("test")));
   }
 }

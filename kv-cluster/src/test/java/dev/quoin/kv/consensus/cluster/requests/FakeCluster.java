@@ -134,20 +134,19 @@ final class FakeCluster implements Cluster {
   @Override
   public List<ReplicaStatus> replicas() {
     return shards.values().stream()
-        .map(
-            shard ->
-                new ReplicaStatus(
-                    shard.group(),
-                    "main",
-                    ReplicaStatus.Role.LEADER,
-                    shard.leader(),
-                    1,
-                    9,
-                    8,
-                    7,
-                    0,
-                    100,
-                    false))
+        .map(shard ->
+            new ReplicaStatus(
+                shard.group(),
+                "main",
+                ReplicaStatus.Role.LEADER,
+                shard.leader(),
+                1,
+                9,
+                8,
+                7,
+                0,
+                100,
+                false))
         .toList();
   }
 

@@ -20,12 +20,11 @@ class GatherLimitTest {
   private final List<CompletableFuture<List<Answer>>> running = new ArrayList<>();
 
   private CompletableFuture<List<Answer>> read() {
-    return limit.run(
-        () -> {
-          CompletableFuture<List<Answer>> read = new CompletableFuture<>();
-          running.add(read);
-          return read;
-        });
+    return limit.run(() -> {
+      CompletableFuture<List<Answer>> read = new CompletableFuture<>();
+      running.add(read);
+      return read;
+    });
   }
 
   private void completeOne(int bytes) {
@@ -54,10 +53,9 @@ class GatherLimitTest {
   @Test
   void readMemoryLimiterRunsTheNextReadAfterAReadThrows() {
     assertThat(
-            limit.run(
-                () -> {
-                  throw new IllegalStateException();
-                }))
+            limit.run(() -> {
+              throw new IllegalStateException();
+            }))
         .isCompletedExceptionally();
     CompletableFuture<List<Answer>> next = read();
     completeOne(1);

@@ -142,11 +142,10 @@ final class RandomRun {
             .member
             .consensus()
             .readIndex()
-            .thenAccept(
-                index -> {
-                  reads++;
-                  checkRead(leader, index, committed);
-                });
+            .thenAccept(index -> {
+              reads++;
+              checkRead(leader, index, committed);
+            });
   }
 
   private void readShared(SimulatedReplica replica) {
@@ -155,13 +154,12 @@ final class RandomRun {
         replica
             .reads
             .confirm()
-            .thenAccept(
-                index -> {
-                  if (index.isPresent()) {
-                    sharedReads++;
-                    checkRead(replica, index.getAsLong(), committed);
-                  }
-                });
+            .thenAccept(index -> {
+              if (index.isPresent()) {
+                sharedReads++;
+                checkRead(replica, index.getAsLong(), committed);
+              }
+            });
   }
 
   private void checkRead(SimulatedReplica replica, long index, long committed) {

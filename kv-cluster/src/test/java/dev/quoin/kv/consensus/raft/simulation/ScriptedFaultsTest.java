@@ -107,11 +107,10 @@ class ScriptedFaultsTest {
     group.commit(3 * group.options.maxPerRequest());
     SimulatedReplica follower = group.start(C);
     Packet late =
-        intercept(
-            packet ->
-                packet.to().equals(C)
-                    && packet.message() instanceof AppendEntriesRequest request
-                    && !request.getLogEntries().isEmpty());
+        intercept(packet ->
+            packet.to().equals(C)
+                && packet.message() instanceof AppendEntriesRequest request
+                && !request.getLogEntries().isEmpty());
     long lateEnd = follower.lastIndex() + group.options.maxPerRequest() + 1;
     group.await(
         "C to commit more than the late request holds", () -> follower.commitIndex() > lateEnd);
@@ -176,10 +175,9 @@ class ScriptedFaultsTest {
     compact(first, C);
     SimulatedReplica follower = group.start(C);
     Packet lastChunkRequest =
-        intercept(
-            packet ->
-                packet.message() instanceof InstallSnapshotResponse
-                    && !follower.state().snapshotChunkCollector().getChunks().isEmpty());
+        intercept(packet ->
+            packet.message() instanceof InstallSnapshotResponse
+                && !follower.state().snapshotChunkCollector().getChunks().isEmpty());
     network.drop(packet -> true);
     group.await(
         "A to step down, and C to notice",

@@ -139,12 +139,11 @@ final class SimulatedReplica {
   void start() {
     var unused =
         raft.start()
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    group.checks.fail(id + " failed to start", failure);
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              if (failure != null) {
+                group.checks.fail(id + " failed to start", failure);
+              }
+            });
   }
 
   private RaftGroup open(RaftNodeReportListener reports) {

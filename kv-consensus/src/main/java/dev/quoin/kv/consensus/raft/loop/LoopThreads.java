@@ -201,18 +201,17 @@ public final class LoopThreads implements LoopDriver {
    */
   private boolean standBy(Worker self) {
     int seen = self.jobsSeen;
-    self.sleepFor(
-        () -> {
-          if (closed || (driver.get() == null && loop.hasExternalTasks())) {
-            return 0;
-          }
-          self.parkedIndefinitely = true;
-          if (jobs.get() == seen && driver.get() != null) {
-            return Long.MAX_VALUE;
-          }
-          self.parkedIndefinitely = false;
-          return POLL_NANOS;
-        });
+    self.sleepFor(() -> {
+      if (closed || (driver.get() == null && loop.hasExternalTasks())) {
+        return 0;
+      }
+      self.parkedIndefinitely = true;
+      if (jobs.get() == seen && driver.get() != null) {
+        return Long.MAX_VALUE;
+      }
+      self.parkedIndefinitely = false;
+      return POLL_NANOS;
+    });
     self.parkedIndefinitely = false;
     self.jobsSeen = jobs.get();
     return driver.get() == null;

@@ -82,14 +82,13 @@ final class Majority {
     boolean even = state.leadsEvenVoters();
     List<RaftMessage> deliverable = new ArrayList<>();
     held.values()
-        .removeIf(
-            response -> {
-              boolean counts = !even || hasMajority(response);
-              if (counts) {
-                deliverable.add(response);
-              }
-              return counts;
-            });
+        .removeIf(response -> {
+          boolean counts = !even || hasMajority(response);
+          if (counts) {
+            deliverable.add(response);
+          }
+          return counts;
+        });
     return deliverable;
   }
 

@@ -238,15 +238,14 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
   private void scheduleElectionTimeout(long nanos, long jitterNanos) {
     int term = state.term();
     long beganMillis = loop.raftClock().millis();
-    loop.whenDurable(
-        () -> {
-          long syncNanos = TimeUnit.MILLISECONDS.toNanos(loop.raftClock().millis() - beganMillis);
-          // A longer timeout also prolongs split votes, so a moderately slow disk keeps the usual
-          // one.
-          boolean isSlow = syncNanos > nanos / 4 * 3;
-          long left = nanos + jitterNanos + (isSlow ? 2 * syncNanos : -syncNanos);
-          loop.schedule(() -> state.endCandidacy(term), left, false);
-        });
+    loop.whenDurable(() -> {
+      long syncNanos = TimeUnit.MILLISECONDS.toNanos(loop.raftClock().millis() - beganMillis);
+      // A longer timeout also prolongs split votes, so a moderately slow disk keeps the usual
+      // one.
+      boolean isSlow = syncNanos > nanos / 4 * 3;
+      long left = nanos + jitterNanos + (isSlow ? 2 * syncNanos : -syncNanos);
+      loop.schedule(() -> state.endCandidacy(term), left, false);
+    });
   }
 
   /**

@@ -277,10 +277,9 @@ final class NodeState {
     return leader != null
         && state().remoteMembers().stream()
             .filter(member -> !except.contains(member))
-            .anyMatch(
-                member ->
-                    !state().isVotingMember(member)
-                        || leader.getFollowerState(member).matchIndex() < index);
+            .anyMatch(member ->
+                !state().isVotingMember(member)
+                    || leader.getFollowerState(member).matchIndex() < index);
   }
 
   boolean isTerminal() {

@@ -146,21 +146,20 @@ public final class RaftGroup {
    * @param absent members not to wait for; they will need a snapshot when they return
    */
   public void compactUpTo(long index, Collection<? extends RaftEndpoint> absent) {
-    loop.execute(
-        () -> {
-          long last = Math.min(index, state.commitIndex());
-          // A member behind the snapshot can only catch up from an entry that is still here.
-          long needed =
-              Math.max(
-                  Math.min(last + 1, state.commitIndex()),
-                  state.commitIndex() - options.maxPerRequest());
-          if (!state.isTerminal() && !state.leadsMemberBehind(needed, absent)) {
-            if (state.snapshotIndex() < last) {
-              adapter.snapshotNow(node);
-            }
-            state.dropUpTo(last);
-          }
-        });
+    loop.execute(() -> {
+      long last = Math.min(index, state.commitIndex());
+      // A member behind the snapshot can only catch up from an entry that is still here.
+      long needed =
+          Math.max(
+              Math.min(last + 1, state.commitIndex()),
+              state.commitIndex() - options.maxPerRequest());
+      if (!state.isTerminal() && !state.leadsMemberBehind(needed, absent)) {
+        if (state.snapshotIndex() < last) {
+          adapter.snapshotNow(node);
+        }
+        state.dropUpTo(last);
+      }
+    });
   }
 
   public long id() {

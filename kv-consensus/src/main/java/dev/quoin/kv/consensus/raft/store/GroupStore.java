@@ -65,31 +65,28 @@ public final class GroupStore implements RaftStore {
 
   @Override
   public void persistLogEntries(List<LogEntry> entries) throws IOException {
-    write(
-        () -> {
-          for (LogEntry entry : entries) {
-            Object operation = entry.getOperation();
-            Bytes data = RaftCodec.encode(operation);
-            log.append(
-                new LoggedEntry(
-                    entry.getIndex(), entry.getTerm(), RaftCodec.kindOf(operation), data));
-            if (operation instanceof Operation command) {
-              budget.charge(command, log, entry.getIndex());
-            }
-          }
-        });
+    write(() -> {
+      for (LogEntry entry : entries) {
+        Object operation = entry.getOperation();
+        Bytes data = RaftCodec.encode(operation);
+        log.append(
+            new LoggedEntry(entry.getIndex(), entry.getTerm(), RaftCodec.kindOf(operation), data));
+        if (operation instanceof Operation command) {
+          budget.charge(command, log, entry.getIndex());
+        }
+      }
+    });
   }
 
   @Override
   public void persistSnapshotChunk(SnapshotChunk chunk) throws IOException {
-    write(
-        () -> {
-          GroupSnapshot snapshot = chunks.add(chunk);
-          if (snapshot != null) {
-            discardConflictingEntries(snapshot);
-            log.saveSnapshot(snapshot);
-          }
-        });
+    write(() -> {
+      GroupSnapshot snapshot = chunks.add(chunk);
+      if (snapshot != null) {
+        discardConflictingEntries(snapshot);
+        log.saveSnapshot(snapshot);
+      }
+    });
   }
 
   /**

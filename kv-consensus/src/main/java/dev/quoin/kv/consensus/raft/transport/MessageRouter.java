@@ -134,15 +134,13 @@ public final class MessageRouter implements PeerHandler {
             .add(new Delivery(recipient, envelope.message()));
       }
     }
-    perLoop.forEach(
-        (loop, deliveries) -> {
-          queuedBytes.addAndGet(bytes);
-          loop.execute(
-              () -> {
-                queuedBytes.addAndGet(-bytes);
-                deliver(deliveries);
-              });
-        });
+    perLoop.forEach((loop, deliveries) -> {
+      queuedBytes.addAndGet(bytes);
+      loop.execute(() -> {
+        queuedBytes.addAndGet(-bytes);
+        deliver(deliveries);
+      });
+    });
   }
 
   private static void deliver(List<Delivery> deliveries) {

@@ -82,12 +82,11 @@ class BarrierTest {
     assertThat(node.take(AppendEntriesSuccessResponse.class))
         .as("one response, which acknowledges no entries")
         .singleElement()
-        .satisfies(
-            answer -> {
-              assertThat(answer.getQuerySequenceNumber()).isEqualTo(7);
-              assertThat(answer.getLastLogIndex()).isZero();
-              assertThat(answer.getFlowControlSequenceNumber()).isZero();
-            });
+        .satisfies(answer -> {
+          assertThat(answer.getQuerySequenceNumber()).isEqualTo(7);
+          assertThat(answer.getLastLogIndex()).isZero();
+          assertThat(answer.getFlowControlSequenceNumber()).isZero();
+        });
   }
 
   private static AppendEntriesRequest appendWithQuery(long query, long previous, LogEntry entry) {
@@ -238,11 +237,10 @@ class BarrierTest {
   void taskThatThrowsHaltsTheRaftEventLoopAndDiscardsUnsentMessages() {
     IsolatedReplica node = new IsolatedReplica(new MemoryLog());
     node.take(RaftMessage.class);
-    node.loop.execute(
-        () -> {
-          node.loop.send(B, append(A, 1, 0, 0, 0), false);
-          throw new IllegalStateException("half done");
-        });
+    node.loop.execute(() -> {
+      node.loop.send(B, append(A, 1, 0, 0, 0), false);
+      throw new IllegalStateException("half done");
+    });
     node.run();
     assertThat(node.halts)
         .singleElement()

@@ -143,14 +143,13 @@ final class IsolatedReplica implements Outbox {
   /** Removes and returns the sent messages of a type. */
   <T extends RaftMessage> List<T> take(Class<T> kind) {
     List<T> found = new ArrayList<>();
-    sent.removeIf(
-        one -> {
-          if (kind.isInstance(one.message)) {
-            found.add(kind.cast(one.message));
-            return true;
-          }
-          return false;
-        });
+    sent.removeIf(one -> {
+      if (kind.isInstance(one.message)) {
+        found.add(kind.cast(one.message));
+        return true;
+      }
+      return false;
+    });
     return found;
   }
 

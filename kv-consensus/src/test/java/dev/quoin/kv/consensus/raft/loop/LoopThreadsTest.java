@@ -67,11 +67,10 @@ class LoopThreadsTest {
                   for (int n = 0; n < 1_000; n++) {
                     driver
                         .loop()
-                        .execute(
-                            () -> {
-                              seen.add(Thread.currentThread());
-                              done.countDown();
-                            });
+                        .execute(() -> {
+                          seen.add(Thread.currentThread());
+                          done.countDown();
+                        });
                   }
                 });
       }
@@ -175,12 +174,11 @@ class LoopThreadsTest {
       Executor afterTurn = driver.afterTurn(pool::add);
       driver
           .loop()
-          .execute(
-              () -> {
-                seen.add(Thread.currentThread());
-                afterTurn.execute(() -> seen.add(Thread.currentThread()));
-                afterTurn.execute(() -> {});
-              });
+          .execute(() -> {
+            seen.add(Thread.currentThread());
+            afterTurn.execute(() -> seen.add(Thread.currentThread()));
+            afterTurn.execute(() -> {});
+          });
 
       Awaits.until(() -> seen.size() == 2);
     }
@@ -205,11 +203,10 @@ class LoopThreadsTest {
     try (LoopThreads driver = start(unsynced)) {
       driver
           .loop()
-          .execute(
-              () -> {
-                driver.loop().whenDurable(() -> {});
-                driver.afterTurn(pool::add).execute(apply);
-              });
+          .execute(() -> {
+            driver.loop().whenDurable(() -> {});
+            driver.afterTurn(pool::add).execute(apply);
+          });
       Awaits.until("the pool has the task", () -> pool.contains(apply));
     }
   }

@@ -47,12 +47,11 @@ class RaftLoopTest {
 
   @Test
   void raftEventLoopRunsTasksInSubmissionOrderIncludingNestedTasks() {
-    loop.execute(
-        () -> {
-          ran.add("one");
-          loop.execute(() -> ran.add("three"));
-          ran.add("two");
-        });
+    loop.execute(() -> {
+      ran.add("one");
+      loop.execute(() -> ran.add("three"));
+      ran.add("two");
+    });
     assertThat(ran).isEmpty();
     assertThat(loop.nanosUntilWork()).isZero();
     assertThat(loop.runTurn()).isTrue();

@@ -148,14 +148,13 @@ class MessageRouterTest {
     run(loop);
     assertThat(urgent.frames())
         .singleElement()
-        .satisfies(
-            answer ->
-                assertThat(answer.envelopes())
-                    .singleElement()
-                    .extracting(Frame.Envelope::message)
-                    .isInstanceOf(AppendEntriesSuccessResponse.class)
-                    .extracting(RaftMessage::getGroupId)
-                    .isEqualTo(4L));
+        .satisfies(answer ->
+            assertThat(answer.envelopes())
+                .singleElement()
+                .extracting(Frame.Envelope::message)
+                .isInstanceOf(AppendEntriesSuccessResponse.class)
+                .extracting(RaftMessage::getGroupId)
+                .isEqualTo(4L));
 
     router.leave(group);
     router.received("b", CHANNEL, frame);

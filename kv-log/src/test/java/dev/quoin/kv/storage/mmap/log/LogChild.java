@@ -21,12 +21,11 @@ final class LogChild {
     long haltAt = Long.parseLong(arguments[1]);
     FaultyFiles files = files();
     AtomicLong operations = new AtomicLong();
-    files.probe(
-        (operation, file) -> {
-          if (operation != FileOperation.READ && operations.incrementAndGet() == haltAt) {
-            Runtime.getRuntime().halt(HALTED);
-          }
-        });
+    files.probe((operation, file) -> {
+      if (operation != FileOperation.READ && operations.incrementAndGet() == haltAt) {
+        Runtime.getRuntime().halt(HALTED);
+      }
+    });
     PhysicalLog log = open(Path.of(arguments[0]), files);
     long next = 0;
     try (LogCursor cursor = log.cursor(0)) {

@@ -82,23 +82,21 @@ final class ReplaySalvage {
             output -> survey.at(output.address(0)).forEachRecord(record -> add(output, record)));
     for (SegmentSurvey each : survey.segments()) {
       if (!each.segment.header.ordered()) {
-        each.forEachRecord(
-            record -> {
-              order.advanceTo(record.sequence());
-              add(each.segment, record);
-            });
+        each.forEachRecord(record -> {
+          order.advanceTo(record.sequence());
+          add(each.segment, record);
+        });
       }
     }
     order.advanceTo(Long.MAX_VALUE);
     // A segment without a header was replayed first, so its tombstones may have come too early.
     for (SegmentSurvey each : survey.segments()) {
       if (SalvagedFiles.isLost(each.segment.header)) {
-        each.forEachRecord(
-            record -> {
-              if (record.is(RecordFormat.TOMBSTONE)) {
-                index.applyEarly(each.segment, record);
-              }
-            });
+        each.forEachRecord(record -> {
+          if (record.is(RecordFormat.TOMBSTONE)) {
+            index.applyEarly(each.segment, record);
+          }
+        });
       }
     }
   }

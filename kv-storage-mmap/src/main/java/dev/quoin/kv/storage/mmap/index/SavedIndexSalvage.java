@@ -29,18 +29,17 @@ final class SavedIndexSalvage {
    */
   void report(Map<MmapTable, List<Leaf>> leaves, Consumer<Damage> findings) {
     Set<Flaw> harmless = new LinkedHashSet<>(survey.flaws());
-    leaves.forEach(
-        (table, list) -> {
-          for (Leaf leaf : list) {
-            for (int i = 0; i < leaf.size(); i++) {
-              Flaw flaw = survey.flawAt(leaf.addresses[i]);
-              if (flaw != null) {
-                harmless.remove(flaw);
-                findings.accept(loss(table, leaf, i, flaw));
-              }
-            }
+    leaves.forEach((table, list) -> {
+      for (Leaf leaf : list) {
+        for (int i = 0; i < leaf.size(); i++) {
+          Flaw flaw = survey.flawAt(leaf.addresses[i]);
+          if (flaw != null) {
+            harmless.remove(flaw);
+            findings.accept(loss(table, leaf, i, flaw));
           }
-        });
+        }
+      }
+    });
     harmless.forEach(flaw -> findings.accept(Damage.harmless(flaw.toString())));
   }
 

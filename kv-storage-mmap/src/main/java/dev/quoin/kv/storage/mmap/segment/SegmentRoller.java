@@ -207,15 +207,14 @@ public final class SegmentRoller {
   /** Durably allocates a segment ID whose slot is free. */
   long nextId() throws IOException {
     long[] id = new long[1];
-    manifest.update(
-        now -> {
-          long next = now.nextSegment();
-          while (segments.at(Address.of((int) (next & (Address.SLOTS - 1)), 0)) != null) {
-            next++;
-          }
-          id[0] = next;
-          return now.withNextSegment(next + 1);
-        });
+    manifest.update(now -> {
+      long next = now.nextSegment();
+      while (segments.at(Address.of((int) (next & (Address.SLOTS - 1)), 0)) != null) {
+        next++;
+      }
+      id[0] = next;
+      return now.withNextSegment(next + 1);
+    });
     return id[0];
   }
 

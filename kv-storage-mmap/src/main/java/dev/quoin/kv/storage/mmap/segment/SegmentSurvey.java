@@ -162,11 +162,10 @@ public final class SegmentSurvey {
 
   /** Declares that all missing records had sequence numbers below {@code bound}. */
   void boundGaps(long bound) {
-    flaws.replaceAll(
-        (from, flaw) ->
-            flaw.record() == null && flaw.before() > bound
-                ? new Flaw(segment, from, flaw.to(), null, bound)
-                : flaw);
+    flaws.replaceAll((from, flaw) ->
+        flaw.record() == null && flaw.before() > bound
+            ? new Flaw(segment, from, flaw.to(), null, bound)
+            : flaw);
   }
 
   /** Returns the lowest sequence number found, or {@link Long#MAX_VALUE} if there is no record. */

@@ -110,10 +110,9 @@ public final class StoreSurvey {
         .flatMap(survey -> survey.tables().stream())
         .filter(id -> id >= firstId)
         .distinct()
-        .map(
-            id ->
-                new Manifest.TableEntry(
-                    id, String.format(Locale.ROOT, "%s%08d", Damage.UNNAMED_TABLE, id)))
+        .map(id ->
+            new Manifest.TableEntry(
+                id, String.format(Locale.ROOT, "%s%08d", Damage.UNNAMED_TABLE, id)))
         .toList();
   }
 

@@ -55,13 +55,8 @@ final class ClusterMessages {
     for (var node : map.nodes().values()) {
       ShardMap.Node.Builder builder = sent.addNodesBuilder().setName(node.name());
       node.endpoints()
-          .forEach(
-              (wire, at) ->
-                  builder
-                      .addEndpointsBuilder()
-                      .setWire(wire)
-                      .setHost(at.host())
-                      .setPort(at.port()));
+          .forEach((wire, at) ->
+              builder.addEndpointsBuilder().setWire(wire).setHost(at.host()).setPort(at.port()));
     }
     for (var pool : map.pools().values()) {
       ShardMap.Pool.Builder builder =
@@ -123,12 +118,11 @@ final class ClusterMessages {
     return new Pool(
         pool.getName(),
         pool.getShardsList().stream()
-            .map(
-                shard ->
-                    new Shard(
-                        Values.number("group", shard.getGroup()),
-                        shard.getReplicasList(),
-                        shard.hasLeader() ? shard.getLeader() : null))
+            .map(shard ->
+                new Shard(
+                    Values.number("group", shard.getGroup()),
+                    shard.getReplicasList(),
+                    shard.hasLeader() ? shard.getLeader() : null))
             .toList(),
         pool.getTime());
   }
@@ -221,20 +215,19 @@ final class ClusterMessages {
   static Response replicas(ListReplicasResponse response) {
     return new Response.Replicas(
         response.getReplicasList().stream()
-            .map(
-                replica ->
-                    new ReplicaStatus(
-                        Values.number("group", replica.getGroup()),
-                        replica.getPool(),
-                        role(replica.getRole()),
-                        replica.hasLeader() ? replica.getLeader() : null,
-                        replica.getTerm(),
-                        Values.saturated(replica.getLastIndex()),
-                        Values.saturated(replica.getCommitIndex()),
-                        Values.saturated(replica.getAppliedIndex()),
-                        Values.saturated(replica.getSnapshotIndex()),
-                        Values.saturated(replica.getDataBytes()),
-                        replica.getCatchingUp()))
+            .map(replica ->
+                new ReplicaStatus(
+                    Values.number("group", replica.getGroup()),
+                    replica.getPool(),
+                    role(replica.getRole()),
+                    replica.hasLeader() ? replica.getLeader() : null,
+                    replica.getTerm(),
+                    Values.saturated(replica.getLastIndex()),
+                    Values.saturated(replica.getCommitIndex()),
+                    Values.saturated(replica.getAppliedIndex()),
+                    Values.saturated(replica.getSnapshotIndex()),
+                    Values.saturated(replica.getDataBytes()),
+                    replica.getCatchingUp()))
             .toList());
   }
 

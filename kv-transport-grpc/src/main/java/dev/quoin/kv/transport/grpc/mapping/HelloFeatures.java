@@ -45,11 +45,10 @@ public final class HelloFeatures {
   /** Returns the features whose flag the node did not set. */
   public static List<Feature> missing(HelloResponse hello) {
     return Stream.of(Feature.values())
-        .filter(
-            feature -> {
-              FieldDescriptor flag = flag(feature);
-              return flag != null && !(Boolean) hello.getField(flag);
-            })
+        .filter(feature -> {
+          FieldDescriptor flag = flag(feature);
+          return flag != null && !(Boolean) hello.getField(flag);
+        })
         .toList();
   }
 

@@ -66,10 +66,8 @@ final class SnapshotMethods {
   private static Request.OpenSnapshot open(OpenSnapshotRequest message) {
     return new Request.OpenSnapshot(
         message.getPartsList().stream()
-            .map(
-                part ->
-                    new Request.OpenSnapshot.Part(
-                        part.getKeyspace(), Values.range(part.getRange())))
+            .map(part ->
+                new Request.OpenSnapshot.Part(part.getKeyspace(), Values.range(part.getRange())))
             .toList(),
         Values.saturated(message.getLifetimeMillis()));
   }

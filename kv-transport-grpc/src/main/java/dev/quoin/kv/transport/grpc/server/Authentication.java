@@ -45,14 +45,13 @@ final class Authentication {
     var unused =
         handler
             .identify(credentials, address(call))
-            .whenComplete(
-                (identity, failure) -> {
-                  if (failure == null) {
-                    onSuccess.accept(identity);
-                  } else {
-                    onFailure.accept(reason(failure));
-                  }
-                });
+            .whenComplete((identity, failure) -> {
+              if (failure == null) {
+                onSuccess.accept(identity);
+              } else {
+                onFailure.accept(reason(failure));
+              }
+            });
   }
 
   private static KvException reason(Throwable failure) {

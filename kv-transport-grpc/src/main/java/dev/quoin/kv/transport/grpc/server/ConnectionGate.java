@@ -72,12 +72,11 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
     guards.put(remote, guard);
     connection
         .closeFuture()
-        .addListener(
-            closed -> {
-              guards.remove(remote, guard);
-              account.close();
-              connections.decrementAndGet();
-            });
+        .addListener(closed -> {
+          guards.remove(remote, guard);
+          account.close();
+          connections.decrementAndGet();
+        });
     connection.pipeline().addFirst(guard);
     if (options.tls() != null) {
       connection.pipeline().addLast(new TlsDetector());

@@ -87,10 +87,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Respo
 
   private void begin(Request.Watch request, Identity caller) {
     identity = caller;
-    RootContext.run(
-        () ->
-            WatchStream.start(
-                watches.handler(), this, request, watches.platform(), this::sendChanges));
+    RootContext.run(() ->
+        WatchStream.start(watches.handler(), this, request, watches.platform(), this::sendChanges));
   }
 
   private void sendChanges(List<Change> changes, String token) {

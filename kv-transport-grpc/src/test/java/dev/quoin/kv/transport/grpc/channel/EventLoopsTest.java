@@ -18,16 +18,15 @@ final class EventLoopsTest {
     try (EventLoops loops = new EventLoops("test", 1)) {
       EventLoop loop = loops.group().next();
 
-      loop.execute(
-          () -> {
-            throw new IllegalStateException() {
-              @Override
-              public void printStackTrace(PrintWriter out) {
-                logged.complete(true);
-                throw new OutOfMemoryError("simulated");
-              }
-            };
-          });
+      loop.execute(() -> {
+        throw new IllegalStateException() {
+          @Override
+          public void printStackTrace(PrintWriter out) {
+            logged.complete(true);
+            throw new OutOfMemoryError("simulated");
+          }
+        };
+      });
 
       assertThat(logged).succeedsWithin(TIMEOUT);
       Future<Boolean> hasEnded = loop.submit(loop::isShuttingDown);

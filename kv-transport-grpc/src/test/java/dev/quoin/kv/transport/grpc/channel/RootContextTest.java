@@ -119,11 +119,10 @@ final class RootContextTest {
     try (EventLoops loops = new EventLoops("shared", 1)) {
       loops
           .group()
-          .execute(
-              () -> {
-                inherited.complete(String.valueOf(CALLER_STATE.get()));
-                loader.complete(Thread.currentThread().getContextClassLoader());
-              });
+          .execute(() -> {
+            inherited.complete(String.valueOf(CALLER_STATE.get()));
+            loader.complete(Thread.currentThread().getContextClassLoader());
+          });
       assertThat(inherited.get(30, TimeUnit.SECONDS)).isEqualTo("null");
       assertThat(loader.get(30, TimeUnit.SECONDS)).isSameAs(EventLoops.class.getClassLoader());
     } finally {

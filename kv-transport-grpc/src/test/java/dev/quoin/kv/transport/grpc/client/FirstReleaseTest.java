@@ -43,11 +43,10 @@ final class FirstReleaseTest {
             .build()
             .start();
     try (ClientTransport client = GrpcTransport.client()) {
-      assertThatThrownBy(
-              () ->
-                  client
-                      .connect(new Endpoint("localhost", node.getPort()), Duration.ofSeconds(10))
-                      .get(10, TimeUnit.SECONDS))
+      assertThatThrownBy(() ->
+              client
+                  .connect(new Endpoint("localhost", node.getPort()), Duration.ofSeconds(10))
+                  .get(10, TimeUnit.SECONDS))
           .cause()
           .hasMessageContaining(Feature.TOO_OLD)
           .isInstanceOfSatisfying(

@@ -76,13 +76,12 @@ final class MultiplexClientTest {
         ServerServiceDefinition.builder(ProtoService.KV.name())
             .addMethod(
                 RpcMethods.HELLO,
-                ServerCalls.asyncServerStreamingCall(
-                    (hello, responses) ->
-                        responses.onNext(
-                            HelloFeatures.announce(HelloResponse.newBuilder())
-                                .setMaxRequestBytes(1 << 20)
-                                .setMultiplex(announced)
-                                .build())))
+                ServerCalls.asyncServerStreamingCall((hello, responses) ->
+                    responses.onNext(
+                        HelloFeatures.announce(HelloResponse.newBuilder())
+                            .setMaxRequestBytes(1 << 20)
+                            .setMultiplex(announced)
+                            .build())))
             .addMethod(Multiplex.METHOD, (call, headers) -> opened(call));
     addUnary(service, RpcMethods.of(put(0)).method());
     node =

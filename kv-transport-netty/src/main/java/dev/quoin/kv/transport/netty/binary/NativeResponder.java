@@ -391,14 +391,13 @@ final class NativeResponder extends Mailbox.Task implements Responder {
   private void wake() {
     Runnable task = onReady;
     if (task != null) {
-      connection.execute(
-          () -> {
-            try {
-              task.run();
-            } catch (RuntimeException | Error e) {
-              connection.failed(this, e);
-            }
-          });
+      connection.execute(() -> {
+        try {
+          task.run();
+        } catch (RuntimeException | Error e) {
+          connection.failed(this, e);
+        }
+      });
     }
   }
 

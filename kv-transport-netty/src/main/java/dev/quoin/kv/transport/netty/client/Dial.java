@@ -82,11 +82,10 @@ public final class Dial {
 
   /** Starts the attempt. May be called from any thread. */
   public void start(Scheduler scheduler) {
-    onLoop(
-        () -> {
-          timer = loop.schedule(this::timedOut, timeout.toNanos(), TimeUnit.NANOSECONDS);
-          scheduler.execute(this::lookUp);
-        });
+    onLoop(() -> {
+      timer = loop.schedule(this::timedOut, timeout.toNanos(), TimeUnit.NANOSECONDS);
+      scheduler.execute(this::lookUp);
+    });
   }
 
   /** Aborts the attempt unless it has already finished. May be called from any thread. */
@@ -108,13 +107,10 @@ public final class Dial {
       InetAddress[] addresses = InetAddress.getAllByName(endpoint.host());
       onLoop(() -> attempt(addresses, 0));
     } catch (UnknownHostException e) {
-      onLoop(
-          () ->
-              fail(
-                  KvException.notApplied(
-                      ErrorCode.UNAVAILABLE,
-                      "cannot connect to " + endpoint + ": unknown host",
-                      e)));
+      onLoop(() ->
+          fail(
+              KvException.notApplied(
+                  ErrorCode.UNAVAILABLE, "cannot connect to " + endpoint + ": unknown host", e)));
     }
   }
 
@@ -142,22 +138,21 @@ public final class Dial {
                 })
             .connect(new InetSocketAddress(addresses[index], endpoint.port()));
     channel = connected.channel();
-    connected.addListener(
-        result -> {
-          if (result.isSuccess() || ended) {
-            return;
-          }
-          if (index + 1 < addresses.length) {
-            attempt(addresses, index + 1);
-          } else {
-            Throwable cause = result.cause();
-            fail(
-                KvException.notApplied(
-                    ErrorCode.UNAVAILABLE,
-                    "cannot connect to " + endpoint + ": " + (cause == null ? "" : reason(cause)),
-                    cause == null ? new IllegalStateException() : cause));
-          }
-        });
+    connected.addListener(result -> {
+      if (result.isSuccess() || ended) {
+        return;
+      }
+      if (index + 1 < addresses.length) {
+        attempt(addresses, index + 1);
+      } else {
+        Throwable cause = result.cause();
+        fail(
+            KvException.notApplied(
+                ErrorCode.UNAVAILABLE,
+                "cannot connect to " + endpoint + ": " + (cause == null ? "" : reason(cause)),
+                cause == null ? new IllegalStateException() : cause));
+      }
+    });
   }
 
   private static String reason(Throwable cause) {

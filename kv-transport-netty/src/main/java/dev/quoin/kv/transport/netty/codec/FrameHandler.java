@@ -147,11 +147,10 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void consume(ChannelHandlerContext ctx, ByteBuf in) {
-    Burst.run(
-        () -> {
-          split(ctx, in);
-          bufferEnded();
-        });
+    Burst.run(() -> {
+      split(ctx, in);
+      bufferEnded();
+    });
   }
 
   private void split(ChannelHandlerContext ctx, ByteBuf in) {

@@ -80,12 +80,11 @@ final class PeerClientHandler extends FrameHandler {
     int frameBytes = Frame.HEAD_BYTES + Long.BYTES + payload.length();
     return frameBytes <= Math.min(nodeFrameBytes, MAX_DIRECT_BYTES)
         && ((LinkChannel) ctx().channel())
-            .tryWrite(
-                buffer -> {
-                  direct.begin(buffer, nodeFrameBytes, Frame.PEER, 0, 0);
-                  encode(direct, group, payload);
-                  direct.end();
-                });
+            .tryWrite(buffer -> {
+              direct.begin(buffer, nodeFrameBytes, Frame.PEER, 0, 0);
+              encode(direct, group, payload);
+              direct.end();
+            });
   }
 
   private static void encode(FrameWriter frame, long group, Bytes payload) {

@@ -27,10 +27,9 @@ final class GoldenBytesTest {
   @TestFactory
   Iterable<DynamicTest> everyMessageEncodesToItsGoldenBytesAndDecodesBack() {
     return Samples.all().entrySet().stream()
-        .map(
-            sample ->
-                DynamicTest.dynamicTest(
-                    sample.getKey(), () -> check(sample.getKey(), sample.getValue())))
+        .map(sample ->
+            DynamicTest.dynamicTest(
+                sample.getKey(), () -> check(sample.getKey(), sample.getValue())))
         .toList();
   }
 

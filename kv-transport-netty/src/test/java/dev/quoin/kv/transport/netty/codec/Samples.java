@@ -68,10 +68,8 @@ final class Samples {
     contexts()
         .forEach((name, context) -> all.put("context-" + name, new RequestFrame(context, ping())));
     requests()
-        .forEach(
-            (name, request) ->
-                all.put(
-                    "request-" + name, new RequestFrame(RequestContext.until(DEADLINE), request)));
+        .forEach((name, request) ->
+            all.put("request-" + name, new RequestFrame(RequestContext.until(DEADLINE), request)));
     responses()
         .forEach((name, response) -> all.put("answer-" + name, new ResponseFrame(response, true)));
     all.put(

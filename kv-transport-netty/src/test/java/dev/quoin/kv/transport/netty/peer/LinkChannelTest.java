@@ -99,11 +99,10 @@ class LinkChannelTest {
     peer.setSoLinger(true, 0);
     peer.close();
 
-    Awaits.until(
-        () -> {
-          tryWrite(1);
-          return !channel.isOpen();
-        });
+    Awaits.until(() -> {
+      tryWrite(1);
+      return !channel.isOpen();
+    });
 
     assertThat(channel.closeFuture().sync().isSuccess()).isTrue();
   }

@@ -168,16 +168,15 @@ final class TextSocketsTest {
       expect(socket, "+OK\r\n");
       int gets = 20_000;
       CompletableFuture<Void> writer =
-          CompletableFuture.runAsync(
-              () -> {
-                try {
-                  for (int i = 0; i < gets / 100; i++) {
-                    out.write(ascii("GET a\r\n".repeat(100)));
-                  }
-                } catch (IOException e) {
-                  throw new java.io.UncheckedIOException(e);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            try {
+              for (int i = 0; i < gets / 100; i++) {
+                out.write(ascii("GET a\r\n".repeat(100)));
+              }
+            } catch (IOException e) {
+              throw new java.io.UncheckedIOException(e);
+            }
+          });
       other.getOutputStream().write(ascii("PING\r\n"));
       expect(other, "+PONG\r\n");
       String answer = "$10000\r\n" + value + "\r\n";
@@ -216,11 +215,10 @@ final class TextSocketsTest {
     ManualExecutor executor = new ManualExecutor();
     CompletableFuture<Void> received = new CompletableFuture<>();
     StoreHandler node = new StoreHandler(executor);
-    listen(
-        (context, request, responder) -> {
-          node.handle(context, request, responder);
-          received.complete(null);
-        });
+    listen((context, request, responder) -> {
+      node.handle(context, request, responder);
+      received.complete(null);
+    });
     try (Socket socket = connect()) {
       socket.getOutputStream().write(ascii("GET a\r\n"));
       received.get(30, TimeUnit.SECONDS);
@@ -236,11 +234,10 @@ final class TextSocketsTest {
   void writeStillInFlightAtTheDrainTimeoutIsReportedAsInDoubt() throws Exception {
     ManualExecutor never = new ManualExecutor();
     CompletableFuture<Void> received = new CompletableFuture<>();
-    listen(
-        (context, request, responder) -> {
-          never.execute(() -> {});
-          received.complete(null);
-        });
+    listen((context, request, responder) -> {
+      never.execute(() -> {});
+      received.complete(null);
+    });
     try (Socket socket = connect()) {
       // The second command never starts, so the client can safely resend it.
       socket.getOutputStream().write(ascii("INCR a\r\nDEL a\r\n"));

@@ -109,8 +109,7 @@ public final class JsonFields {
         && json.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
   }
 
-  private static Bytes bytes(JsonInput json, String name)
-      throws InvalidRequestException {
+  private static Bytes bytes(JsonInput json, String name) throws InvalidRequestException {
     if (json.currentToken() == JsonToken.VALUE_STRING) {
       return json.utf8(name);
     }

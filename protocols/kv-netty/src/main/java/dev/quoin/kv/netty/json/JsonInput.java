@@ -75,8 +75,7 @@ public final class JsonInput extends JsonParserDelegate {
   }
 
   /** Reads a Unicode escape, or the two that form a surrogate pair. */
-  private int codePoint(String field, int at, int end)
-      throws InvalidRequestException {
+  private int codePoint(String field, int at, int end) throws InvalidRequestException {
     char first = codeUnit(at, end);
     if (!Character.isSurrogate(first)) {
       return first;

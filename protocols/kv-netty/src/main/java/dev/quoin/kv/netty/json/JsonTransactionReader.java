@@ -53,8 +53,7 @@ record JsonTransactionReader(JsonInput json, String keyspace, DecodedKeys keys) 
     return request.build();
   }
 
-  private void addComparison(TransactionRequest.Builder request)
-      throws InvalidRequestException {
+  private void addComparison(TransactionRequest.Builder request) throws InvalidRequestException {
     JsonFields fields = fields("if", JsonFields.VERSION, JsonFields.ABSENT);
     String version = fields.version();
     expect(
@@ -109,8 +108,7 @@ record JsonTransactionReader(JsonInput json, String keyspace, DecodedKeys keys) 
     };
   }
 
-  private JsonFields fields(String kind, String... more)
-      throws InvalidRequestException {
+  private JsonFields fields(String kind, String... more) throws InvalidRequestException {
     List<String> allowed = new ArrayList<>(List.of(JsonFields.KEYSPACE, KEY));
     allowed.addAll(List.of(more));
     return JsonFields.read(json, kind, allowed);

@@ -109,11 +109,8 @@ final class ConnectionLifecycle {
   private void awaitResponses() {
     channel
         .eventLoop()
-        .execute(
-            () ->
-                channel
-                    .writeAndFlush(channel.alloc().buffer(0))
-                    .addListener(written -> finishDrain()));
+        .execute(() ->
+            channel.writeAndFlush(channel.alloc().buffer(0)).addListener(written -> finishDrain()));
   }
 
   private void finishDrain() {

@@ -49,12 +49,11 @@ public final class ConnectionLogin {
     }
     return handler
         .identify(credentials, client())
-        .thenApply(
-            found -> {
-              accepted = found;
-              identity = found;
-              return found;
-            });
+        .thenApply(found -> {
+          accepted = found;
+          identity = found;
+          return found;
+        });
   }
 
   /** Returns the client's identity: that of its last login, or else that of its TLS certificate. */

@@ -100,11 +100,10 @@ final class ListenerLoop {
    */
   void forEach(Consumer<ConnectionGuard> task, Runnable afterwards) {
     try {
-      loop.execute(
-          () -> {
-            List.copyOf(guards).forEach(task);
-            afterwards.run();
-          });
+      loop.execute(() -> {
+        List.copyOf(guards).forEach(task);
+        afterwards.run();
+      });
     } catch (RejectedExecutionException ended) {
       afterwards.run();
     }

@@ -94,18 +94,17 @@ public final class TlsHandlers {
   private static SslHandler checked(SslHandler handler) {
     handler
         .handshakeFuture()
-        .addListener(
-            done -> {
-              X509Certificate peer =
-                  done.isSuccess() ? Tls.certificate(handler.engine().getSession()) : null;
-              try {
-                if (peer != null) {
-                  peer.checkValidity();
-                }
-              } catch (CertificateException expired) {
-                ((Channel) done.getNow()).close();
-              }
-            });
+        .addListener(done -> {
+          X509Certificate peer =
+              done.isSuccess() ? Tls.certificate(handler.engine().getSession()) : null;
+          try {
+            if (peer != null) {
+              peer.checkValidity();
+            }
+          } catch (CertificateException expired) {
+            ((Channel) done.getNow()).close();
+          }
+        });
     return handler;
   }
 

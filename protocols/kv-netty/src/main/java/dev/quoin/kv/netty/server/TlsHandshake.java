@@ -46,12 +46,11 @@ final class TlsHandshake extends ChannelDuplexHandler {
     pipeline.addBefore(before.name(), null, handler);
     handler
         .handshakeFuture()
-        .addListener(
-            over -> {
-              if (over.isSuccess()) {
-                pipeline.remove(handshake);
-              }
-            });
+        .addListener(over -> {
+          if (over.isSuccess()) {
+            pipeline.remove(handshake);
+          }
+        });
     pipeline.context(handshake).fireChannelRead(first);
   }
 

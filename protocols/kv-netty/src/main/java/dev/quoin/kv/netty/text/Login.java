@@ -38,15 +38,14 @@ public record Login(
         context
             .login()
             .identify(credentials)
-            .whenComplete(
-                (identity, failure) -> {
-                  if (failure == null) {
-                    responder.answer(Response.Done.INSTANCE, true);
-                  } else {
+            .whenComplete((identity, failure) -> {
+              if (failure == null) {
+                responder.answer(Response.Done.INSTANCE, true);
+              } else {
 
-                    new Arrival(until, request(), responder).fail(Futures.unwrap(failure));
-                  }
-                });
+                new Arrival(until, request(), responder).fail(Futures.unwrap(failure));
+              }
+            });
   }
 
   @Override

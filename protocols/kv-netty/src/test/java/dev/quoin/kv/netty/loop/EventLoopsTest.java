@@ -22,16 +22,15 @@ class EventLoopsTest {
     try (EventLoops loops = EventLoops.open("test", 1, epoll)) {
       EventLoop loop = loops.group().next();
 
-      loop.execute(
-          () -> {
-            throw new IllegalStateException() {
-              @Override
-              public void printStackTrace(PrintWriter out) {
-                logged.complete(true);
-                throw new OutOfMemoryError("simulated");
-              }
-            };
-          });
+      loop.execute(() -> {
+        throw new IllegalStateException() {
+          @Override
+          public void printStackTrace(PrintWriter out) {
+            logged.complete(true);
+            throw new OutOfMemoryError("simulated");
+          }
+        };
+      });
 
       assertThat(logged).succeedsWithin(TIMEOUT);
       Future<Boolean> hasEnded = loop.submit(loop::isShuttingDown);

@@ -49,26 +49,23 @@ class MailboxTest {
 
   @Test
   void tasksPostedInABatchWakeTheEventLoopOnlyWhenTheBatchEnds() {
-    Burst.run(
-        () -> {
-          post("a");
-          assertThat(loop).isEmpty();
-          Burst.run(() -> post("b"));
-          post("c");
-        });
+    Burst.run(() -> {
+      post("a");
+      assertThat(loop).isEmpty();
+      Burst.run(() -> post("b"));
+      post("c");
+    });
     runLoop();
     assertThat(delivered).startsWith("a", "b", "c", "flush");
   }
 
   @Test
   void tasksPostedToTheEventLoopStillRunWhenThePostingCallbackThrows() {
-    assertThatThrownBy(
-            () ->
-                Burst.run(
-                    () -> {
-                      post("a");
-                      throw new IllegalStateException("broken on purpose");
-                    }))
+    assertThatThrownBy(() ->
+            Burst.run(() -> {
+              post("a");
+              throw new IllegalStateException("broken on purpose");
+            }))
         .hasMessage("broken on purpose");
     runLoop();
     assertThat(delivered).contains("a");
@@ -78,13 +75,12 @@ class MailboxTest {
 
   @Test
   void unfinishedBurstDoesNotDelayTheTasksOfAnotherThread() {
-    Burst.run(
-        () -> {
-          post("a");
-          CompletableFuture.runAsync(() -> post("b")).join();
-          runLoop();
-          assertThat(delivered).containsExactly("a", "b", "flush");
-        });
+    Burst.run(() -> {
+      post("a");
+      CompletableFuture.runAsync(() -> post("b")).join();
+      runLoop();
+      assertThat(delivered).containsExactly("a", "b", "flush");
+    });
   }
 
   @Test
@@ -98,16 +94,15 @@ class MailboxTest {
     for (int i = 0; i < threads; i++) {
       boolean batches = i % 2 == 0;
       Thread poster =
-          new Thread(
-              () -> {
-                for (int round = 0; round < rounds; round++) {
-                  if (batches) {
-                    Burst.run(() -> shared.postInBurst(new CountingTask(deliveries)));
-                  } else {
-                    shared.post(new CountingTask(deliveries));
-                  }
-                }
-              });
+          new Thread(() -> {
+            for (int round = 0; round < rounds; round++) {
+              if (batches) {
+                Burst.run(() -> shared.postInBurst(new CountingTask(deliveries)));
+              } else {
+                shared.post(new CountingTask(deliveries));
+              }
+            }
+          });
       posters.add(poster);
       poster.start();
     }

@@ -68,15 +68,14 @@ final class ClusterCommands {
           replyWithFacts((map, facts, out) -> shards(new SlotMap(map), facts, session, out));
       case "nodes" -> replyWithFacts((map, facts, out) -> nodes(map, facts, session, out));
       case "myid" ->
-          replyWithFacts(
-              (map, facts, out) ->
-                  new SlotMap(map)
-                      .all().stream()
-                          .filter(member -> member.name().equals(facts.node()))
-                          .findFirst()
-                          .ifPresentOrElse(
-                              member -> RespWriter.bulk(out, member.id()),
-                              () -> RespWriter.nullBulk(out, session)));
+          replyWithFacts((map, facts, out) ->
+              new SlotMap(map)
+                  .all().stream()
+                      .filter(member -> member.name().equals(facts.node()))
+                      .findFirst()
+                      .ifPresentOrElse(
+                          member -> RespWriter.bulk(out, member.id()),
+                          () -> RespWriter.nullBulk(out, session)));
       case "info" -> replyWithFacts((map, facts, out) -> info(map, facts, session, out));
       case "keyslot" -> {
         int slot = KeySlot.of(arguments.bytes(2));
@@ -97,15 +96,14 @@ final class ClusterCommands {
   }
 
   private static Step replyWithFacts(FactsReply writer) {
-    return map(
-        (map, out) ->
-            new RespCall<>(
-                new Request.Describe(),
-                Response.Described.class,
-                (described, rest) -> {
-                  writer.write(map, new StatusFacts(described.facts()), rest);
-                  return null;
-                }));
+    return map((map, out) ->
+        new RespCall<>(
+            new Request.Describe(),
+            Response.Described.class,
+            (described, rest) -> {
+              writer.write(map, new StatusFacts(described.facts()), rest);
+              return null;
+            }));
   }
 
   /** Requests the shard map. On a standalone node, replies that cluster support is disabled. */

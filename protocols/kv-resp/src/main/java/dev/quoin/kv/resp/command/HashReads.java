@@ -197,9 +197,8 @@ final class HashReads {
           List<Map.Entry<Bytes, Bytes>> drawn = draw(fields, count, session);
           checkReply(
               drawn.stream()
-                  .mapToLong(
-                      field ->
-                          field.getKey().length() + (withValues ? field.getValue().length() : 0))
+                  .mapToLong(field ->
+                      field.getKey().length() + (withValues ? field.getValue().length() : 0))
                   .sum());
           if (!withValues) {
             RespWriter.bulks(out, drawn.stream().map(Map.Entry::getKey).toList());

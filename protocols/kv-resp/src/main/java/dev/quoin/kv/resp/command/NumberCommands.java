@@ -71,16 +71,15 @@ final class NumberCommands {
         session.keyspace(),
         arguments.bytes(1),
         new Edit.Increment(amount),
-        StringCommands.onString(
-            found -> {
-              Long number = found == null ? Long.valueOf(0) : number(found);
-              if (number == null) {
-                return Decision.leave(RespErrors.reply(RespErrors.NOT_AN_INTEGER));
-              }
-              long sum = sum(number, amount);
-              return Decision.write(
-                  Bytes.utf8(Long.toString(sum)), out -> RespWriter.integer(out, sum));
-            }));
+        StringCommands.onString(found -> {
+          Long number = found == null ? Long.valueOf(0) : number(found);
+          if (number == null) {
+            return Decision.leave(RespErrors.reply(RespErrors.NOT_AN_INTEGER));
+          }
+          long sum = sum(number, amount);
+          return Decision.write(
+              Bytes.utf8(Long.toString(sum)), out -> RespWriter.integer(out, sum));
+        }));
   }
 
   static @Nullable Long number(Bytes value) {

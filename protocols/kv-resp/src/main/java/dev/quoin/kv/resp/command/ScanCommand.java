@@ -71,9 +71,8 @@ final class ScanCommand {
         more ? session.cursors.advance(options.cursor(), entries.get(entries.size() - 1).key()) : 0;
     List<Bytes> keys =
         entries.stream()
-            .filter(
-                entry ->
-                    options.type() == null || Hash.typeOf(entry.value()).equals(options.type()))
+            .filter(entry ->
+                options.type() == null || Hash.typeOf(entry.value()).equals(options.type()))
             .map(Entry::key)
             .filter(options::matches)
             .toList();

@@ -76,12 +76,11 @@ final class ServerCommands {
     for (int i = 2; i < arguments.count(); i++) {
       Glob pattern =
           new Glob(Bytes.utf8(arguments.text(i, MAX_SETTING_BYTES).toLowerCase(Locale.ROOT)));
-      SETTINGS.forEach(
-          (name, value) -> {
-            if (pattern.matches(Bytes.utf8(name))) {
-              matching.put(name, value);
-            }
-          });
+      SETTINGS.forEach((name, value) -> {
+        if (pattern.matches(Bytes.utf8(name))) {
+          matching.put(name, value);
+        }
+      });
     }
     return (Step.Reply)
         out -> {

@@ -45,13 +45,12 @@ final class SlotMap {
     Map<String, Endpoint> nodes = new TreeMap<>();
     map.nodes()
         .values()
-        .forEach(
-            node -> {
-              Endpoint endpoint = node.endpoints().get(WIRE);
-              if (endpoint != null) {
-                nodes.put(node.name(), endpoint);
-              }
-            });
+        .forEach(node -> {
+          Endpoint endpoint = node.endpoints().get(WIRE);
+          if (endpoint != null) {
+            nodes.put(node.name(), endpoint);
+          }
+        });
     Map<String, Integer> led = new HashMap<>();
     for (ShardMap.Pool pool : map.pools().values()) {
       pool.shards().forEach(shard -> led.merge(String.valueOf(shard.leader()), 1, Integer::sum));

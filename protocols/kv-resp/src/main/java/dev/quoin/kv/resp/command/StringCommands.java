@@ -179,9 +179,8 @@ final class StringCommands {
     List<Request> puts =
         request.batch().writes().stream()
             .map(Batch.Put.class::cast)
-            .<Request>map(
-                put ->
-                    new Request.Put(request.keyspace(), put.key(), put.value(), PutOptions.ALWAYS))
+            .<Request>map(put ->
+                new Request.Put(request.keyspace(), put.key(), put.value(), PutOptions.ALWAYS))
             .toList();
     return RespCall.transact(
         new Request.Transact(List.of(), puts, List.of()),

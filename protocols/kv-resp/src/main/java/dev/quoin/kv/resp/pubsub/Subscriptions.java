@@ -155,11 +155,10 @@ public final class Subscriptions {
     try {
       channel
           .eventLoop()
-          .execute(
-              () -> {
-                task.run();
-                channel.pipeline().fireUserEventTriggered(ConnectionEvent.PUSH);
-              });
+          .execute(() -> {
+            task.run();
+            channel.pipeline().fireUserEventTriggered(ConnectionEvent.PUSH);
+          });
     } catch (RejectedExecutionException e) {
       // The event loop has shut down, so the connection is already closed.
     }

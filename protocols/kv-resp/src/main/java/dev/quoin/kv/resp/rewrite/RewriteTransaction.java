@@ -137,18 +137,17 @@ final class RewriteTransaction implements Step.Call {
     parts = parts.subList(0, count);
     List<Check> checks = new ArrayList<>();
     List<Request> writes = new ArrayList<>();
-    states.forEach(
-        (key, state) -> {
-          Entry entry = found.get(key);
-          checks.add(new Check.Unchanged(keyspace, key, entry == null ? null : entry.version()));
-          if (state.isChanged) {
-            writes.add(
-                state.value == null
-                    ? new Request.Delete(keyspace, key, DeleteOptions.ALWAYS)
-                    : new Request.Put(
-                        keyspace, key, state.value, PutOptions.ALWAYS.expires(state.expiry)));
-          }
-        });
+    states.forEach((key, state) -> {
+      Entry entry = found.get(key);
+      checks.add(new Check.Unchanged(keyspace, key, entry == null ? null : entry.version()));
+      if (state.isChanged) {
+        writes.add(
+            state.value == null
+                ? new Request.Delete(keyspace, key, DeleteOptions.ALWAYS)
+                : new Request.Put(
+                    keyspace, key, state.value, PutOptions.ALWAYS.expires(state.expiry)));
+      }
+    });
     return new Request.Transact(checks, writes, List.of());
   }
 

@@ -126,10 +126,9 @@ public record QueuedCommand(
               each(arguments, key -> get(keyspace, key)),
               (responses, out) -> {
                 RespWriter.array(out, responses.size());
-                responses.forEach(
-                    response ->
-                        RespWriter.bulkOrNull(
-                            out, session, Hash.isHash(value(response)) ? null : value(response)));
+                responses.forEach(response ->
+                    RespWriter.bulkOrNull(
+                        out, session, Hash.isHash(value(response)) ? null : value(response)));
               });
       case "EXISTS", "TOUCH" ->
           new QueuedCommand(

@@ -176,9 +176,8 @@ public final class TransactionPlan {
   private Step readInSnapshot(Set<Bytes> keys) {
     List<Request.OpenSnapshot.Part> ranges =
         keys.stream()
-            .map(
-                key ->
-                    new Request.OpenSnapshot.Part(keyspace, KeyRange.of(key, KeyRange.after(key))))
+            .map(key ->
+                new Request.OpenSnapshot.Part(keyspace, KeyRange.of(key, KeyRange.after(key))))
             .toList();
     return RespCall.exclusive(
         new Request.OpenSnapshot(ranges, SNAPSHOT_MILLIS),

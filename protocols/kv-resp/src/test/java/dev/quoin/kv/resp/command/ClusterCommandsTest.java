@@ -69,9 +69,8 @@ final class ClusterCommandsTest {
   private static List<String> slots(ShardMap map) {
     return new SlotMap(map)
         .leaders().stream()
-            .map(
-                leader ->
-                    leader.port() + " " + leader.slots().first() + "-" + leader.slots().last())
+            .map(leader ->
+                leader.port() + " " + leader.slots().first() + "-" + leader.slots().last())
             .toList();
   }
 

@@ -177,10 +177,9 @@ final class RewriteTest {
         (context, request, responder) -> {
           if (request.isWrite()) {
             slow.execute(request);
-            executor.execute(
-                () ->
-                    responder.fail(
-                        new KvException(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT, "lost it")));
+            executor.execute(() ->
+                responder.fail(
+                    new KvException(ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT, "lost it")));
           } else {
             slow.handle(context, request, responder);
           }
@@ -223,19 +222,18 @@ final class RewriteTest {
     List<Thread> clients = new ArrayList<>();
     for (int i = 0; i < threads; i++) {
       Thread thread =
-          new Thread(
-              () -> {
-                try (EmbeddedClient client = new EmbeddedClient(shared, handler)) {
-                  for (int n = 0; n < each; n++) {
-                    String answer = client.ask(ADD_ONE);
-                    while (answer.isEmpty()) {
-                      LockSupport.parkNanos(10_000);
-                      answer = client.receive();
-                    }
-                    answers.add(answer);
-                  }
+          new Thread(() -> {
+            try (EmbeddedClient client = new EmbeddedClient(shared, handler)) {
+              for (int n = 0; n < each; n++) {
+                String answer = client.ask(ADD_ONE);
+                while (answer.isEmpty()) {
+                  LockSupport.parkNanos(10_000);
+                  answer = client.receive();
                 }
-              });
+                answers.add(answer);
+              }
+            }
+          });
       clients.add(thread);
       thread.start();
     }

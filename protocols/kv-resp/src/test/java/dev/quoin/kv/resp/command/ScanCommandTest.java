@@ -83,13 +83,12 @@ final class ScanCommandTest {
     node.requests().clear();
     assertThat(scanAll(" MATCH b* COUNT 6")).isEqualTo(expected("b", 20));
     assertThat(node.requests())
-        .allSatisfy(
-            request -> {
-              Request.Scan scan = (Request.Scan) request;
-              assertThat(scan.pages()).isEqualTo(1);
-              assertThat(scan.scan().isKeysOnly()).isTrue();
-              assertThat(scan.scan().range().to()).isEqualTo(Bytes.utf8("c"));
-            })
+        .allSatisfy(request -> {
+          Request.Scan scan = (Request.Scan) request;
+          assertThat(scan.pages()).isEqualTo(1);
+          assertThat(scan.scan().isKeysOnly()).isTrue();
+          assertThat(scan.scan().range().to()).isEqualTo(Bytes.utf8("c"));
+        })
         .hasSize(4);
     assertThat(scanAll(" MATCH ?00[12] COUNT 7"))
         .containsExactly("a001", "a002", "b001", "b002", "c001", "c002");

@@ -91,13 +91,12 @@ final class SeveralKeysTest {
   private static EmbeddedClient racingWith(Request other) {
     StoreHandler node = new StoreHandler();
     AtomicBoolean isDone = new AtomicBoolean();
-    return resp(
-        (context, request, responder) -> {
-          if (request instanceof Request.GetExpiry && !isDone.getAndSet(true)) {
-            node.execute(other);
-          }
-          node.handle(context, request, responder);
-        });
+    return resp((context, request, responder) -> {
+      if (request instanceof Request.GetExpiry && !isDone.getAndSet(true)) {
+        node.execute(other);
+      }
+      node.handle(context, request, responder);
+    });
   }
 
   @ParameterizedTest
@@ -129,14 +128,13 @@ final class SeveralKeysTest {
   void redisRenameReportsAnUnknownOutcomeIfDeletingTheSourceKeyFails() {
     StoreHandler node = new StoreHandler();
     try (EmbeddedClient client =
-        resp(
-            (context, request, responder) -> {
-              if (request instanceof Request.Delete) {
-                responder.fail(KvException.notApplied(ErrorCode.OVERLOADED, "overloaded"));
-              } else {
-                withoutTransactions(node).handle(context, request, responder);
-              }
-            })) {
+        resp((context, request, responder) -> {
+          if (request instanceof Request.Delete) {
+            responder.fail(KvException.notApplied(ErrorCode.OVERLOADED, "overloaded"));
+          } else {
+            withoutTransactions(node).handle(context, request, responder);
+          }
+        })) {
       assertThat(client.ask("SET a 1\r\nRENAMENX a b\r\nEXISTS a b\r\n"))
           .isEqualTo(
               "+OK\r\n-ERR the value may now exist under both keys: overloaded (in doubt)\r\n:2\r\n");
@@ -147,16 +145,15 @@ final class SeveralKeysTest {
   void renameSucceedsWhenTheSourceIsConcurrentlyOverwrittenAndDeleted() {
     StoreHandler node = new StoreHandler();
     try (EmbeddedClient client =
-        resp(
-            (context, request, responder) -> {
-              if (request instanceof Request.Delete) {
-                node.execute(new Request.Put("default", A, Bytes.utf8("2"), PutOptions.ALWAYS));
-              }
-              withoutTransactions(node).handle(context, request, responder);
-              if (request instanceof Request.Delete) {
-                node.execute(new Request.Delete("default", A, DeleteOptions.ALWAYS));
-              }
-            })) {
+        resp((context, request, responder) -> {
+          if (request instanceof Request.Delete) {
+            node.execute(new Request.Put("default", A, Bytes.utf8("2"), PutOptions.ALWAYS));
+          }
+          withoutTransactions(node).handle(context, request, responder);
+          if (request instanceof Request.Delete) {
+            node.execute(new Request.Delete("default", A, DeleteOptions.ALWAYS));
+          }
+        })) {
       assertThat(client.ask("SET a 1\r\nRENAME a b\r\nMGET a b\r\n"))
           .isEqualTo("+OK\r\n+OK\r\n*2\r\n$-1\r\n$1\r\n1\r\n");
     }
@@ -180,11 +177,10 @@ final class SeveralKeysTest {
     Set<String> seen = new TreeSet<>();
     try (EmbeddedClient observer = resp(node);
         EmbeddedClient client =
-            resp(
-                (context, request, responder) -> {
-                  node.handle(context, request, responder);
-                  seen.add(observer.ask("EXISTS " + keys + "\r\n").strip());
-                })) {
+            resp((context, request, responder) -> {
+              node.handle(context, request, responder);
+              seen.add(observer.ask("EXISTS " + keys + "\r\n").strip());
+            })) {
       observer.ask("SET a 1\r\n");
       assertThat(client.ask(command + "\r\n")).isIn(":1\r\n", "+OK\r\n");
     }
@@ -209,11 +205,10 @@ final class SeveralKeysTest {
     replace.run();
     String names = IntStream.range(0, keys).mapToObj(key -> " k" + key).collect(joining());
     try (EmbeddedClient client =
-        resp(
-            (context, request, responder) -> {
-              node.handle(context, request, responder);
-              replace.run();
-            })) {
+        resp((context, request, responder) -> {
+          node.handle(context, request, responder);
+          replace.run();
+        })) {
       List<Character> editions =
           client
               .ask("MGET" + names.repeat(repetitions) + "\r\n")
@@ -233,11 +228,10 @@ final class SeveralKeysTest {
     Set<String> seen = new TreeSet<>();
     try (EmbeddedClient observer = resp(node);
         EmbeddedClient client =
-            resp(
-                (context, request, responder) -> {
-                  node.handle(context, request, responder);
-                  seen.add(observer.ask("DBSIZE\r\n").strip());
-                })) {
+            resp((context, request, responder) -> {
+              node.handle(context, request, responder);
+              seen.add(observer.ask("DBSIZE\r\n").strip());
+            })) {
       observer.ask("MSET" + keys.replace(" k", " 1 k").substring(2) + " 1\r\n");
       assertThat(client.ask("DEL" + keys + "\r\n")).isEqualTo(":300\r\n");
     }
@@ -249,13 +243,12 @@ final class SeveralKeysTest {
     StoreHandler node = new StoreHandler();
     try (EmbeddedClient other = resp(node);
         EmbeddedClient client =
-            resp(
-                (context, request, responder) -> {
-                  if (request.isWrite() && other.ask("EXISTS b\r\n").equals(":0\r\n")) {
-                    other.ask("MSET a 2 b 2\r\n");
-                  }
-                  node.handle(context, request, responder);
-                })) {
+            resp((context, request, responder) -> {
+              if (request.isWrite() && other.ask("EXISTS b\r\n").equals(":0\r\n")) {
+                other.ask("MSET a 2 b 2\r\n");
+              }
+              node.handle(context, request, responder);
+            })) {
       other.ask("SET a 1\r\n");
       assertThat(client.ask("COPY a b REPLACE\r\nGET b\r\n")).isEqualTo(":1\r\n$1\r\n2\r\n");
     }
@@ -268,9 +261,8 @@ final class SeveralKeysTest {
     Deque<Runnable> waiting = new ArrayDeque<>();
     try (EmbeddedClient observer = resp(node);
         EmbeddedClient client =
-            resp(
-                (context, request, responder) ->
-                    waiting.push(() -> node.handle(context, request, responder)))) {
+            resp((context, request, responder) ->
+                waiting.push(() -> node.handle(context, request, responder)))) {
       observer.ask("SET text x\r\n");
       client.send(
           "INCR a\r\nINCR text\r\nINCR b\r\nINCR a\r\nHSET text f 1\r\nHSET c f 1\r\nHSET c g 1\r\n");
@@ -333,13 +325,12 @@ final class SeveralKeysTest {
     StoreHandler node = new StoreHandler();
     try (EmbeddedClient other = resp(node);
         EmbeddedClient client =
-            resp(
-                (context, request, responder) -> {
-                  if (request instanceof Request.Transact) {
-                    other.ask("HINCRBY b other 1\r\n");
-                  }
-                  node.handle(context, request, responder);
-                })) {
+            resp((context, request, responder) -> {
+              if (request instanceof Request.Transact) {
+                other.ask("HINCRBY b other 1\r\n");
+              }
+              node.handle(context, request, responder);
+            })) {
       assertThat(client.ask("HSET a f 1\r\nHSET b f 1\r\nHSET c f 1\r\nHLEN b\r\n"))
           .isEqualTo(":1\r\n:1\r\n:1\r\n:2\r\n");
     }
@@ -351,15 +342,14 @@ final class SeveralKeysTest {
     StoreHandler node = new StoreHandler();
     try (EmbeddedClient other = resp(node);
         EmbeddedClient client =
-            resp(
-                (context, request, responder) -> {
-                  if (request instanceof Request.Transact) {
-                    other.ask("RENAMENX a b\r\n");
-                    responder.answer(new Response.Transacted(1, List.of()), true);
-                  } else {
-                    node.handle(context, request, responder);
-                  }
-                })) {
+            resp((context, request, responder) -> {
+              if (request instanceof Request.Transact) {
+                other.ask("RENAMENX a b\r\n");
+                responder.answer(new Response.Transacted(1, List.of()), true);
+              } else {
+                node.handle(context, request, responder);
+              }
+            })) {
       other.ask("SET a 1\r\n");
       assertThat(client.ask("RENAMENX a b\r\n")).isEqualTo("-ERR no such key\r\n");
     }
@@ -380,15 +370,14 @@ final class SeveralKeysTest {
     StoreHandler routed = new StoreHandler();
     List<Request> refused = new ArrayList<>();
     try (EmbeddedClient redis =
-        EmbeddedClient.resp(
-            (context, request, responder) -> {
-              if (request instanceof Request.Batch) {
-                refused.add(request);
-                responder.fail(KvException.notApplied(ErrorCode.CROSS_SHARD, "different routes"));
-              } else {
-                routed.handle(context, request, responder);
-              }
-            })) {
+        EmbeddedClient.resp((context, request, responder) -> {
+          if (request instanceof Request.Batch) {
+            refused.add(request);
+            responder.fail(KvException.notApplied(ErrorCode.CROSS_SHARD, "different routes"));
+          } else {
+            routed.handle(context, request, responder);
+          }
+        })) {
       assertThat(redis.ask("MSET a 0 b 2 a 1\r\n")).isEqualTo("+OK\r\n");
       assertThat(routed.requests()).singleElement().isInstanceOf(Request.Transact.class);
       assertThat(redis.ask("MSET a 3 fail:UNSUPPORTED 4\r\n")).startsWith("-CROSSSLOT ");

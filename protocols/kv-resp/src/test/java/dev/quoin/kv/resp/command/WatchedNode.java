@@ -40,12 +40,11 @@ final class WatchedNode implements RequestHandler {
       var unused =
           store
               .watch(watch)
-              .thenAccept(
-                  changes -> {
-                    if (polls.remove(poll)) {
-                      responder.answer(changes, true);
-                    }
-                  });
+              .thenAccept(changes -> {
+                if (polls.remove(poll)) {
+                  responder.answer(changes, true);
+                }
+              });
     }
   }
 

@@ -81,14 +81,13 @@ public final class StoreHandler implements RequestHandler {
     if (requests.size() < MAX_RECORDED_REQUESTS) {
       requests.add(request);
     }
-    executor.execute(
-        () -> {
-          try {
-            responder.answer(execute(request), true);
-          } catch (KvException e) {
-            responder.fail(e);
-          }
-        });
+    executor.execute(() -> {
+      try {
+        responder.answer(execute(request), true);
+      } catch (KvException e) {
+        responder.fail(e);
+      }
+    });
   }
 
   /** Executes a request on the calling thread. A scan returns only its first page. */

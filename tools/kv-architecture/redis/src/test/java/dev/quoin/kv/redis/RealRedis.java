@@ -54,16 +54,16 @@ final class RealRedis {
         Files.writeString(
             directory.resolve(port + ".conf"),
             """
-        bind %1$s
-        port %2$s
-        dbfilename %2$s.rdb
-        repl-diskless-sync-delay 0
-            repl-ping-replica-period 1
-        cluster-config-file %2$s.nodes
-        cluster-port %3$s
-        cluster-enabled %4$s
-        cluster-node-timeout 1000
-        """
+            bind %1$s
+            port %2$s
+            dbfilename %2$s.rdb
+            repl-diskless-sync-delay 0
+                repl-ping-replica-period 1
+            cluster-config-file %2$s.nodes
+            cluster-port %3$s
+            cluster-enabled %4$s
+            cluster-node-timeout 1000
+            """
                 .formatted(Servers.HOST, port, port + 1, isCluster ? "yes" : "no"));
     ports.add(port);
     processes.add(

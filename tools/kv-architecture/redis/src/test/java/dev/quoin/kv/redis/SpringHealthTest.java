@@ -71,9 +71,8 @@ final class SpringHealthTest {
         () ->
             IntStream.range(0, 30)
                 .mapToObj(i -> indicator.health())
-                .allMatch(
-                    health ->
-                        health.getStatus().equals(status)
-                            && !health.getDetails().containsKey("error")));
+                .allMatch(health ->
+                    health.getStatus().equals(status)
+                        && !health.getDetails().containsKey("error")));
   }
 }

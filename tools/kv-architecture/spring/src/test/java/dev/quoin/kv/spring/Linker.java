@@ -144,9 +144,8 @@ final class Linker {
     for (Type declaring : hierarchy(type).toList()) {
       declaring
           .members()
-          .forEach(
-              (member, access) ->
-                  isAbstract.merge(member, Modifier.isAbstract(access), Boolean::logicalAnd));
+          .forEach((member, access) ->
+              isAbstract.merge(member, Modifier.isAbstract(access), Boolean::logicalAnd));
     }
     return isAbstract.keySet().stream().filter(isAbstract::get);
   }

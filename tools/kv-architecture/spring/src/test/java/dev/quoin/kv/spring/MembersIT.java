@@ -140,11 +140,10 @@ class MembersIT {
     properties.add("--server.port=" + ports[3 * instance]);
     Shop shop =
         new Shop(processes.startShop(properties.toArray(String[]::new)), ports[3 * instance]);
-    await(
-        () -> {
-          assertTrue(shop.process().isAlive(), "an instance has failed to start");
-          return status(shop, "/actuator/health/readiness") == 200;
-        });
+    await(() -> {
+      assertTrue(shop.process().isAlive(), "an instance has failed to start");
+      return status(shop, "/actuator/health/readiness") == 200;
+    });
     live.put(instance, shop);
   }
 

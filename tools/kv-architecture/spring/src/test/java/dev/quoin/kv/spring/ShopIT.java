@@ -74,9 +74,9 @@ class ShopIT {
     for (int i = 0; i < 3; i++) {
       String settings =
           """
-    quoin { node.name = n%s, store.data = "%s", listeners.main.endpoint = "127.0.0.1:%s" }
-    quoin.cluster.founders { n0 = "127.0.0.1:%s", n1 = "127.0.0.1:%s", n2 = "127.0.0.1:%s" }
-    """
+          quoin { node.name = n%s, store.data = "%s", listeners.main.endpoint = "127.0.0.1:%s" }
+          quoin.cluster.founders { n0 = "127.0.0.1:%s", n1 = "127.0.0.1:%s", n2 = "127.0.0.1:%s" }
+          """
               .formatted(i, directory.resolve("n" + i), ports[i], ports[3], ports[4], ports[5]);
       nodes.add(
           processes.startJava(
@@ -117,11 +117,10 @@ class ShopIT {
     List<Callable<Long>> requests = new ArrayList<>();
     for (int i = first; i < first + 8; i++) {
       String item = "item" + i;
-      requests.add(
-          () -> {
-            call("POST", "/cart/" + item);
-            return Long.valueOf(call("POST", "/invoices"));
-          });
+      requests.add(() -> {
+        call("POST", "/cart/" + item);
+        return Long.valueOf(call("POST", "/invoices"));
+      });
     }
     Set<Long> numbers = new TreeSet<>();
     for (Future<Long> number : threads.invokeAll(requests)) {
@@ -141,11 +140,10 @@ class ShopIT {
   private Process startShop(String store) throws Exception {
     port = freePorts(1)[0];
     Process shop = processes.startShop("--server.port=" + port, "--quoin.lock.lease=5s", store);
-    await(
-        () -> {
-          assertTrue(shop.isAlive(), processes.output());
-          return health() == 200;
-        });
+    await(() -> {
+      assertTrue(shop.isAlive(), processes.output());
+      return health() == 200;
+    });
     assertTrue(call("GET", "/actuator/health").contains("\"quoin\""));
     return shop;
   }

@@ -1,4 +1,5 @@
 package dev.quoin.kv.spring;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -34,13 +35,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("compatibility")
 class UpgradeIT {
   private static final String LATEST_RELEASE = "85f17b771";
- private static final Path SAMPLES = Path.of("src/test/resources/released");
- private static final List<String> KEYS = List.of("text", "list", "pass", "shelf");
+  private static final Path SAMPLES = Path.of("src/test/resources/released");
+  private static final List<String> KEYS = List.of("text", "list", "pass", "shelf");
 
   @ParameterizedTest
   @ValueSource(strings = {"java", "json"})
-void upgradedInstanceSharesEntriesSessionsAndLocksWithAnOldOne(
-      String format, @TempDir Path data) throws Exception {
+  void upgradedInstanceSharesEntriesSessionsAndLocksWithAnOldOne(String format, @TempDir Path data)
+      throws Exception {
     String cacheSetting = "format=" + format;
     try (Node node = start(data);
         Instance old = new Instance(classPathOf(LATEST_RELEASE), node, cacheSetting)) {
@@ -70,7 +71,8 @@ void upgradedInstanceSharesEntriesSessionsAndLocksWithAnOldOne(
   /** A sample's first line is a session's ID, and each other line a keyspace, a key and a value. */
   @ParameterizedTest
   @MethodSource("samples")
-  void savedEntriesSessionsAndLocksKeepTheirMeaning(Path sample, @TempDir Path data) throws Exception {
+  void savedEntriesSessionsAndLocksKeepTheirMeaning(Path sample, @TempDir Path data)
+      throws Exception {
     List<String> lines = Files.readAllLines(sample);
     String format = sample.toString().endsWith("-json.txt") ? "json" : "java";
     try (Node node = start(data);
@@ -111,15 +113,17 @@ void upgradedInstanceSharesEntriesSessionsAndLocksWithAnOldOne(
   }
 
   private static Node start(Path data) {
-    String settings = "quoin { store.data = \"%s\", listeners.main.endpoint = \"127.0.0.1:0\" }".formatted(data);
+    String settings =
+        "quoin { store.data = \"%s\", listeners.main.endpoint = \"127.0.0.1:0\" }".formatted(data);
     return Node.start(NodeConfig.parse(settings, "test", Map.of()));
   }
 
   private static Kv connect(Node node) {
-    return KvClient.builder().transport(NettyTransport.client()).endpoints("" + node.endpoints().get("main")).build();
+    return KvClient.builder()
+        .transport(NettyTransport.client())
+        .endpoints("" + node.endpoints().get("main"))
+        .build();
   }
-
-  
 
   private static void assertSharesEntry(Instance old, Instance upgraded, String key)
       throws IOException {

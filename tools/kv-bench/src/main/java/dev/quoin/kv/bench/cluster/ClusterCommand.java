@@ -35,7 +35,8 @@ import picocli.CommandLine.Option;
                    equally often.
 
         Quoin is called through KvClient, and etcd through jetcd. Start etcd yourself,
-        with empty data directories and fsync enabled.""")
+        with empty data directories and fsync enabled.\
+        """)
 public final class ClusterCommand extends BenchCommand {
   @Option(
       names = "--endpoints",

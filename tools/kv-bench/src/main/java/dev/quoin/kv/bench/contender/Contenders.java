@@ -51,20 +51,19 @@ public record Contenders(List<String> classes, Map<String, String> settings, boo
                 .map(ServiceLoader.Provider::get),
             classes.stream().distinct().map(EngineClass::load))
         .sorted(Comparator.comparing(factory -> ENGINE_ORDER.getOrDefault(factory.name(), 9)))
-        .forEach(
-            factory -> {
-              StorageEngineFactory other = factories.put(factory.name(), factory);
-              if (other != null
-                  && (other.getClass() != factory.getClass() || other instanceof EngineClass)) {
-                throw new IllegalArgumentException("two engines are named " + factory.name());
-              }
-              kinds.put(factory.name(), engine(factory, factory.name()));
-              if (factory.name().equals("lmdb")
-                  && !direct
-                  && !settings.containsKey("lmdb.crash-safety")) {
-                kinds.put(FAST_LMDB, engine(factory, FAST_LMDB));
-              }
-            });
+        .forEach(factory -> {
+          StorageEngineFactory other = factories.put(factory.name(), factory);
+          if (other != null
+              && (other.getClass() != factory.getClass() || other instanceof EngineClass)) {
+            throw new IllegalArgumentException("two engines are named " + factory.name());
+          }
+          kinds.put(factory.name(), engine(factory, factory.name()));
+          if (factory.name().equals("lmdb")
+              && !direct
+              && !settings.containsKey("lmdb.crash-safety")) {
+            kinds.put(FAST_LMDB, engine(factory, FAST_LMDB));
+          }
+        });
     for (String setting : settings.keySet()) {
       if (factories.keySet().stream().noneMatch(name -> setting.startsWith(name + "."))) {
         throw new IllegalArgumentException(
@@ -83,12 +82,11 @@ public record Contenders(List<String> classes, Map<String, String> settings, boo
 
   private ContenderKind engine(StorageEngineFactory factory, String contender) {
     Map<String, String> own = new TreeMap<>();
-    settings.forEach(
-        (name, value) -> {
-          if (name.startsWith(factory.name() + ".")) {
-            own.put(name.substring(factory.name().length() + 1), value);
-          }
-        });
+    settings.forEach((name, value) -> {
+      if (name.startsWith(factory.name() + ".")) {
+        own.put(name.substring(factory.name().length() + 1), value);
+      }
+    });
     Map<Durability, String> durabilities =
         new EnumMap<>(Map.of(NONE, "Durability.NONE", BUFFERED, "Durability.BUFFERED"));
     if (contender.equals(FAST_LMDB)) {

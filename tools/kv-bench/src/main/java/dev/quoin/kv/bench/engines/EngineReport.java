@@ -63,21 +63,19 @@ record EngineReport(
       shown.keySet().removeAll(List.of("flags", "threads", "durability", "latencies"));
     }
     Report report = new Report(shown);
-    forEachTable(
-        (size, durability) ->
-            report
-                .title(title(size, durability))
-                .table(Summary.of(rounds.all(), size, durability, quick).table()));
+    forEachTable((size, durability) ->
+        report
+            .title(title(size, durability))
+            .table(Summary.of(rounds.all(), size, durability, quick).table()));
     forEachTable((size, durability) -> addOverhead(report, size, durability));
     notes().forEach(report::note);
     forEachTable((size, durability) -> report.figure(chart(size, durability)));
     if (!columns.isEmpty()) {
       List<Label> labels =
           List.of(Label.WORKLOAD, Label.DURABILITY, Label.CONTENDER, Label.THREADS);
-      sizes.forEach(
-          size ->
-              report.results(
-                  "details, values of " + size + " bytes", details(size), labels, columns, true));
+      sizes.forEach(size ->
+          report.results(
+              "details, values of " + size + " bytes", details(size), labels, columns, true));
       report.ratios(ratios());
     }
     return report;
@@ -144,9 +142,8 @@ record EngineReport(
     }
     caveats.forEach(
         (caveat, names) -> notes.add("* " + String.join(", ", names) + ": " + caveat + "."));
-    skipped.forEach(
-        (reason, rows) ->
-            notes.add("Not measured (" + String.join(", ", rows) + "): " + reason + "."));
+    skipped.forEach((reason, rows) ->
+        notes.add("Not measured (" + String.join(", ", rows) + "): " + reason + "."));
     failures().forEach(failure -> notes.add("FAILED: " + failure));
     return notes;
   }
@@ -185,9 +182,8 @@ record EngineReport(
 
   private List<Ratio> ratios() {
     List<Ratio> ratios = new ArrayList<>();
-    forEachTable(
-        (size, durability) ->
-            ratios.addAll(new EngineRatios(rounds, kinds, size, durability).compute()));
+    forEachTable((size, durability) ->
+        ratios.addAll(new EngineRatios(rounds, kinds, size, durability).compute()));
     return ratios;
   }
 

@@ -92,7 +92,8 @@ import picocli.CommandLine.Option;
           time ms       The duration of a single long operation, such as a scan or a
                         compaction.
           disk/live     Disk space per byte of live data.
-          idx B/key     Index memory per key.""")
+          idx B/key     Index memory per key.\
+        """)
 public final class EnginesCommand extends BenchCommand {
   @Option(
       names = "--quick",
@@ -288,14 +289,13 @@ public final class EnginesCommand extends BenchCommand {
               ? "This takes about two minutes."
               : "This takes up to ten minutes with the default options; --quick takes about two.");
     }
-    return measure(
-        out -> {
-          EngineReport report;
-          try (ScratchDirectory scratch = ScratchDirectory.in(data)) {
-            report = comparison.run(sources(scratch.path()), scratch.path());
-          }
-          return print(report, out);
-        });
+    return measure(out -> {
+      EngineReport report;
+      try (ScratchDirectory scratch = ScratchDirectory.in(data)) {
+        report = comparison.run(sources(scratch.path()), scratch.path());
+      }
+      return print(report, out);
+    });
   }
 
   private void validate() throws IOException {
@@ -310,12 +310,9 @@ public final class EnginesCommand extends BenchCommand {
     check(capSeconds >= 0.001, "--cap-seconds: %s (expected: >= 0.001)", capSeconds);
     checkRange("--reads", readPercent, 0, 100);
     checkHeap(heap);
-    jvmOptions.forEach(
-        flag ->
-            check(
-                flag.startsWith("-"),
-                "--jvm-option: %s (expected: a flag that starts with -)",
-                flag));
+    jvmOptions.forEach(flag ->
+        check(
+            flag.startsWith("-"), "--jvm-option: %s (expected: a flag that starts with -)", flag));
     check(
         List.of("summary", "simple", "table", "json").contains(format),
         "-w: %s (expected: summary, simple, table or json)",
@@ -473,11 +470,10 @@ public final class EnginesCommand extends BenchCommand {
     }
     out.printf("%nworkloads and the rows they report:%n");
     Row.workloads()
-        .forEach(
-            (name, rows) ->
-                out.printf(
-                    "  %-10s %s%n",
-                    name, rows.stream().map(Row::text).collect(Collectors.joining(", "))));
+        .forEach((name, rows) ->
+            out.printf(
+                "  %-10s %s%n",
+                name, rows.stream().map(Row::text).collect(Collectors.joining(", "))));
     out.flush();
     return true;
   }

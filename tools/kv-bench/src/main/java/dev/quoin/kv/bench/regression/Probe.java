@@ -140,11 +140,10 @@ final class Probe {
                 async.scan(scan()).thenAccept(page -> check(page.entries().stream().findFirst()));
           };
       var unused =
-          call.whenComplete(
-              (response, failure) -> {
-                failed.compareAndSet(null, failure);
-                idle.release();
-              });
+          call.whenComplete((response, failure) -> {
+            failed.compareAndSet(null, failure);
+            idle.release();
+          });
       calls++;
     } while (System.nanoTime() - end < 0);
     idle.acquire(CLIENTS);

@@ -137,22 +137,21 @@ public final class RegressionCommand extends BenchCommand {
       Map<Probe.Load, Rates> again = schedule.run(old, kind, directory, onFork);
       found.replaceAll((load, first) -> isSlower(first) ? requireNonNull(again.get(load)) : first);
     }
-    found.forEach(
-        (load, rates) -> {
-          if (isSlower(rates)) {
-            slower.add(text(kind) + " " + text(load));
-          }
-          table.add(
-              List.of(
-                  text(kind),
-                  text(load),
-                  verdict(rates),
-                  Numbers.count(rates.released()),
-                  Numbers.count(rates.current()),
-                  Numbers.ratio(rates.ratio()),
-                  Numbers.ratio(rates.ratio() / rates.noise()),
-                  Numbers.ratio(rates.ratio() * rates.noise())));
-        });
+    found.forEach((load, rates) -> {
+      if (isSlower(rates)) {
+        slower.add(text(kind) + " " + text(load));
+      }
+      table.add(
+          List.of(
+              text(kind),
+              text(load),
+              verdict(rates),
+              Numbers.count(rates.released()),
+              Numbers.count(rates.current()),
+              Numbers.ratio(rates.ratio()),
+              Numbers.ratio(rates.ratio() / rates.noise()),
+              Numbers.ratio(rates.ratio() * rates.noise())));
+    });
   }
 
   private boolean isSlower(Rates rates) {

@@ -13,14 +13,13 @@ public final class JsonReport {
   /** Returns the report, with the benchmark's {@code own} fields beside the common ones. */
   public static String of(
       Map<String, String> header, Rounds rounds, List<Ratio> ratios, ResultJson.Content own) {
-    return ResultJson.indentedObject(
-        json -> {
-          texts(json, "header", header);
-          own.write(json);
-          ResultJson.array(json, "measurements", rounds.all());
-          ResultJson.array(json, "medians", rounds.medians());
-          ratios(json, ratios);
-        });
+    return ResultJson.indentedObject(json -> {
+      texts(json, "header", header);
+      own.write(json);
+      ResultJson.array(json, "measurements", rounds.all());
+      ResultJson.array(json, "medians", rounds.medians());
+      ratios(json, ratios);
+    });
   }
 
   /** Writes a map of strings as an object field. */

@@ -30,12 +30,11 @@ final class Receipts {
   void transact(Kv kv, Consumer<Transaction> transfer) {
     long number = issued.getAndIncrement();
     try {
-      kv.transact(
-          tx -> {
-            transfer.accept(tx);
-            tx.increment(Kv.DEFAULT_KEYSPACE, key(number), 1);
-            return number;
-          });
+      kv.transact(tx -> {
+        transfer.accept(tx);
+        tx.increment(Kv.DEFAULT_KEYSPACE, key(number), 1);
+        return number;
+      });
     } catch (KvException e) {
       failed.put(number, e.outcome());
       throw e;

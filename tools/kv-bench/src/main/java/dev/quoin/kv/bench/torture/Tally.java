@@ -62,17 +62,16 @@ final class Tally {
   /** Prints a row for each scenario, and the command that replays each violation. */
   synchronized void print(PrintWriter out) {
     out.printf(Locale.ROOT, ROW, "scenario", "seeds", "seconds", "calls", "faults", "violations");
-    sums.forEach(
-        (scenario, sum) ->
-            out.printf(
-                Locale.ROOT,
-                ROW,
-                scenario,
-                sum.runs(),
-                Math.round(sum.nanos() / 1e9),
-                sum.calls(),
-                sum.faults(),
-                sum.violations()));
+    sums.forEach((scenario, sum) ->
+        out.printf(
+            Locale.ROOT,
+            ROW,
+            scenario,
+            sum.runs(),
+            Math.round(sum.nanos() / 1e9),
+            sum.calls(),
+            sum.faults(),
+            sum.violations()));
     if (!replays.isEmpty()) {
       out.println("to replay the violations:");
       replays.forEach(replay -> out.println("  " + replay));

@@ -62,11 +62,10 @@ final class GrpcEcho implements Connector {
         ServerServiceDefinition.builder(SERVICE)
             .addMethod(
                 METHOD,
-                ServerCalls.asyncUnaryCall(
-                    (request, observer) -> {
-                      observer.onNext(request);
-                      observer.onCompleted();
-                    }))
+                ServerCalls.asyncUnaryCall((request, observer) -> {
+                  observer.onNext(request);
+                  observer.onCompleted();
+                }))
             .build();
     return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
         .directExecutor()

@@ -37,14 +37,13 @@ final class TextConnection extends ByteToMessageDecoder implements LoadConnectio
     }
     Batches current = new Batches(load, (loop, requests) -> send(ctx, load, requests));
     ctx.executor()
-        .execute(
-            () -> {
-              batches = current;
-              var unused = current.start();
-              if (!ctx.channel().isActive()) {
-                current.fail("the connection was closed");
-              }
-            });
+        .execute(() -> {
+          batches = current;
+          var unused = current.start();
+          if (!ctx.channel().isActive()) {
+            current.fail("the connection was closed");
+          }
+        });
     return current.finished();
   }
 

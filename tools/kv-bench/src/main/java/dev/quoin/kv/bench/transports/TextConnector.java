@@ -32,14 +32,13 @@ final class TextConnector implements Connector {
             .handler(connection)
             .connect(endpoint.host(), endpoint.port());
     var unused =
-        connecting.addListener(
-            end -> {
-              if (end.isSuccess()) {
-                connected.complete(connection);
-              } else {
-                connected.completeExceptionally(end.cause());
-              }
-            });
+        connecting.addListener(end -> {
+          if (end.isSuccess()) {
+            connected.complete(connection);
+          } else {
+            connected.completeExceptionally(end.cause());
+          }
+        });
     return connected;
   }
 

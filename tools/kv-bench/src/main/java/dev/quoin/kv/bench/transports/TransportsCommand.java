@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
         --overload runs an open loop with Poisson arrivals instead. Latency counts
         from the time at which a request was scheduled, so it includes the time in
         socket buffers. With the model event-loop, TCP flow control slows down clients
-        that wait for their responses, so none of their requests is rejected.""")
+        that wait for their responses, so none of their requests is rejected.\
+        """)
 public final class TransportsCommand extends BenchCommand {
   private static final List<String> ENGINES = List.of("mmap", "rocks", "lmdb");
 

@@ -207,22 +207,21 @@ final class LoadedStore {
     long entries = data.entries();
     Permutation[] orders = {trial.shuffled(7), trial.shuffled(8), trial.shuffled(9)};
     Phase.Totals reads =
-        readDuring(
-            () -> {
-              Phase.Totals writes =
-                  trial
-                      .phase(Row.OVERWRITE)
-                      .run(
-                          3 * entries,
-                          t ->
-                              Calls.puts(
-                                  store,
-                                  data,
-                                  ledger,
-                                  3,
-                                  i -> orders[(int) (i / entries)].at(i % entries)));
-              trial.emit(Row.OVERWRITE, trial.sized(store, writes.result(1, 0)));
-            });
+        readDuring(() -> {
+          Phase.Totals writes =
+              trial
+                  .phase(Row.OVERWRITE)
+                  .run(
+                      3 * entries,
+                      t ->
+                          Calls.puts(
+                              store,
+                              data,
+                              ledger,
+                              3,
+                              i -> orders[(int) (i / entries)].at(i % entries)));
+          trial.emit(Row.OVERWRITE, trial.sized(store, writes.result(1, 0)));
+        });
     trial.verify(store, ledger::version);
     trial.emit(Row.GET_WHILE_OVERWRITING, reads.result(1, array(data.valueBytes())));
 

@@ -164,12 +164,11 @@ public final class QuoinBinding extends DB {
         table,
         keyspace -> {
           new ScanIterator(keyspace, Scan.range(new KeyRange(utf8(from), null)).limit(count))
-              .forEachRemaining(
-                  entry -> {
-                    HashMap<String, ByteIterator> record = new HashMap<>();
-                    select(entry, fields, record);
-                    records.add(record);
-                  });
+              .forEachRemaining(entry -> {
+                HashMap<String, ByteIterator> record = new HashMap<>();
+                select(entry, fields, record);
+                records.add(record);
+              });
           return true;
         });
   }

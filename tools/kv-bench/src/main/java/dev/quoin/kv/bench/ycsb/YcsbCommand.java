@@ -44,7 +44,8 @@ import picocli.CommandLine.Option;
         conflict. With -p writeallfields=true, an update is a plain put.
 
         To compare with RocksDB's own binding, add its jars to KV_CLASSPATH and pass:
-          --binding site.ycsb.db.rocksdb.RocksDBClient -p 'rocksdb.dir={data}'""")
+          --binding site.ycsb.db.rocksdb.RocksDBClient -p 'rocksdb.dir={data}'\
+        """)
 public final class YcsbCommand extends BenchCommand {
   private static final String CLUSTER = "cluster";
 

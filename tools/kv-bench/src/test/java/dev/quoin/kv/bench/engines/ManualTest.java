@@ -194,10 +194,9 @@ class ManualTest {
 
   private static void expectTable(String source, List<List<String>> rows) throws IOException {
     List<String> lines = new ArrayList<>();
-    rows.forEach(
-        row ->
-            lines.add(
-                ("| " + String.join(" | ", row) + " |").replaceAll(" +", " ").replace("*", "\\*")));
+    rows.forEach(row ->
+        lines.add(
+            ("| " + String.join(" | ", row) + " |").replaceAll(" +", " ").replace("*", "\\*")));
     lines.add(1, "|---".repeat(rows.get(0).size()) + "|");
     String page = Files.readString(PAGE);
     Matcher table =

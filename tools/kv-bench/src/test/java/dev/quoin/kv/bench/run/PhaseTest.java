@@ -101,23 +101,22 @@ class PhaseTest {
   @Test
   void exceptionInOneThreadAbortsTheBenchmarkPhase() {
     for (int threads : new int[] {1, 4}) {
-      assertThatThrownBy(
-              () ->
-                  new Phase(threads, 4, Long.MAX_VALUE / 4)
-                      .run(
-                          Long.MAX_VALUE / 4,
-                          t ->
-                              new Phase.Operations() {
-                                @Override
-                                public void prepare(int slot, long index) {}
+      assertThatThrownBy(() ->
+              new Phase(threads, 4, Long.MAX_VALUE / 4)
+                  .run(
+                      Long.MAX_VALUE / 4,
+                      t ->
+                          new Phase.Operations() {
+                            @Override
+                            public void prepare(int slot, long index) {}
 
-                                @Override
-                                public void run(int slot) {
-                                  if (t == 0) {
-                                    throw new IllegalStateException("broken");
-                                  }
-                                }
-                              }))
+                            @Override
+                            public void run(int slot) {
+                              if (t == 0) {
+                                throw new IllegalStateException("broken");
+                              }
+                            }
+                          }))
           .hasMessage("broken");
     }
   }

@@ -68,10 +68,9 @@ final class PausedNodeTest {
           cluster.pause("n1", false);
         }
         Duration usedAfter =
-            timeUntil(
-                () ->
-                    status(client, paused).breaker() == BreakerState.CLOSED
-                        && status(client, paused).callsInFlight() > 1);
+            timeUntil(() ->
+                status(client, paused).breaker() == BreakerState.CLOSED
+                    && status(client, paused).callsInFlight() > 1);
 
         System.out.printf(
             "[paused node] avoided after %d ms, used again after %d ms; %d calls, %d failed%n",

@@ -49,10 +49,8 @@ class QuoinBindingTest {
     for (String name : List.of("a", "b", "c")) {
       QuoinBinding writer = open();
       threads.add(
-          CompletableFuture.runAsync(
-              () ->
-                  IntStream.range(0, 200)
-                      .forEach(i -> writer.update("t", "k", field(name + i, "v")))));
+          CompletableFuture.runAsync(() ->
+              IntStream.range(0, 200).forEach(i -> writer.update("t", "k", field(name + i, "v")))));
     }
     threads.forEach(CompletableFuture::join);
     Map<String, ByteIterator> record = new HashMap<>();

@@ -45,16 +45,15 @@ record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal t
     List<String> lines = new ArrayList<>();
     reports
         .states()
-        .forEach(
-            (node, state) ->
-                lines.add(
-                    "node "
-                        + node
-                        + " is "
-                        + state
-                        + (state.equals(NodeReports.JOINING)
-                            ? "; admit it with: kv node add " + node
-                            : "")));
+        .forEach((node, state) ->
+            lines.add(
+                "node "
+                    + node
+                    + " is "
+                    + state
+                    + (state.equals(NodeReports.JOINING)
+                        ? "; admit it with: kv node add " + node
+                        : "")));
     reports.moves().forEach((group, move) -> lines.add("group " + group + " is moving: " + move));
     reports.notes().forEach((subject, note) -> lines.add(subject + ": " + note));
     Map<String, List<String>> byZone = new TreeMap<>();

@@ -37,14 +37,13 @@ final class FindingLines {
 
   /** Prints the number of omitted findings of each kind. */
   void end() {
-    counts.forEach(
-        (kind, count) -> {
-          if (count > MAX_SIMILAR) {
-            String rest =
-                "%s more; '%s verify -w json' on the damaged store lists them all"
-                    .formatted(count - MAX_SIMILAR, Terminal.commandName());
-            printer.accept(new Finding(kind.effect(), kind.keyspace(), null, rest));
-          }
-        });
+    counts.forEach((kind, count) -> {
+      if (count > MAX_SIMILAR) {
+        String rest =
+            "%s more; '%s verify -w json' on the damaged store lists them all"
+                .formatted(count - MAX_SIMILAR, Terminal.commandName());
+        printer.accept(new Finding(kind.effect(), kind.keyspace(), null, rest));
+      }
+    });
   }
 }

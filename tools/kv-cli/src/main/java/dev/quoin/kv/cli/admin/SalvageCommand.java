@@ -144,19 +144,19 @@ public final class SalvageCommand extends TerminalCommand implements Callable<In
 
   private void printJson(Finding finding) {
     PrintStream out = terminal().out();
-      JsonGenerator json = JsonOutput.generator(out);
-      json.writeStartObject();
-      json.writeStringProperty("effect", finding.effect().name().toLowerCase(Locale.ROOT));
-      if (finding.keyspace() != null) {
-        json.writeStringProperty("keyspace", finding.keyspace());
-      }
-      Bytes key = finding.key();
-      if (key != null) {
-        JsonOutput.field(json, "key", key);
-      }
-      json.writeStringProperty("description", finding.description());
-      json.writeEndObject();
-      json.flush();
-      out.write('\n');
+    JsonGenerator json = JsonOutput.generator(out);
+    json.writeStartObject();
+    json.writeStringProperty("effect", finding.effect().name().toLowerCase(Locale.ROOT));
+    if (finding.keyspace() != null) {
+      json.writeStringProperty("keyspace", finding.keyspace());
+    }
+    Bytes key = finding.key();
+    if (key != null) {
+      JsonOutput.field(json, "key", key);
+    }
+    json.writeStringProperty("description", finding.description());
+    json.writeEndObject();
+    json.flush();
+    out.write('\n');
   }
 }

@@ -63,10 +63,8 @@ final class ArchiveLag {
     try {
       return admin.replicas().entrySet().stream()
           .filter(node -> node.getValue().isPresent())
-          .anyMatch(
-              node ->
-                  admin.describe(node.getKey()).keySet().stream()
-                      .anyMatch(ArchiveLag::isBackupStatus));
+          .anyMatch(node ->
+              admin.describe(node.getKey()).keySet().stream().anyMatch(ArchiveLag::isBackupStatus));
     } catch (KvException e) {
       if (e.code() == ErrorCode.FORBIDDEN) {
         // The user may restore but not inspect nodes. The command still reports where backups end.

@@ -72,9 +72,8 @@ public final class RecoverCommand extends TerminalCommand implements Callable<In
   @Override
   public Integer call() throws IOException {
     if (from.stream()
-        .anyMatch(
-            old ->
-                data.toAbsolutePath().normalize().startsWith(old.toAbsolutePath().normalize()))) {
+        .anyMatch(old ->
+            data.toAbsolutePath().normalize().startsWith(old.toAbsolutePath().normalize()))) {
       throw new UsageException(
           "--data " + data + " is inside a --from directory; choose a new directory elsewhere");
     }

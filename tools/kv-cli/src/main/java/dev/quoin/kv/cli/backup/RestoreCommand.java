@@ -154,11 +154,10 @@ public final class RestoreCommand extends AdminCommand {
       }
       if (skipDamaged) {
         restore =
-            restore.skippingDamaged(
-                problem -> {
-                  skipped++;
-                  terminal().err().println("kv: skipped: " + problem);
-                });
+            restore.skippingDamaged(problem -> {
+              skipped++;
+              terminal().err().println("kv: skipped: " + problem);
+            });
       }
       String destination =
           keyspace == null
@@ -202,13 +201,12 @@ public final class RestoreCommand extends AdminCommand {
   /** A stopped application archives nothing, so its backups may end before a second drop. */
   private boolean warnIfCreatedAgain(Restore restore, String name) {
     Optional<Instant> dropped = DroppedKeyspace.replacedIn(restore, name);
-    dropped.ifPresent(
-        moment ->
-            terminal()
-                .err()
-                .printf(
-                    "kv: warning: keyspace %s was dropped after %s and created again; this restores only the new one, and the dropped one needs --at with that moment%n",
-                    name, moment));
+    dropped.ifPresent(moment ->
+        terminal()
+            .err()
+            .printf(
+                "kv: warning: keyspace %s was dropped after %s and created again; this restores only the new one, and the dropped one needs --at with that moment%n",
+                name, moment));
     return dropped.isPresent();
   }
 

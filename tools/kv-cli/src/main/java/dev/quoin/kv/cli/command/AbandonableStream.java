@@ -21,12 +21,11 @@ final class AbandonableStream extends OutputStream {
 
   private final OutputStream unbuffered;
   private final ExecutorService writer =
-      Executors.newSingleThreadExecutor(
-          task -> {
-            Thread thread = new Thread(task, "kv-output");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadExecutor(task -> {
+        Thread thread = new Thread(task, "kv-output");
+        thread.setDaemon(true);
+        return thread;
+      });
   private volatile boolean isExiting;
   private volatile boolean isAbandoned;
 
@@ -49,11 +48,10 @@ final class AbandonableStream extends OutputStream {
   public void write(byte[] bytes, int offset, int length) throws IOException {
     if (!isAbandoned) {
       await(
-          writer.submit(
-              () -> {
-                unbuffered.write(bytes, offset, length);
-                return length;
-              }));
+          writer.submit(() -> {
+            unbuffered.write(bytes, offset, length);
+            return length;
+          }));
     }
   }
 

@@ -144,17 +144,14 @@ final class KeyParser {
   private byte[] unescape(String escaped) {
     return ESCAPED
         .matcher(escaped)
-        .replaceAll(
-            match -> {
-              String code = match.group(1);
-              if (code == null) {
-                throw malformed("a backslash must start \\xHH, \\\\ or \\\"");
-              }
-              return Matcher.quoteReplacement(
-                  code.length() == 1
-                      ? code
-                      : Character.toString(HexFormat.fromHexDigits(code, 1, 3)));
-            })
+        .replaceAll(match -> {
+          String code = match.group(1);
+          if (code == null) {
+            throw malformed("a backslash must start \\xHH, \\\\ or \\\"");
+          }
+          return Matcher.quoteReplacement(
+              code.length() == 1 ? code : Character.toString(HexFormat.fromHexDigits(code, 1, 3)));
+        })
         .getBytes(ISO_8859_1);
   }
 

@@ -104,11 +104,10 @@ public abstract class ResultPrinter {
       key(change.key());
       change
           .value()
-          .ifPresent(
-              value -> {
-                out.write('\t');
-                field(value);
-              });
+          .ifPresent(value -> {
+            out.write('\t');
+            field(value);
+          });
       out.write('\n');
     }
 

@@ -52,10 +52,8 @@ public final class UsageReport {
 
   private static boolean subcommandHas(CommandLine command, String option) {
     return command.getSubcommands().values().stream()
-        .anyMatch(
-            sub ->
-                sub.getCommandSpec().optionsMap().containsKey(option)
-                    || subcommandHas(sub, option));
+        .anyMatch(sub ->
+            sub.getCommandSpec().optionsMap().containsKey(option) || subcommandHas(sub, option));
   }
 
   private static String describe(ParameterException failure) {

@@ -55,11 +55,10 @@ final class LockedProcess implements AutoCloseable {
     }
     process = started;
     AtomicBoolean lost = new AtomicBoolean();
-    lease.onLost(
-        () -> {
-          lost.set(true);
-          stop(started);
-        });
+    lease.onLost(() -> {
+      lost.set(true);
+      stop(started);
+    });
     try {
       int code = started.waitFor();
       if (lost.get()) {

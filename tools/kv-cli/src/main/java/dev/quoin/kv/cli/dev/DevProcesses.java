@@ -57,12 +57,11 @@ final class DevProcesses implements AutoCloseable {
     exits.add(
         process
             .onExit()
-            .thenAcceptAsync(
-                ended -> {
-                  join(out);
-                  join(err);
-                  ended(node, ended.exitValue());
-                }));
+            .thenAcceptAsync(ended -> {
+              join(out);
+              join(err);
+              ended(node, ended.exitValue());
+            }));
   }
 
   private static Thread forward(DevNode node, InputStream from, PrintStream to) {
@@ -72,11 +71,10 @@ final class DevProcesses implements AutoCloseable {
             () ->
                 lines
                     .lines()
-                    .forEach(
-                        line -> {
-                          to.println(node.name() + " | " + line);
-                          to.flush();
-                        }),
+                    .forEach(line -> {
+                      to.println(node.name() + " | " + line);
+                      to.flush();
+                    }),
             "kv-output-" + node.name());
     forwarder.setDaemon(true);
     forwarder.start();

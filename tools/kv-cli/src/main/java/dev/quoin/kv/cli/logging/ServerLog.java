@@ -104,10 +104,9 @@ public final class ServerLog implements AutoCloseable {
 
   private void logUncaughtExceptions() {
     if (Thread.getDefaultUncaughtExceptionHandler() == null) {
-      Thread.setDefaultUncaughtExceptionHandler(
-          (thread, failure) ->
-              Logger.getLogger(ServerLog.class.getName())
-                  .log(Level.SEVERE, "uncaught exception in thread " + thread.getName(), failure));
+      Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->
+          Logger.getLogger(ServerLog.class.getName())
+              .log(Level.SEVERE, "uncaught exception in thread " + thread.getName(), failure));
       undo.push(() -> Thread.setDefaultUncaughtExceptionHandler(null));
     }
   }

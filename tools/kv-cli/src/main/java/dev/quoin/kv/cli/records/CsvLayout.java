@@ -120,11 +120,10 @@ record CsvLayout(
         }
         columns
             .ignored()
-            .forEach(
-                column ->
-                    warnings.add(
-                        "ignored column %s, \"%s\"; only the columns key and value are loaded"
-                            .formatted(column + 1, Escapes.of(row.get(column).toUtf8()))));
+            .forEach(column ->
+                warnings.add(
+                    "ignored column %s, \"%s\"; only the columns key and value are loaded"
+                        .formatted(column + 1, Escapes.of(row.get(column).toUtf8()))));
         return new CsvLayout(format, columns, row, i + 1L, warnings);
       }
       String title = title(CsvCells.of(plain.get(i)), separator, isAmbiguous);

@@ -69,9 +69,8 @@ final class RemotePages {
   private void lookUp(List<Entry> entries, List<Entry> found) {
     List<CompletableFuture<Response>> lookups =
         entries.stream()
-            .map(
-                entry ->
-                    nodes.apply(new Request.GetExpiry(keyspace, entry.key(), ReadOptions.DEFAULT)))
+            .map(entry ->
+                nodes.apply(new Request.GetExpiry(keyspace, entry.key(), ReadOptions.DEFAULT)))
             .toList();
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);

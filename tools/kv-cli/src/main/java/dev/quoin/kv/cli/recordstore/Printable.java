@@ -23,10 +23,9 @@ final class Printable {
   static String unescape(String printed) {
     return ESCAPES
         .matcher(printed)
-        .replaceAll(
-            escapes ->
-                Matcher.quoteReplacement(
-                    new String(HexFormat.of().withPrefix("\\x").parseHex(escapes.group()), UTF_8)));
+        .replaceAll(escapes ->
+            Matcher.quoteReplacement(
+                new String(HexFormat.of().withPrefix("\\x").parseHex(escapes.group()), UTF_8)));
   }
 
   /** Returns bytes as text, or null unless they are UTF-8 without control characters. */

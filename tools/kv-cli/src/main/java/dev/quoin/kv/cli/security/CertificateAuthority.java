@@ -57,12 +57,11 @@ public final class CertificateAuthority {
   }
 
   private void createRoot() throws IOException {
-    withTemporaryStore(
-        temporary -> {
-          keytool(temporary, "ca", DAYS, "CN=Quoin authority", "bc:c=ca:true", "ku:c=keyCertSign");
-          KeyFiles.writePublic(certificate(), certificatePem(open(temporary), "ca"));
-          KeyFiles.writeSecret(store(), Files.readAllBytes(temporary));
-        });
+    withTemporaryStore(temporary -> {
+      keytool(temporary, "ca", DAYS, "CN=Quoin authority", "bc:c=ca:true", "ku:c=keyCertSign");
+      KeyFiles.writePublic(certificate(), certificatePem(open(temporary), "ca"));
+      KeyFiles.writeSecret(store(), Files.readAllBytes(temporary));
+    });
   }
 
   /**
@@ -80,15 +79,14 @@ public final class CertificateAuthority {
     Path certificate = directory.resolve(name + ".pem");
     Path key = directory.resolve(name + ".key");
     KeyFiles.checkAbsent(replace, certificate, key);
-    withTemporaryStore(
-        temporary -> {
-          Files.copy(store(), temporary);
-          keytool(temporary, "issued", days, "CN=" + name, extensions.toArray(String[]::new));
-          KeyStore issued = open(temporary);
-          byte[] privateKey = issued.getKey("issued", PASSWORD.toCharArray()).getEncoded();
-          KeyFiles.writeSecret(key, KeyFiles.pem("PRIVATE KEY", privateKey));
-          KeyFiles.writePublic(certificate, certificatePem(issued, "issued"));
-        });
+    withTemporaryStore(temporary -> {
+      Files.copy(store(), temporary);
+      keytool(temporary, "issued", days, "CN=" + name, extensions.toArray(String[]::new));
+      KeyStore issued = open(temporary);
+      byte[] privateKey = issued.getKey("issued", PASSWORD.toCharArray()).getEncoded();
+      KeyFiles.writeSecret(key, KeyFiles.pem("PRIVATE KEY", privateKey));
+      KeyFiles.writePublic(certificate, certificatePem(issued, "issued"));
+    });
   }
 
   private static String name(String host) {

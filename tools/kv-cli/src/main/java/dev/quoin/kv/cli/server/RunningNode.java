@@ -68,11 +68,10 @@ public final class RunningNode {
                 "kv-stop"));
     try {
       node.endpoints()
-          .forEach(
-              (listener, endpoint) ->
-                  terminal
-                      .out()
-                      .println(node.name() + " listens at " + endpoint + " (" + listener + ")"));
+          .forEach((listener, endpoint) ->
+              terminal
+                  .out()
+                  .println(node.name() + " listens at " + endpoint + " (" + listener + ")"));
       listening.accept(node);
       terminal.out().flush();
       CompletableFuture<KvException> failure = node.deviceFailure();

@@ -116,13 +116,12 @@ public final class ServerCommand extends TerminalCommand implements Callable<Int
       settings.effective().stream()
           .filter(
               setting -> SCHEDULES.contains(setting.name()) && !setting.source().equals("default"))
-          .forEach(
-              setting ->
-                  problems.add(
-                      KvException.notApplied(
-                          ErrorCode.INVALID_ARGUMENT,
-                          "%s: %s has no effect because quoin.backup.to is not set; set a backup location"
-                              .formatted(setting.source(), setting.name()))));
+          .forEach(setting ->
+              problems.add(
+                  KvException.notApplied(
+                      ErrorCode.INVALID_ARGUMENT,
+                      "%s: %s has no effect because quoin.backup.to is not set; set a backup location"
+                          .formatted(setting.source(), setting.name()))));
     }
     if (!problems.isEmpty()) {
       problems.forEach(problem -> FailureReport.print(problem, terminal()));

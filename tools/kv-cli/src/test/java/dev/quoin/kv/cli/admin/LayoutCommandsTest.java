@@ -243,12 +243,11 @@ final class LayoutCommandsTest {
           nodes.client.admin().map().nodes().get("n1").endpoints().get("grpc")
               + " --transport grpc";
       Map.of("2kB", "2000", "2K", "2048", "1.5MiB", "1572864", "77", "77", "none", "none")
-          .forEach(
-              (size, shown) -> {
-                succeed("keyspace quota default " + size);
-                assertThat(succeed("keyspace quota default"))
-                    .containsPattern("default\\s+" + shown + "\\s");
-              });
+          .forEach((size, shown) -> {
+            succeed("keyspace quota default " + size);
+            assertThat(succeed("keyspace quota default"))
+                .containsPattern("default\\s+" + shown + "\\s");
+          });
       assertThat(fail("pool create p --replicas 5")).contains("add nodes");
     }
   }

@@ -259,15 +259,14 @@ class RandomDamageTest {
         return;
       }
       warned = false;
-      assertCorrectOrDamaged(
-          () -> {
-            try (EmbeddedKv kv =
-                open(MmapEngine.open(options(HOME).readOnly(readOnly).listener(this).build()))) {
-              if (!(warned && mayLoseWatermarks())) {
-                model.forEach((name, entries) -> read(kv.keyspace(name), entries));
-              }
-            }
-          });
+      assertCorrectOrDamaged(() -> {
+        try (EmbeddedKv kv =
+            open(MmapEngine.open(options(HOME).readOnly(readOnly).listener(this).build()))) {
+          if (!(warned && mayLoseWatermarks())) {
+            model.forEach((name, entries) -> read(kv.keyspace(name), entries));
+          }
+        }
+      });
     }
 
     private void read(Keyspace keyspace, NavigableMap<Bytes, Entry> entries) {
@@ -288,10 +287,9 @@ class RandomDamageTest {
         assertCorrectOrDamaged(
             () -> assertThat(first(keyspace, down)).isEqualTo(entries.lowerKey(key)));
         Bytes to = key.concat(utf8("~"));
-        assertCorrectOrDamaged(
-            () ->
-                assertThat(keyspace.count(KeyRange.of(key, to)))
-                    .isEqualTo(entries.subMap(key, to).size()));
+        assertCorrectOrDamaged(() ->
+            assertThat(keyspace.count(KeyRange.of(key, to)))
+                .isEqualTo(entries.subMap(key, to).size()));
       }
     }
 
@@ -346,11 +344,10 @@ class RandomDamageTest {
               Damage.Effect effect = saved == null ? Damage.Effect.LOST : Damage.Effect.STALE;
               assertThat(
                       findings.stream()
-                          .anyMatch(
-                              finding ->
-                                  finding.effect() == effect
-                                      && name.equals(finding.keyspace())
-                                      && key.equals(finding.key())))
+                          .anyMatch(finding ->
+                              finding.effect() == effect
+                                  && name.equals(finding.keyspace())
+                                  && key.equals(finding.key())))
                   .as("%s is reported as %s", key, effect)
                   .isTrue();
             }

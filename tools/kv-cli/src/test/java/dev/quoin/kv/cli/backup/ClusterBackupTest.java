@@ -81,13 +81,12 @@ final class ClusterBackupTest {
   }
 
   private static void transfer(Kv bank, Random random) {
-    bank.transact(
-        tx -> {
-          int amount = 1 + random.nextInt(1_000);
-          tx.increment(Kv.DEFAULT_KEYSPACE, utf8("account-" + random.nextInt(ACCOUNTS)), -amount);
-          tx.increment(Kv.DEFAULT_KEYSPACE, utf8("account-" + random.nextInt(ACCOUNTS)), amount);
-          return null;
-        });
+    bank.transact(tx -> {
+      int amount = 1 + random.nextInt(1_000);
+      tx.increment(Kv.DEFAULT_KEYSPACE, utf8("account-" + random.nextInt(ACCOUNTS)), -amount);
+      tx.increment(Kv.DEFAULT_KEYSPACE, utf8("account-" + random.nextInt(ACCOUNTS)), amount);
+      return null;
+    });
   }
 
   @Test
@@ -102,16 +101,15 @@ final class ClusterBackupTest {
       List<CompletableFuture<Void>> clients =
           IntStream.range(0, 4)
               .mapToObj(Random::new)
-              .map(
-                  random ->
-                      CompletableFuture.runAsync(
-                          () -> {
-                            while (!ending.get()) {
-                              transfer(nodes.client, random);
-                              transfers.incrementAndGet();
-                            }
-                          },
-                          Platform.system().scheduler()::execute))
+              .map(random ->
+                  CompletableFuture.runAsync(
+                      () -> {
+                        while (!ending.get()) {
+                          transfer(nodes.client, random);
+                          transfers.incrementAndGet();
+                        }
+                      },
+                      Platform.system().scheduler()::execute))
               .toList();
       Awaits.until(() -> transfers.get() > 200);
       kv.succeed("backup", "create", "--to", backupDirectory(), "--endpoints", nodes.endpoints());
@@ -140,9 +138,8 @@ final class ClusterBackupTest {
         Map<String, String> expected = new TreeMap<>();
         history.stream()
             .filter(change -> !change.time().isAfter(moment))
-            .forEach(
-                change ->
-                    expected.put(change.key().toUtf8(), change.value().orElseThrow().toUtf8()));
+            .forEach(change ->
+                expected.put(change.key().toUtf8(), change.value().orElseThrow().toUtf8()));
         backups.at(moment).into(scratch.keyspace("at" + i), Kv.DEFAULT_KEYSPACE);
         assertThat(content(scratch.keyspace("at" + i))).as("at %s", moment).isEqualTo(expected);
         assertThat(expected.values().stream().mapToLong(Long::parseLong).sum())
@@ -260,11 +257,10 @@ final class ClusterBackupTest {
             "the node with the empty disk to replicate a restored shard",
             () ->
                 nodes.client.admin().replicas().get("n2").orElse(List.of()).stream()
-                    .anyMatch(
-                        replica ->
-                            replica.group() > 0
-                                && replica.role() == ReplicaStatus.Role.FOLLOWER
-                                && replica.appliedIndex() > first.version().index()));
+                    .anyMatch(replica ->
+                        replica.group() > 0
+                            && replica.role() == ReplicaStatus.Role.FOLLOWER
+                            && replica.appliedIndex() > first.version().index()));
       }
     }
     kv.succeed("backup", "verify", "--to", backupDirectory());
@@ -344,13 +340,12 @@ final class ClusterBackupTest {
       Path copy = Platform.system().files().list(backupDirectory().resolve("backups")).get(0);
       Files.writeString(copy, "rubbish");
       nodes.clock.shiftWallTime(Duration.ofMinutes(1));
-      Awaits.until(
-          () ->
-              nodes
-                  .client
-                  .describe()
-                  .getOrDefault("backup_problem", "")
-                  .contains(copy.getFileName().toString()));
+      Awaits.until(() ->
+          nodes
+              .client
+              .describe()
+              .getOrDefault("backup_problem", "")
+              .contains(copy.getFileName().toString()));
     }
     assertThat(directory.resolve("trials")).isEmptyDirectory();
   }

@@ -113,12 +113,11 @@ final class DamagedDisksTest {
     try (LocalNodes nodes = new LocalNodes(directory.resolve(target), 1, 0, settings(engine))) {
       Keyspace carts = nodes.client.keyspace("carts");
       return IntStream.range(0, KEYS)
-          .filter(
-              i ->
-                  !carts
-                      .get(utf8("key-%03d".formatted(i)))
-                      .map(entry -> entry.value().toUtf8())
-                      .equals(Optional.of(value(i))))
+          .filter(i ->
+              !carts
+                  .get(utf8("key-%03d".formatted(i)))
+                  .map(entry -> entry.value().toUtf8())
+                  .equals(Optional.of(value(i))))
           .boxed()
           .toList();
     }

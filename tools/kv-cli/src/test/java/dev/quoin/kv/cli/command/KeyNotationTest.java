@@ -119,11 +119,10 @@ final class KeyNotationTest {
   @Test
   void notationCoversTextAndEveryTypeOfTheCodec() {
     vectors()
-        .forEach(
-            (key, text) -> {
-              assertThat(KeyFormatter.format(key)).isEqualTo(text);
-              assertThat(KeyParser.key(utf8(text))).isEqualTo(key);
-            });
+        .forEach((key, text) -> {
+          assertThat(KeyFormatter.format(key)).isEqualTo(text);
+          assertThat(KeyParser.key(utf8(text))).isEqualTo(key);
+        });
   }
 
   @Test

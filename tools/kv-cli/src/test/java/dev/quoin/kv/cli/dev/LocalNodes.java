@@ -53,11 +53,10 @@ public final class LocalNodes implements AutoCloseable {
         () ->
             running.values().stream()
                 .map(node -> node.cluster().shardMap())
-                .allMatch(
-                    map ->
-                        map.serves(Kv.DEFAULT_KEYSPACE)
-                            && map.nodes().values().stream()
-                                .allMatch(node -> node.endpoints().size() > 1)));
+                .allMatch(map ->
+                    map.serves(Kv.DEFAULT_KEYSPACE)
+                        && map.nodes().values().stream()
+                            .allMatch(node -> node.endpoints().size() > 1)));
   }
 
   /** Returns the configuration of a standalone node that writes backups. */
@@ -98,13 +97,12 @@ public final class LocalNodes implements AutoCloseable {
     Awaits.until(
         fact,
         () -> {
-          running.forEach(
-              (index, node) -> {
-                String timestamp = node.facts().get(fact);
-                if (timestamp != null && Instant.parse(timestamp).isAfter(moment)) {
-                  found.set(index);
-                }
-              });
+          running.forEach((index, node) -> {
+            String timestamp = node.facts().get(fact);
+            if (timestamp != null && Instant.parse(timestamp).isAfter(moment)) {
+              found.set(index);
+            }
+          });
           return found.get() >= 0;
         });
     return found.get();

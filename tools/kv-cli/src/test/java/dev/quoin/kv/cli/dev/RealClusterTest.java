@@ -164,14 +164,13 @@ final class RealClusterTest {
     try (LocalNodes nodes = new LocalNodes(directory, 3, 0, Map.of("QUOIN_STORE_KEYSPACES", "4"))) {
       List<CompletableFuture<Boolean>> writes =
           IntStream.range(0, 30)
-              .mapToObj(
-                  i ->
-                      nodes
-                          .client
-                          .keyspace("k" + i)
-                          .async()
-                          .put(utf8("a"), utf8("1"))
-                          .handle((version, failure) -> failure == null))
+              .mapToObj(i ->
+                  nodes
+                      .client
+                      .keyspace("k" + i)
+                      .async()
+                      .put(utf8("a"), utf8("1"))
+                      .handle((version, failure) -> failure == null))
               .toList();
       assertThat(writes).filteredOn(CompletableFuture::join).hasSize(3);
       assertThat(nodes.client.keyspaces()).hasSize(4);
@@ -194,9 +193,8 @@ final class RealClusterTest {
           groups.stream().filter(group -> group.group() == 0).findFirst().orElseThrow().replicas();
       List<String> lost =
           groups.stream()
-              .flatMap(
-                  group ->
-                      Stream.of(group.replicas().subList(0, 2), group.replicas().subList(1, 3)))
+              .flatMap(group ->
+                  Stream.of(group.replicas().subList(0, 2), group.replicas().subList(1, 3)))
               .filter(pair -> !catalog.containsAll(pair))
               .findFirst()
               .orElseThrow();
@@ -214,10 +212,9 @@ final class RealClusterTest {
               () ->
                   nodes.client.admin().replicas().values().stream()
                           .flatMap(replicas -> replicas.orElse(List.of()).stream())
-                          .filter(
-                              replica ->
-                                  replica.group() == group.group()
-                                      && replica.role() != ReplicaStatus.Role.LEARNER)
+                          .filter(replica ->
+                              replica.group() == group.group()
+                                  && replica.role() != ReplicaStatus.Role.LEARNER)
                           .count()
                       >= 3);
         }
@@ -394,15 +391,14 @@ final class RealClusterTest {
       Keyspace keyspace = nodes.client.keyspace(Kv.DEFAULT_KEYSPACE);
       int threads = 50;
       IntStream.range(0, threads)
-          .mapToObj(
-              first ->
-                  CompletableFuture.runAsync(
-                      () -> {
-                        for (int i = first; i < entries; i += threads) {
-                          lease.put(Kv.DEFAULT_KEYSPACE, utf8("e" + i), utf8("v"));
-                        }
-                      },
-                      Platform.system().scheduler()::execute))
+          .mapToObj(first ->
+              CompletableFuture.runAsync(
+                  () -> {
+                    for (int i = first; i < entries; i += threads) {
+                      lease.put(Kv.DEFAULT_KEYSPACE, utf8("e" + i), utf8("v"));
+                    }
+                  },
+                  Platform.system().scheduler()::execute))
           .toList()
           .forEach(CompletableFuture::join);
       try (Watch watch = keyspace.watch(KeyRange.all())) {

@@ -76,7 +76,8 @@ final class ServerLogTest {
 
     assertThat(lines).singleElement().asString().matches("\\p{Print}*");
     Map<String, String> fields = new HashMap<>();
-    try (JsonParser parser = new JsonFactory().createParser(ObjectReadContext.empty(), lines.get(0))) {
+    try (JsonParser parser =
+        new JsonFactory().createParser(ObjectReadContext.empty(), lines.get(0))) {
       parser.nextToken();
       while (parser.nextName() != null) {
         fields.put(parser.currentName(), parser.nextStringValue());

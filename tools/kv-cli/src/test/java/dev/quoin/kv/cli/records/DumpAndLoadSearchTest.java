@@ -91,12 +91,11 @@ class DumpAndLoadSearchTest {
     String expected =
         "{\"key\":\"a\",\"value\":\"1\",\"expires\":\"%s\"}\n{\"key\":\"b\",\"value\":\"2\"}\n"
             .formatted(FAR);
-    Awaits.until(
-        () ->
-            command
-                .succeed("dump", "--keyspace", "tokens", "--format", "json", options)
-                .out()
-                .equals(expected));
+    Awaits.until(() ->
+        command
+            .succeed("dump", "--keyspace", "tokens", "--format", "json", options)
+            .out()
+            .equals(expected));
   }
 
   private void search(Kv kv, Object... store) throws Exception {
@@ -105,12 +104,11 @@ class DumpAndLoadSearchTest {
       commit(kv, ofWriter);
     }
     CompletableFuture<?> writer =
-        CompletableFuture.runAsync(
-            () -> {
-              while (!isOver) {
-                commit(kv, ofWriter);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          while (!isOver) {
+            commit(kv, ofWriter);
+          }
+        });
     try {
       for (String format : List.of("tsv", "csv", "jsonl")) {
         assertThat(copy(format, store)).as(format).isTrue();
@@ -148,16 +146,15 @@ class DumpAndLoadSearchTest {
               expiry));
     }
     history.add(List.copyOf(writes.values()));
-    kv.inTransaction(
-        tx -> {
-          for (FileRecord write : writes.values()) {
-            if (write.value().isEmpty()) {
-              tx.delete(Kv.DEFAULT_KEYSPACE, write.key());
-            } else {
-              tx.put(Kv.DEFAULT_KEYSPACE, write.key(), write.value(), write.expiry());
-            }
-          }
-        });
+    kv.inTransaction(tx -> {
+      for (FileRecord write : writes.values()) {
+        if (write.value().isEmpty()) {
+          tx.delete(Kv.DEFAULT_KEYSPACE, write.key());
+        } else {
+          tx.put(Kv.DEFAULT_KEYSPACE, write.key(), write.value(), write.expiry());
+        }
+      }
+    });
   }
 
   /** Checks one copy, and returns false if the dump has refused. */
@@ -175,23 +172,21 @@ class DumpAndLoadSearchTest {
       Keyspace loaded = kv.keyspace(Kv.DEFAULT_KEYSPACE);
       // An entry that has just expired has no expiry either, so it is read once more.
       new ScanIterator(loaded, Scan.all())
-          .forEachRemaining(
-              entry -> {
-                Expiry expiry = loaded.expiry(entry.key()).map(Expiry::at).orElse(Expiry.NEVER);
-                if (loaded.get(entry.key()).isPresent()) {
-                  copy.put(entry.key(), new FileRecord(entry.key(), entry.value(), expiry));
-                }
-              });
+          .forEachRemaining(entry -> {
+            Expiry expiry = loaded.expiry(entry.key()).map(Expiry::at).orElse(Expiry.NEVER);
+            if (loaded.get(entry.key()).isPresent()) {
+              copy.put(entry.key(), new FileRecord(entry.key(), entry.value(), expiry));
+            }
+          });
     }
     Map<Bytes, FileRecord> model = stateAfter(Integer.parseInt(copy.get(NUMBER).value().toUtf8()));
     Instant now = Instant.now();
     model
         .values()
-        .removeIf(
-            record ->
-                !copy.containsKey(record.key())
-                    && record.expiry() instanceof Expiry.At at
-                    && !at.moment().isAfter(now));
+        .removeIf(record ->
+            !copy.containsKey(record.key())
+                && record.expiry() instanceof Expiry.At at
+                && !at.moment().isAfter(now));
     assertThat(copy).isEqualTo(model);
     return true;
   }

@@ -168,11 +168,10 @@ final class QueueCommandTest {
                     throw new IOException();
                   });
       acme.task("hanging", dailyFromNow())
-          .start(
-              job -> {
-                attempts.countDown();
-                new CountDownLatch(1).await();
-              });
+          .start(job -> {
+            attempts.countDown();
+            new CountDownLatch(1).await();
+          });
       Awaits.until(() -> attempts.getCount() == 0);
       failing.close();
     }

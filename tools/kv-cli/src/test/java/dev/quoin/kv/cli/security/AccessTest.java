@@ -108,25 +108,21 @@ class AccessTest {
   @ParameterizedTest
   @EnumSource(TransportKind.class)
   void operationIsForbiddenUnlessARoleOfTheUserGrantsIt(TransportKind kind) {
-    SecureNode.USERS.forEach(
-        (user, rights) -> {
-          Credentials token = Credentials.ofToken(node.token(user, Duration.ofHours(1)));
-          for (Credentials caller : List.of(user(user), token)) {
-            try (KvClient client = node.client(kind, caller)) {
-              for (String operation : OPERATIONS.keySet()) {
-                boolean granted =
-                    operation
-                        .split(" ", 2)[0]
-                        .chars()
-                        .allMatch(right -> rights.indexOf(right) >= 0);
-                ErrorCode failure = failure(client, operation);
-                assertThat(failure == ErrorCode.FORBIDDEN)
-                    .as("%s of %s by %s: %s", operation, user, caller, failure)
-                    .isEqualTo(!granted);
-              }
-            }
+    SecureNode.USERS.forEach((user, rights) -> {
+      Credentials token = Credentials.ofToken(node.token(user, Duration.ofHours(1)));
+      for (Credentials caller : List.of(user(user), token)) {
+        try (KvClient client = node.client(kind, caller)) {
+          for (String operation : OPERATIONS.keySet()) {
+            boolean granted =
+                operation.split(" ", 2)[0].chars().allMatch(right -> rights.indexOf(right) >= 0);
+            ErrorCode failure = failure(client, operation);
+            assertThat(failure == ErrorCode.FORBIDDEN)
+                .as("%s of %s by %s: %s", operation, user, caller, failure)
+                .isEqualTo(!granted);
           }
-        });
+        }
+      }
+    });
   }
 
   @ParameterizedTest
@@ -135,11 +131,10 @@ class AccessTest {
     for (Credentials invalid : node.invalidCredentials()) {
       try (KvClient client = node.client(kind, invalid)) {
         SecureNode.requestsFor(invalid, OPERATIONS.keySet())
-            .forEach(
-                operation ->
-                    assertThat(failure(client, operation))
-                        .as("%s by %s", operation, invalid)
-                        .isEqualTo(ErrorCode.UNAUTHENTICATED));
+            .forEach(operation ->
+                assertThat(failure(client, operation))
+                    .as("%s by %s", operation, invalid)
+                    .isEqualTo(ErrorCode.UNAUTHENTICATED));
       }
     }
   }
@@ -210,10 +205,9 @@ class AccessTest {
           waiter =
               CompletableFuture.supplyAsync(
                   () -> rival.lock("shop-orders").lock(Duration.ofMinutes(1)));
-          Awaits.until(
-              () ->
-                  admin.keyspace("locks").count(KeyRange.prefix(Bytes.utf8("lock:{shop-orders}/")))
-                      == 2);
+          Awaits.until(() ->
+              admin.keyspace("locks").count(KeyRange.prefix(Bytes.utf8("lock:{shop-orders}/")))
+                  == 2);
         }
         assertThat(waiter.join().token()).isGreaterThan(token);
         assertThatThrownBy(() -> lease.lock("pay-run").tryLock())

@@ -44,20 +44,20 @@ class TlsClusterTest {
 
   private String settings(String name, String transport, int port, Path certs) {
     return """
-        quoin {
-          node.name = %1$s
-          store.data = "%2$s/%1$s"
-          listeners.main.endpoint = "localhost:0"
-          cluster {
-            founders { n1 = "localhost:%3$s", n2 = "localhost:%4$s", n3 = "localhost:%5$s" }
-            shards = 1
-            peer {
-              transport = %6$s
-              tls { certificate = "%7$s/node.pem", key = "%7$s/node.key", ca = "%7$s/ca.pem" }
-            }
-          }
+    quoin {
+      node.name = %1$s
+      store.data = "%2$s/%1$s"
+      listeners.main.endpoint = "localhost:0"
+      cluster {
+        founders { n1 = "localhost:%3$s", n2 = "localhost:%4$s", n3 = "localhost:%5$s" }
+        shards = 1
+        peer {
+          transport = %6$s
+          tls { certificate = "%7$s/node.pem", key = "%7$s/node.key", ca = "%7$s/ca.pem" }
         }
-        """
+      }
+    }
+    """
         .formatted(name, directory, port, port + 1, port + 2, transport, certs);
   }
 
@@ -107,11 +107,10 @@ class TlsClusterTest {
     try (Node node = node("n1", transport, port, certs);
         PeerTransport peers = factory.create(Platform.system(), alice)) {
       PeerLink link = peers.link(new Endpoint("localhost", port), node.config().clusterId(), "n2");
-      Awaits.until(
-          () -> {
-            link.send(1, Bytes.EMPTY);
-            return link.problem() != null;
-          });
+      Awaits.until(() -> {
+        link.send(1, Bytes.EMPTY);
+        return link.problem() != null;
+      });
       assertThat(link.problem()).contains("a client's certificate");
     }
   }
@@ -167,20 +166,18 @@ class TlsClusterTest {
     try (Node node = Node.builder().settings(NodeSettings.read(file, Map.of())).start();
         PeerTransport peers = new NettyPeerTransportFactory().create(Platform.system(), tls)) {
       PeerLink link = peers.link(new Endpoint("localhost", port), node.config().clusterId(), "n2");
-      Awaits.until(
-          () -> {
-            link.send(1, Bytes.EMPTY);
-            return link.problem() != null;
-          });
+      Awaits.until(() -> {
+        link.send(1, Bytes.EMPTY);
+        return link.problem() != null;
+      });
       assertThat(link.problem()).contains("quoin.cluster.founders");
 
       Files.writeString(file, moved);
 
-      Awaits.until(
-          () -> {
-            link.send(1, Bytes.EMPTY);
-            return link.isConnected() && link.problem() == null;
-          });
+      Awaits.until(() -> {
+        link.send(1, Bytes.EMPTY);
+        return link.isConnected() && link.problem() == null;
+      });
     }
   }
 

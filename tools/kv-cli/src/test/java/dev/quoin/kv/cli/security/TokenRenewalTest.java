@@ -153,11 +153,8 @@ class TokenRenewalTest {
     RuntimeException thrown = new IllegalStateException("no key store");
     try (ClientTransport transport = kind.client(Tls.client(context::join))) {
       try {
-        assertThatThrownBy(
-                () ->
-                    transport
-                        .connect(endpoint(kind), Duration.ofMillis(20))
-                        .get(20, TimeUnit.SECONDS))
+        assertThatThrownBy(() ->
+                transport.connect(endpoint(kind), Duration.ofMillis(20)).get(20, TimeUnit.SECONDS))
             .hasMessageContainingAll("SSLContext supplier", "within 20 ms");
       } finally {
         context.completeExceptionally(thrown);

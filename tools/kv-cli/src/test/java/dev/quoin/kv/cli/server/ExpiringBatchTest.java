@@ -34,13 +34,13 @@ final class ExpiringBatchTest {
       throws Exception {
     String settings =
         """
-    quoin.store.data = "%s"
-    quoin.listeners {
-      main.endpoint = "localhost:0"
-      grpc { transport = grpc, endpoint = "localhost:0" }
-      web { transport = http, endpoint = "localhost:0" }
-    }
-    """
+        quoin.store.data = "%s"
+        quoin.listeners {
+          main.endpoint = "localhost:0"
+          grpc { transport = grpc, endpoint = "localhost:0" }
+          web { transport = http, endpoint = "localhost:0" }
+        }
+        """
             .formatted(directory);
     try (Node node = Node.start(NodeConfig.parse(settings, "test", Map.of()))) {
       String body = "{\"writes\":[{\"put\":{\"key\":\"web\",\"value\":\"1\",\"ttl\":\"1h\"}}]}";
@@ -56,27 +56,26 @@ final class ExpiringBatchTest {
                   .statusCode())
           .isEqualTo(204);
       Map.of("main", NettyTransport.client(), "grpc", GrpcTransport.client())
-          .forEach(
-              (listener, transport) -> {
-                try (Kv kv =
-                    KvClient.builder()
-                        .transport(transport)
-                        .endpoints(node.endpoints().get(listener).toString())
-                        .build()) {
-                  Keyspace users = kv.keyspace("users");
-                  Bytes key = utf8(listener);
-                  users.batch(
-                      Batch.builder()
-                          .put(key, key, Expiry.at(LATER))
-                          .put(utf8("plain"), key)
-                          .delete(utf8("none"))
-                          .build());
-                  users.batch(Batch.builder().put(key, key, Expiry.KEPT).build());
-                  assertThat(users.expiry(key)).contains(LATER);
-                  assertThat(users.expiry(utf8("plain"))).isEmpty();
-                  assertThat(users.expiry(utf8("web"))).isPresent();
-                }
-              });
+          .forEach((listener, transport) -> {
+            try (Kv kv =
+                KvClient.builder()
+                    .transport(transport)
+                    .endpoints(node.endpoints().get(listener).toString())
+                    .build()) {
+              Keyspace users = kv.keyspace("users");
+              Bytes key = utf8(listener);
+              users.batch(
+                  Batch.builder()
+                      .put(key, key, Expiry.at(LATER))
+                      .put(utf8("plain"), key)
+                      .delete(utf8("none"))
+                      .build());
+              users.batch(Batch.builder().put(key, key, Expiry.KEPT).build());
+              assertThat(users.expiry(key)).contains(LATER);
+              assertThat(users.expiry(utf8("plain"))).isEmpty();
+              assertThat(users.expiry(utf8("web"))).isPresent();
+            }
+          });
     }
   }
 }

@@ -107,17 +107,15 @@ class FailedDeviceTest {
             false,
             false);
     CompletableFuture<Integer> code =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try (ServerLog log =
-                  ServerLog.open(
-                      LoggingConfig.DEFAULTS, System.Logger.Level.INFO, terminal.err())) {
-                return new RunningNode(terminal)
-                    .run(Node.builder().settings(NodeSettings.of(config)).parts(parts));
-              } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try (ServerLog log =
+              ServerLog.open(LoggingConfig.DEFAULTS, System.Logger.Level.INFO, terminal.err())) {
+            return new RunningNode(terminal)
+                .run(Node.builder().settings(NodeSettings.of(config)).parts(parts));
+          } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+        });
     try (Kv kv = client(port)) {
       Keyspace keyspace = kv.keyspace("k");
       keyspace.put(utf8("a"), utf8("1"));

@@ -202,17 +202,16 @@ final class JedisPrograms {
       write.accept(reader);
       for (int i = 0; i < 3; i++) {
         writers.add(
-            new FutureTask<>(
-                () -> {
-                  try (Jedis writer = connect(server)) {
-                    while (!isDone.get()) {
-                      write.accept(writer);
-                    }
-                    return true;
-                  } finally {
-                    isDone.set(true);
-                  }
-                }));
+            new FutureTask<>(() -> {
+              try (Jedis writer = connect(server)) {
+                while (!isDone.get()) {
+                  write.accept(writer);
+                }
+                return true;
+              } finally {
+                isDone.set(true);
+              }
+            }));
         new Thread(writers.get(i), "writer").start();
       }
       for (Set<String> seen = new HashSet<>(); seen.size() < 30 && !isDone.get(); ) {
@@ -245,20 +244,19 @@ final class JedisPrograms {
         String prefix = round + ":";
         String[] keys = IntStream.range(0, size).mapToObj(i -> prefix + i).toArray(String[]::new);
         FutureTask<List<Object>> writes =
-            new FutureTask<>(
-                () -> {
-                  try (Pipeline pipeline = writer.pipelined()) {
-                    for (String key : keys) {
-                      switch (command) {
-                        case "SET" -> pipeline.set(key, "1");
-                        case "SET NX" -> pipeline.set(key, "1", SetParams.setParams().nx());
-                        case "INCR" -> pipeline.incr(key);
-                        default -> pipeline.hset(key, "field", "1");
-                      }
-                    }
-                    return pipeline.syncAndReturnAll();
+            new FutureTask<>(() -> {
+              try (Pipeline pipeline = writer.pipelined()) {
+                for (String key : keys) {
+                  switch (command) {
+                    case "SET" -> pipeline.set(key, "1");
+                    case "SET NX" -> pipeline.set(key, "1", SetParams.setParams().nx());
+                    case "INCR" -> pipeline.incr(key);
+                    default -> pipeline.hset(key, "field", "1");
                   }
-                });
+                }
+                return pipeline.syncAndReturnAll();
+              }
+            });
         new Thread(writes, "pipeline").start();
         int flag = size - 1 - round % (size - 1);
         while (!reader.exists(keys[flag]) && !writes.isDone()) {

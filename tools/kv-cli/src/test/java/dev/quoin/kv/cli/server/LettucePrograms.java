@@ -99,11 +99,10 @@ final class LettucePrograms implements AutoCloseable {
     Semaphore window = new Semaphore(MAX_IN_FLIGHT);
     for (int i = 0; i < restarts; i++) {
       FutureTask<Object> restart =
-          new FutureTask<>(
-              () -> {
-                server.restart();
-                return null;
-              });
+          new FutureTask<>(() -> {
+            server.restart();
+            return null;
+          });
       for (int calls = 0; !restart.isDone(); calls++) {
         window.acquire();
         CompletableFuture<?> page = commands.get("page").toCompletableFuture();

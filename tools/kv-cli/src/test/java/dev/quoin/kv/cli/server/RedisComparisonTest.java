@@ -156,23 +156,21 @@ final class RedisComparisonTest {
   }
 
   private static void compareJedis(boolean isSecure, Program<Jedis> program) throws Exception {
-    compare(
-        server -> {
-          try (Jedis jedis =
-              isSecure ? JedisPrograms.connectWithTls(server) : JedisPrograms.connect(server)) {
-            return program.run(jedis);
-          }
-        });
+    compare(server -> {
+      try (Jedis jedis =
+          isSecure ? JedisPrograms.connectWithTls(server) : JedisPrograms.connect(server)) {
+        return program.run(jedis);
+      }
+    });
   }
 
   private static void compareLettuce(boolean isSecure, Program<LettucePrograms> program)
       throws Exception {
-    compare(
-        server -> {
-          try (LettucePrograms lettuce = new LettucePrograms(server, isSecure)) {
-            return program.run(lettuce);
-          }
-        });
+    compare(server -> {
+      try (LettucePrograms lettuce = new LettucePrograms(server, isSecure)) {
+        return program.run(lettuce);
+      }
+    });
   }
 
   /** Runs a program on all servers at once, so that its pauses overlap. */
@@ -218,10 +216,8 @@ final class RedisComparisonTest {
             IntStream.range(0, Math.min(quoin.size(), redis.size()))
                 .filter(i -> !Objects.equals(quoin.get(i), redis.get(i)))
                 .limit(20)
-                .mapToObj(
-                    i ->
-                        "%n%d: %.200s, but in Redis %.200s"
-                            .formatted(i, quoin.get(i), redis.get(i))))
+                .mapToObj(i ->
+                    "%n%d: %.200s, but in Redis %.200s".formatted(i, quoin.get(i), redis.get(i))))
         .as(what)
         .isEmpty();
     assertThat(quoin.size()).as(what).isEqualTo(redis.size());

@@ -42,40 +42,37 @@ final class RedisHashesTest {
 
   private static void inParallel(Consumer<String> client) {
     IntStream.range(0, 6)
-        .mapToObj(
-            i ->
-                CompletableFuture.runAsync(
-                    () -> {
-                      for (int round = 0; round < 100; round++) {
-                        client.accept("c" + i);
-                      }
-                    },
-                    task -> new Thread(task).start()))
+        .mapToObj(i ->
+            CompletableFuture.runAsync(
+                () -> {
+                  for (int round = 0; round < 100; round++) {
+                    client.accept("c" + i);
+                  }
+                },
+                task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
   }
 
   @Test
   void concurrentHsetAndHdelLoseNoField() {
-    inParallel(
-        field -> {
-          assertThat(redis.hset("h", field, "1")).isOne();
-          assertThat(redis.hdel("h", field)).isOne();
-        });
+    inParallel(field -> {
+      assertThat(redis.hset("h", field, "1")).isOne();
+      assertThat(redis.hdel("h", field)).isOne();
+    });
     assertThat(redis.exists("h")).isFalse();
   }
 
   @Test
   void concurrentTransactionsOnOneHashAllCommit() {
-    inParallel(
-        field -> {
-          try (AbstractTransaction transaction = redis.multi()) {
-            transaction.hincrBy("h", "all", 1);
-            transaction.hincrBy("h", field, 1);
-            transaction.expire("h", 1_000);
-            assertThat(transaction.exec()).hasSize(3);
-          }
-        });
+    inParallel(field -> {
+      try (AbstractTransaction transaction = redis.multi()) {
+        transaction.hincrBy("h", "all", 1);
+        transaction.hincrBy("h", field, 1);
+        transaction.expire("h", 1_000);
+        assertThat(transaction.exec()).hasSize(3);
+      }
+    });
     assertThat(redis.hmget("h", "all", "c0")).containsExactly("600", "100");
     assertThat(redis.ttl("h")).isPositive();
   }

@@ -81,12 +81,11 @@ record RedisRace(String setup, List<String> commands) {
         for (String command : commands) {
           Jedis client = clients.get(calls.size());
           long delayNanos = random.nextLong(setupNanos << random.nextInt(5));
-          calls.add(
-              () -> {
-                start.await();
-                LockSupport.parkNanos(delayNanos);
-                return send(client, command, round);
-              });
+          calls.add(() -> {
+            start.await();
+            LockSupport.parkNanos(delayNanos);
+            return send(client, command, round);
+          });
         }
         List<String> replies = new ArrayList<>();
         for (Future<String> reply : threads.invokeAll(calls)) {

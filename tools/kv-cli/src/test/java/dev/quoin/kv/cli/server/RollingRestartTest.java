@@ -92,17 +92,14 @@ final class RollingRestartTest {
           .forEach(i -> export.put(utf8("page" + i), utf8("x".repeat(500_000))));
       try (JedisCluster jedis = new JedisCluster(new HostAndPort(HOST, port(0)))) {
         AtomicLong redisCalls =
-            repeat(
-                i -> {
-                  jedis.set("redis" + i % 100, "" + i);
-                  assertThat(jedis.get("redis" + i % 100)).isEqualTo("" + i);
-                });
+            repeat(i -> {
+              jedis.set("redis" + i % 100, "" + i);
+              assertThat(jedis.get("redis" + i % 100)).isEqualTo("" + i);
+            });
         Keyspace counters = kv.keyspace(Kv.DEFAULT_KEYSPACE);
         AtomicLong nativeCalls =
-            repeat(
-                i ->
-                    assertThat(counters.increment(utf8("native" + i % 100), 1))
-                        .isEqualTo(i / 100 + 1));
+            repeat(i ->
+                assertThat(counters.increment(utf8("native" + i % 100), 1)).isEqualTo(i / 100 + 1));
 
         for (int node = 0; node < NODES; node++) {
           restartBesideSlowClients(node);
@@ -165,13 +162,12 @@ final class RollingRestartTest {
   private AtomicLong repeat(LongConsumer call) {
     AtomicLong calls = new AtomicLong();
     loads.add(
-        inThread(
-            () -> {
-              while (!isOver) {
-                call.accept(calls.getAndIncrement());
-                LockSupport.parkNanos(2_000_000);
-              }
-            }));
+        inThread(() -> {
+          while (!isOver) {
+            call.accept(calls.getAndIncrement());
+            LockSupport.parkNanos(2_000_000);
+          }
+        }));
     return calls;
   }
 

@@ -60,9 +60,9 @@ class TransportsTest {
   void asyncCallbackCanMakeBlockingCallsWithoutDeadlock(String protocol) {
     String config =
         """
-            quoin.store { engine = mmap, data = "%s" }
-            quoin.listeners.main { transport = %s, endpoint = "localhost:0" }
-            """
+        quoin.store { engine = mmap, data = "%s" }
+        quoin.listeners.main { transport = %s, endpoint = "localhost:0" }
+        """
             .formatted(directory, protocol);
     try (Node node = TestNodes.start(config);
         Kv kv =
@@ -185,10 +185,10 @@ class TransportsTest {
             .formatted(home.resolve("node.pem"), home.resolve("node.key"));
     return TestNodes.start(
         """
-            quoin.store.data = "%s"
-            quoin.listeners.main { endpoint = "localhost:0", %s }
-            quoin.listeners.grpc { transport = grpc, endpoint = "localhost:0", %s }
-            """
+        quoin.store.data = "%s"
+        quoin.listeners.main { endpoint = "localhost:0", %s }
+        quoin.listeners.grpc { transport = grpc, endpoint = "localhost:0", %s }
+        """
             .formatted(home.resolve("data"), tls, tls));
   }
 

@@ -112,12 +112,11 @@ class ShellCommandTest {
             "use put KEY VALUE",
             "put a 'never closed",
             "unclosed quote")
-        .forEach(
-            (command, advice) -> {
-              Answer answer = shell(command + "\n");
-              assertThat(answer.code()).as(command).isEqualTo(2);
-              assertThat(answer.err()).as(command).startsWith("kv: ").contains(advice);
-            });
+        .forEach((command, advice) -> {
+          Answer answer = shell(command + "\n");
+          assertThat(answer.code()).as(command).isEqualTo(2);
+          assertThat(answer.err()).as(command).startsWith("kv: ").contains(advice);
+        });
   }
 
   @Test

@@ -68,19 +68,18 @@ public final class EventualModel {
     if (writes.values().stream().flatMap(List::stream).noneMatch(Write::isAcknowledged)) {
       throw new AssertionError("no write to the eventual pool has succeeded");
     }
-    writes.forEach(
-        (key, all) -> {
-          Bytes found = contents.get(key);
-          boolean isPossible =
-              found == null
-                  ? all.stream().noneMatch(Write::isAcknowledged)
-                      || candidates(key).stream().anyMatch(write -> write.value() == null)
-                  : candidates(key).stream().anyMatch(write -> found.equals(write.value()));
-          if (!isPossible) {
-            throw new AssertionError(
-                "%s is %s after these writes: %s"
-                    .formatted(key, found == null ? "absent" : found, all));
-          }
-        });
+    writes.forEach((key, all) -> {
+      Bytes found = contents.get(key);
+      boolean isPossible =
+          found == null
+              ? all.stream().noneMatch(Write::isAcknowledged)
+                  || candidates(key).stream().anyMatch(write -> write.value() == null)
+              : candidates(key).stream().anyMatch(write -> found.equals(write.value()));
+      if (!isPossible) {
+        throw new AssertionError(
+            "%s is %s after these writes: %s"
+                .formatted(key, found == null ? "absent" : found, all));
+      }
+    });
   }
 }

@@ -52,13 +52,12 @@ public final class RestoreModel {
         new Write(
             keyspace, "w" + writes.size(), "k" + key, "k" + (key + random.nextInt(1, KEYS)) % KEYS);
     writes.put(write.marker(), write);
-    kv.transact(
-        tx -> {
-          tx.put(keyspace, utf8(write.marker()), utf8(write.marker()));
-          tx.put(keyspace, utf8(write.put()), utf8(write.marker()));
-          tx.delete(keyspace, utf8(write.deleted()));
-          return true;
-        });
+    kv.transact(tx -> {
+      tx.put(keyspace, utf8(write.marker()), utf8(write.marker()));
+      tx.put(keyspace, utf8(write.put()), utf8(write.marker()));
+      tx.delete(keyspace, utf8(write.deleted()));
+      return true;
+    });
   }
 
   public void created(String keyspace, long millis) {
@@ -150,22 +149,21 @@ public final class RestoreModel {
     Map<Integer, String> names = new HashMap<>();
     restore.layout().routes().forEach((name, route) -> names.put(route.number(), name));
     Map<String, String> contents = new TreeMap<>();
-    restore.replay(
-        row -> {
-          String keyspace = Objects.requireNonNull(names.get(row.keyspace()));
-          String key = keyspace + "/" + row.key().toUtf8();
-          Bytes stored = row.stored();
-          if (stored == null) {
-            contents.remove(key);
-          } else if (!keyspace.equals(Identity.ACCOUNTS)
-              && isDecided(keyspace, restore.moment().toEpochMilli())) {
-            contents.put(
-                key,
-                Objects.requireNonNull(ValueHeader.readUnexpired(keyspace, row.key(), stored, 0))
-                    .value()
-                    .toUtf8());
-          }
-        });
+    restore.replay(row -> {
+      String keyspace = Objects.requireNonNull(names.get(row.keyspace()));
+      String key = keyspace + "/" + row.key().toUtf8();
+      Bytes stored = row.stored();
+      if (stored == null) {
+        contents.remove(key);
+      } else if (!keyspace.equals(Identity.ACCOUNTS)
+          && isDecided(keyspace, restore.moment().toEpochMilli())) {
+        contents.put(
+            key,
+            Objects.requireNonNull(ValueHeader.readUnexpired(keyspace, row.key(), stored, 0))
+                .value()
+                .toUtf8());
+      }
+    });
     return contents;
   }
 

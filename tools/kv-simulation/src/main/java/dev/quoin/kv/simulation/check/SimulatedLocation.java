@@ -65,9 +65,8 @@ public final class SimulatedLocation implements BackupTarget {
     SortedMap<String, Long> found = new TreeMap<>();
     files
         .subMap(folder + "/", folder + "/~")
-        .forEach(
-            (path, content) ->
-                found.put(path.substring(folder.length() + 1), (long) content.length()));
+        .forEach((path, content) ->
+            found.put(path.substring(folder.length() + 1), (long) content.length()));
     return found;
   }
 

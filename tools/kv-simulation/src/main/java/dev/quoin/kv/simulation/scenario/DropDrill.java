@@ -263,18 +263,17 @@ final class DropDrill {
       pending++;
       var unused =
           send(victim, request)
-              .whenComplete(
-                  (response, failure) -> {
-                    pending--;
-                    if (failure == null) {
-                      check.accept(response);
-                    } else if (mustSucceed
-                        || !(Futures.unwrap(failure) instanceof KvException why)
-                        || (why.code() == ErrorCode.NOT_FOUND
-                            && why.outcome() == Outcome.NOT_APPLIED)) {
-                      broken(request + " failed with " + failure);
-                    }
-                  });
+              .whenComplete((response, failure) -> {
+                pending--;
+                if (failure == null) {
+                  check.accept(response);
+                } else if (mustSucceed
+                    || !(Futures.unwrap(failure) instanceof KvException why)
+                    || (why.code() == ErrorCode.NOT_FOUND
+                        && why.outcome() == Outcome.NOT_APPLIED)) {
+                  broken(request + " failed with " + failure);
+                }
+              });
     }
 
     private void checkEdition(List<Entry> found) {

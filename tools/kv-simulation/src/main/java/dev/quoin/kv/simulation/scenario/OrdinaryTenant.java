@@ -137,14 +137,13 @@ public final class OrdinaryTenant {
 
   /** Runs a task on a further thread of the application. An assertion that fails is a violation. */
   public void startThread(Runnable task) {
-    process.executeBlocking(
-        () -> {
-          try {
-            task.run();
-          } catch (AssertionError e) {
-            cluster.world().defect(e);
-          }
-        });
+    process.executeBlocking(() -> {
+      try {
+        task.run();
+      } catch (AssertionError e) {
+        cluster.world().defect(e);
+      }
+    });
   }
 
   public Kv kv() {
@@ -358,13 +357,12 @@ public final class OrdinaryTenant {
         throw e;
       }
     }
-    meet(
-        () -> {
-          cluster.run(Duration.ofMillis(100));
-          loops.forEach(loop -> loop.mustFreeSpace = true);
-          cluster.run(Duration.ofMillis(2 * MAX_PAUSE_MILLIS));
-          loops.forEach(loop -> loop.mustFreeSpace = false);
-        });
+    meet(() -> {
+      cluster.run(Duration.ofMillis(100));
+      loops.forEach(loop -> loop.mustFreeSpace = true);
+      cluster.run(Duration.ofMillis(2 * MAX_PAUSE_MILLIS));
+      loops.forEach(loop -> loop.mustFreeSpace = false);
+    });
   }
 
   /** The thread of one caller. */

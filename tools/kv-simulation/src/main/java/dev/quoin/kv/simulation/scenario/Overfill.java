@@ -258,12 +258,11 @@ final class Overfill {
         kv.keyspace(KEYSPACE)
             .batch(Batch.builder().delete(old).put(old.concat(name), newValue).build());
       } else {
-        kv.transact(
-            tx -> {
-              tx.delete(KEYSPACE, old);
-              tx.put(KEYSPACE, name, newValue);
-              return true;
-            });
+        kv.transact(tx -> {
+          tx.delete(KEYSPACE, old);
+          tx.put(KEYSPACE, name, newValue);
+          return true;
+        });
       }
     } catch (KvException e) {
       failure = e;

@@ -329,13 +329,12 @@ final class RepairDrill {
           keyspace
               .async()
               .put(key, key)
-              .whenComplete(
-                  (version, failure) -> {
-                    if (failure == null) {
-                      acknowledged.put(key, key);
-                    }
-                    cluster.after(random.nextInt(1, MAX_PAUSE_MILLIS), this::write);
-                  });
+              .whenComplete((version, failure) -> {
+                if (failure == null) {
+                  acknowledged.put(key, key);
+                }
+                cluster.after(random.nextInt(1, MAX_PAUSE_MILLIS), this::write);
+              });
     }
   }
 
@@ -345,12 +344,11 @@ final class RepairDrill {
   }
 
   private void check(Map<Bytes, Bytes> contents) {
-    acknowledged.forEach(
-        (key, value) -> {
-          if (!value.equals(contents.get(key))) {
-            throw new AssertionError("the acknowledged write of " + key + " is destroyed");
-          }
-        });
+    acknowledged.forEach((key, value) -> {
+      if (!value.equals(contents.get(key))) {
+        throw new AssertionError("the acknowledged write of " + key + " is destroyed");
+      }
+    });
   }
 
   private void say(String event) {

@@ -184,10 +184,9 @@ final class RoutineEvents {
       case SPLIT -> meet(() -> disturb(this::split));
       case BACKUP -> meet(tenant == null ? this::backUp : this::backUpBesideAppends);
       case FULL_DISK ->
-          withoutCrowds(
-              () ->
-                  jobs.inNewKeyspaces(
-                      keyspaces -> meet(() -> disturb(() -> fillDisk(node, keyspaces)))));
+          withoutCrowds(() ->
+              jobs.inNewKeyspaces(
+                  keyspaces -> meet(() -> disturb(() -> fillDisk(node, keyspaces)))));
       case LARGE_DROP -> meet(() -> jobs.inNewKeyspaces(jobs::loadManyKeys));
       case LARGE_VALUES -> meet(this::writeLargeValues);
       case NEW_POOL -> {
@@ -266,15 +265,14 @@ final class RoutineEvents {
 
   private void whileAbsent(Runnable step) {
     tenant()
-        .whileOnlyReading(
-            () -> {
-              drop();
-              cluster.run(Duration.ofSeconds(2));
-              if (cluster.catalog().keyspaces().containsKey(OrdinaryTenant.KEYSPACE)) {
-                throw new AssertionError("a read has created the dropped keyspace again");
-              }
-              step.run();
-            });
+        .whileOnlyReading(() -> {
+          drop();
+          cluster.run(Duration.ofSeconds(2));
+          if (cluster.catalog().keyspaces().containsKey(OrdinaryTenant.KEYSPACE)) {
+            throw new AssertionError("a read has created the dropped keyspace again");
+          }
+          step.run();
+        });
   }
 
   /** An absent keyspace belongs to no pool, so its callers may depend on the shards of any. */
@@ -326,14 +324,13 @@ final class RoutineEvents {
    * A keyspace's number decides its shard. Leaders may move meanwhile, so the tries are limited.
    */
   private void refillUntil(Predicate<ShardMap.Shard> isWanted) {
-    whileAbsent(
-        () -> {
-          create(POOL, RouteRule.single());
-          for (int i = 0; i < MAX_REFILLS && !isWanted.test(shardOfTenant()); i++) {
-            drop();
-            create(POOL, RouteRule.single());
-          }
-        });
+    whileAbsent(() -> {
+      create(POOL, RouteRule.single());
+      for (int i = 0; i < MAX_REFILLS && !isWanted.test(shardOfTenant()); i++) {
+        drop();
+        create(POOL, RouteRule.single());
+      }
+    });
   }
 
   private ShardMap.Shard shardOfTenant() {
@@ -432,11 +429,10 @@ final class RoutineEvents {
   /** The time of a backup must follow from the size of the store at its start. */
   private void backUpBesideAppends() {
     tenant()
-        .whileOutrunningBackups(
-            () -> {
-              long bytes = backUp(Backup.DEFAULT_RATE, WORK_TIMEOUT).bytes();
-              backUp(Backup.MIN_RATE, BACKUP_OVERHEAD.plusMillis(2_000 * bytes / Backup.MIN_RATE));
-            });
+        .whileOutrunningBackups(() -> {
+          long bytes = backUp(Backup.DEFAULT_RATE, WORK_TIMEOUT).bytes();
+          backUp(Backup.MIN_RATE, BACKUP_OVERHEAD.plusMillis(2_000 * bytes / Backup.MIN_RATE));
+        });
   }
 
   private void backUp() {
@@ -451,14 +447,13 @@ final class RoutineEvents {
             BackupInfo info = Backup.of(cluster.client()).rate(rate).to(backups);
             backups
                 .at(info.moment())
-                .replay(
-                    row -> {
-                      if (row.stored() == null) {
-                        keys.remove(row.key());
-                      } else {
-                        keys.add(row.key());
-                      }
-                    });
+                .replay(row -> {
+                  if (row.stored() == null) {
+                    keys.remove(row.key());
+                  } else {
+                    keys.add(row.key());
+                  }
+                });
             return info;
           };
       CompletableFuture<BackupInfo> done =

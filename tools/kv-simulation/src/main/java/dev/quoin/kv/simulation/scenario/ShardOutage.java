@@ -112,18 +112,17 @@ final class ShardOutage {
     CompletableFuture<?> call = isWrite ? keyspace.put(key, key) : keyspace.get(key);
     pendingHealthyCalls += isHealthy ? 1 : 0;
     var unused =
-        call.whenComplete(
-            (result, failure) -> {
-              pendingHealthyCalls -= isHealthy ? 1 : 0;
-              if (failure != null && isHealthy) {
-                String what = "a %s of %s failed although its shard has a majority: %s";
-                world
-                    .invariants()
-                    .broken(what.formatted(isWrite ? "put" : "get", key, failure), failure);
-              } else if (failure != null) {
-                failedLostCalls++;
-              }
-            });
+        call.whenComplete((result, failure) -> {
+          pendingHealthyCalls -= isHealthy ? 1 : 0;
+          if (failure != null && isHealthy) {
+            String what = "a %s of %s failed although its shard has a majority: %s";
+            world
+                .invariants()
+                .broken(what.formatted(isWrite ? "put" : "get", key, failure), failure);
+          } else if (failure != null) {
+            failedLostCalls++;
+          }
+        });
   }
 
   private void checkBreakers(List<String> victims) {

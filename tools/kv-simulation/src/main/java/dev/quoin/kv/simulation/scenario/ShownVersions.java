@@ -68,22 +68,18 @@ final class ShownVersions implements CallObserver {
         kv.keyspace(OrdinaryTenant.KEYSPACE)
             .async()
             .get(shown.key, SEQUENTIAL)
-            .thenAccept(
-                found -> {
-                  Version version = found.map(Entry::version).orElse(shown.version);
-                  if (version.compareTo(shown.version) < 0 && !tenant.wasDroppedSince(since)) {
-                    world
-                        .invariants()
-                        .broken(
-                            "a sequential get of %s returned version %s after %s had shown %s"
-                                .formatted(
-                                    shown.key,
-                                    version,
-                                    RequestType.of(request).label(),
-                                    shown.version),
-                            null);
-                  }
-                });
+            .thenAccept(found -> {
+              Version version = found.map(Entry::version).orElse(shown.version);
+              if (version.compareTo(shown.version) < 0 && !tenant.wasDroppedSince(since)) {
+                world
+                    .invariants()
+                    .broken(
+                        "a sequential get of %s returned version %s after %s had shown %s"
+                            .formatted(
+                                shown.key, version, RequestType.of(request).label(), shown.version),
+                        null);
+              }
+            });
   }
 
   private static Stream<Shown> shownBy(Request request, Response response) {

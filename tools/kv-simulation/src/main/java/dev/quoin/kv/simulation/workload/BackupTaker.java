@@ -92,16 +92,15 @@ public final class BackupTaker implements Workload {
     Restore restore = backups.at(backup.to(backups).moment());
     int keyspace = restore.keyspace(Kv.DEFAULT_KEYSPACE).number();
     Map<Bytes, Long> written = new HashMap<>();
-    restore.replay(
-        row -> {
-          Bytes stored = row.stored();
-          if (stored != null && row.keyspace() == keyspace && Replayer.isOwn(row.key())) {
-            written.put(
-                row.key(),
-                HybridLogicalClock.millis(
-                    ValueHeader.decode(Kv.DEFAULT_KEYSPACE, row.key(), stored).timestamp()));
-          }
-        });
+    restore.replay(row -> {
+      Bytes stored = row.stored();
+      if (stored != null && row.keyspace() == keyspace && Replayer.isOwn(row.key())) {
+        written.put(
+            row.key(),
+            HybridLogicalClock.millis(
+                ValueHeader.decode(Kv.DEFAULT_KEYSPACE, row.key(), stored).timestamp()));
+      }
+    });
     cluster.world().trace().say("the backup of " + restore.moment() + " is complete");
     return new Taken(written, restore.moment().toEpochMilli());
   }

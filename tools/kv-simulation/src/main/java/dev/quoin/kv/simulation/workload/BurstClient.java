@@ -60,18 +60,17 @@ final class BurstClient extends ClientLoop {
         .deadlines()
         .checked(kv.keyspace(KEYSPACE).async())
         .increment(key, 1)
-        .whenComplete(
-            (sum, failure) -> {
-              if (failure == null) {
-                acknowledged++;
-                expect(
-                    "the result " + sum + " of " + key + " is new",
-                    results.computeIfAbsent(key, same -> new HashSet<>()).add(sum),
-                    true);
-              } else if (Failure.of(failure).outcome() != Outcome.NOT_APPLIED) {
-                inDoubt++;
-              }
-            });
+        .whenComplete((sum, failure) -> {
+          if (failure == null) {
+            acknowledged++;
+            expect(
+                "the result " + sum + " of " + key + " is new",
+                results.computeIfAbsent(key, same -> new HashSet<>()).add(sum),
+                true);
+          } else if (Failure.of(failure).outcome() != Outcome.NOT_APPLIED) {
+            inDoubt++;
+          }
+        });
   }
 
   @Override

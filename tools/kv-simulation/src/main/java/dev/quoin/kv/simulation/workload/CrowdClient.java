@@ -119,14 +119,13 @@ final class CrowdClient extends ClientLoop {
     private <T> void then(CompletableFuture<T> call, Consumer<T> check) {
       var unused =
           call.thenAccept(check)
-              .whenComplete(
-                  (checked, failure) -> {
-                    if (failure == null || isExpected(Futures.unwrap(failure))) {
-                      cluster.after(random.nextInt(3), this::next);
-                    } else {
-                      done.completeExceptionally(failure);
-                    }
-                  });
+              .whenComplete((checked, failure) -> {
+                if (failure == null || isExpected(Futures.unwrap(failure))) {
+                  cluster.after(random.nextInt(3), this::next);
+                } else {
+                  done.completeExceptionally(failure);
+                }
+              });
     }
 
     private boolean isExpected(@Nullable Throwable failure) {

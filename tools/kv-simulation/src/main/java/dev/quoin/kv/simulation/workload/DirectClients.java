@@ -106,17 +106,15 @@ public final class DirectClients {
     inFlight++;
     var unused =
         node.call(request, TIMEOUT, UnaryOperator.identity())
-            .whenComplete(
-                (response, failure) -> {
-                  inFlight--;
-                  if (failure == null) {
-                    succeeded.accept(response);
-                  } else if (process != null && process.equals(node.cluster())) {
-                    String message =
-                        "%s through %s failed: %s".formatted(request, node.name, failure);
-                    cluster.world().invariants().broken(message, failure);
-                  }
-                });
+            .whenComplete((response, failure) -> {
+              inFlight--;
+              if (failure == null) {
+                succeeded.accept(response);
+              } else if (process != null && process.equals(node.cluster())) {
+                String message = "%s through %s failed: %s".formatted(request, node.name, failure);
+                cluster.world().invariants().broken(message, failure);
+              }
+            });
   }
 
   /** Waits for the calls in flight, and returns the number of all calls. */

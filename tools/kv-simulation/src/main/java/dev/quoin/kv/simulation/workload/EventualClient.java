@@ -145,30 +145,22 @@ public final class EventualClient {
     long began = world.time().nanos();
     var unused =
         call.get()
-            .whenComplete(
-                (done, failure) -> {
-                  Throwable cause = failure == null ? null : Futures.unwrap(failure);
-                  if (cause != null
-                      && !(cause instanceof KvException why && why.code() != ErrorCode.INTERNAL)) {
-                    world.defect(cause);
-                  } else if (!(cause instanceof KvException why
-                      && why.outcome() == Outcome.NOT_APPLIED)) {
-                    EventualModel.Write write =
-                        new EventualModel.Write(
-                            name,
-                            kind,
-                            value,
-                            began,
-                            world.time().nanos(),
-                            cause == null,
-                            isStamped);
-                    keys.forEach(key -> model.add(key, write));
-                  }
-                  var unusedPause =
-                      world
-                          .time()
-                          .schedule(
-                              this::next, Duration.ofMillis(random.nextInt(1, maxPauseMillis)));
-                });
+            .whenComplete((done, failure) -> {
+              Throwable cause = failure == null ? null : Futures.unwrap(failure);
+              if (cause != null
+                  && !(cause instanceof KvException why && why.code() != ErrorCode.INTERNAL)) {
+                world.defect(cause);
+              } else if (!(cause instanceof KvException why
+                  && why.outcome() == Outcome.NOT_APPLIED)) {
+                EventualModel.Write write =
+                    new EventualModel.Write(
+                        name, kind, value, began, world.time().nanos(), cause == null, isStamped);
+                keys.forEach(key -> model.add(key, write));
+              }
+              var unusedPause =
+                  world
+                      .time()
+                      .schedule(this::next, Duration.ofMillis(random.nextInt(1, maxPauseMillis)));
+            });
   }
 }

@@ -222,18 +222,17 @@ public final class EventualPool implements Workload {
                     version -> latest.merge(key, version, (a, b) -> a.compareTo(b) > 0 ? a : b));
       }
       var unused =
-          call.whenComplete(
-              (done, failure) -> {
-                Throwable cause = failure == null ? null : Futures.unwrap(failure);
-                if (cause != null
-                    && !(cause instanceof KvException why && why.code() != ErrorCode.INTERNAL)) {
-                  around.defects().accept(cause);
-                }
-                var unusedPause =
-                    around
-                        .scheduler()
-                        .schedule(this::next, Duration.ofNanos(random.nextInt(MAX_PAUSE_NANOS)));
-              });
+          call.whenComplete((done, failure) -> {
+            Throwable cause = failure == null ? null : Futures.unwrap(failure);
+            if (cause != null
+                && !(cause instanceof KvException why && why.code() != ErrorCode.INTERNAL)) {
+              around.defects().accept(cause);
+            }
+            var unusedPause =
+                around
+                    .scheduler()
+                    .schedule(this::next, Duration.ofNanos(random.nextInt(MAX_PAUSE_NANOS)));
+          });
     }
   }
 }

@@ -152,16 +152,15 @@ public enum MembershipChange {
     var unused =
         asked
             .change(command, TIMEOUT)
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    again.run();
-                  } else if (!over[0]) {
-                    over[0] = true;
-                    cluster.world().trace().say(command + " is done");
-                    cluster.after(0, then);
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              if (failure != null) {
+                again.run();
+              } else if (!over[0]) {
+                over[0] = true;
+                cluster.world().trace().say(command + " is done");
+                cluster.after(0, then);
+              }
+            });
     // Also retry after a timeout, because a node that crashes never responds.
     cluster.after(2 * TIMEOUT.toMillis(), again);
   }

@@ -114,13 +114,12 @@ final class OwnWritesClient extends ClientLoop {
         KEYSPACE,
         contents -> Collections.disjoint(contents.keySet(), expiring));
     Map<Bytes, Bytes> contents = cluster.contents(KEYSPACE);
-    allowed.forEach(
-        (key, values) -> {
-          if (!values.contains(Optional.ofNullable(contents.get(key)))) {
-            throw new AssertionError(
-                "the final value of %s: %s (expected: one of %s)"
-                    .formatted(key, contents.get(key), values));
-          }
-        });
+    allowed.forEach((key, values) -> {
+      if (!values.contains(Optional.ofNullable(contents.get(key)))) {
+        throw new AssertionError(
+            "the final value of %s: %s (expected: one of %s)"
+                .formatted(key, contents.get(key), values));
+      }
+    });
   }
 }

@@ -156,20 +156,18 @@ public final class RandomCalls {
     var unused =
         keyspace
             .get(key, ReadOptions.of(asked))
-            .whenComplete(
-                (found, failure) -> {
-                  if (failure == null) {
-                    learn(key, found.map(entry -> entry.version()).orElse(null));
-                    long end = around.ticks().getAsLong();
-                    Consistency given =
-                        asked == Consistency.LOCAL ? Consistency.EVENTUAL : consistency;
-                    Call read = new Operation.Read(given, found.orElse(null));
-                    around.told().accept(new Operation(name, key, began, end, read));
-                  } else {
-                    fate(failure);
-                  }
-                  scheduleNext();
-                });
+            .whenComplete((found, failure) -> {
+              if (failure == null) {
+                learn(key, found.map(entry -> entry.version()).orElse(null));
+                long end = around.ticks().getAsLong();
+                Consistency given = asked == Consistency.LOCAL ? Consistency.EVENTUAL : consistency;
+                Call read = new Operation.Read(given, found.orElse(null));
+                around.told().accept(new Operation(name, key, began, end, read));
+              } else {
+                fate(failure);
+              }
+              scheduleNext();
+            });
   }
 
   private void put(Bytes key, boolean ifAbsent, boolean ifVersion) {
@@ -206,15 +204,12 @@ public final class RandomCalls {
     var unused =
         write
             .get()
-            .whenComplete(
-                (value, failure) -> {
-                  Fate fate = failure == null ? Fate.DONE : fate(failure);
-                  long end = fate == Fate.IN_DOUBT ? Operation.NEVER : around.ticks().getAsLong();
-                  around
-                      .told()
-                      .accept(new Operation(name, key, began, end, call.apply(fate, value)));
-                  scheduleNext();
-                });
+            .whenComplete((value, failure) -> {
+              Fate fate = failure == null ? Fate.DONE : fate(failure);
+              long end = fate == Fate.IN_DOUBT ? Operation.NEVER : around.ticks().getAsLong();
+              around.told().accept(new Operation(name, key, began, end, call.apply(fate, value)));
+              scheduleNext();
+            });
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one call at a time

@@ -149,17 +149,16 @@ public final class RandomTransactions implements Runnable {
       Bytes suffix = utf8(TransactionHistory.append("", id));
       kv.keyspace(Kv.DEFAULT_KEYSPACE).append(utf8(list), suffix);
     } else {
-      kv.transact(
-          tx -> {
-            begin();
-            if (kind == 2) {
-              read.putAll(scan(tx, lists));
-              append(tx, list, id);
-            } else {
-              readAndAppend(tx, id);
-            }
-            return id;
-          });
+      kv.transact(tx -> {
+        begin();
+        if (kind == 2) {
+          read.putAll(scan(tx, lists));
+          append(tx, list, id);
+        } else {
+          readAndAppend(tx, id);
+        }
+        return id;
+      });
     }
   }
 

@@ -106,13 +106,12 @@ public final class RangeDeleter implements Workload {
             ? client.count(range)
             : client.getAll(keys(number)).thenApply(found -> (long) found.size());
     var unused =
-        read.whenComplete(
-            (count, failure) -> {
-              if (failure == null && count != size(number)) {
-                wrongCount("a read", number, count);
-              }
-              delete(client, number, range);
-            });
+        read.whenComplete((count, failure) -> {
+          if (failure == null && count != size(number)) {
+            wrongCount("a read", number, count);
+          }
+          delete(client, number, range);
+        });
   }
 
   private void delete(AsyncKeyspace client, int number, KeyRange range) {
@@ -120,21 +119,20 @@ public final class RangeDeleter implements Workload {
     var unused =
         client
             .deleteRange(range)
-            .whenComplete(
-                (count, failure) -> {
-                  // Both children of a split repeat the count of a step that their parent has
-                  // applied.
-                  boolean maySplit =
-                      before.lineage().isChanging()
-                          || cluster.catalog().lineage().hasCutoverAfter(before.epoch(), null);
-                  if (failure != null) {
-                    failures.put(number, Failure.of(failure));
-                  } else if (count < size(number)
-                      || count > (long) size(number) * (maySplit ? MAX_DESCENDANTS : 1)) {
-                    wrongCount("a deletion", number, count);
-                  }
-                  ended++;
-                });
+            .whenComplete((count, failure) -> {
+              // Both children of a split repeat the count of a step that their parent has
+              // applied.
+              boolean maySplit =
+                  before.lineage().isChanging()
+                      || cluster.catalog().lineage().hasCutoverAfter(before.epoch(), null);
+              if (failure != null) {
+                failures.put(number, Failure.of(failure));
+              } else if (count < size(number)
+                  || count > (long) size(number) * (maySplit ? MAX_DESCENDANTS : 1)) {
+                wrongCount("a deletion", number, count);
+              }
+              ended++;
+            });
   }
 
   private void wrongCount(String call, int range, long count) {

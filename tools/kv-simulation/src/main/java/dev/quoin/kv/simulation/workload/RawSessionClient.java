@@ -110,13 +110,11 @@ final class RawSessionClient extends ClientLoop {
   @Override
   void check() {
     Map<Bytes, Bytes> contents = cluster.contents(KEYSPACE);
-    counters.forEach(
-        (key, bounds) -> {
-          long found = Long.parseLong(contents.getOrDefault(key, utf8("0")).toUtf8());
-          if (found < bounds.acknowledged() || found > bounds.possible()) {
-            throw new AssertionError(
-                "the counter %s: %s (expected: %s)".formatted(key, found, bounds));
-          }
-        });
+    counters.forEach((key, bounds) -> {
+      long found = Long.parseLong(contents.getOrDefault(key, utf8("0")).toUtf8());
+      if (found < bounds.acknowledged() || found > bounds.possible()) {
+        throw new AssertionError("the counter %s: %s (expected: %s)".formatted(key, found, bounds));
+      }
+    });
   }
 }

@@ -56,24 +56,22 @@ public final class Replayer implements Workload {
     var unused =
         cluster
             .call(put, context -> context.withSession(SESSION, sequence, acknowledged))
-            .whenComplete(
-                (response, failure) -> {
-                  Response first =
-                      response == null ? null : results.putIfAbsent(sequence, response);
-                  if (first != null && !first.equals(response)) {
-                    cluster
-                        .world()
-                        .invariants()
-                        .broken(
-                            "write %s got %s, and %s when it was repeated"
-                                .formatted(sequence, first, response),
-                            null);
-                  } else if (failure instanceof KvException why
-                      && why.code() == ErrorCode.SESSION_EXPIRED) {
-                    cluster.world().invariants().broken("a session was lost", why);
-                  }
-                  cluster.after(random.nextInt(MAX_PAUSE_MILLIS), this::next);
-                });
+            .whenComplete((response, failure) -> {
+              Response first = response == null ? null : results.putIfAbsent(sequence, response);
+              if (first != null && !first.equals(response)) {
+                cluster
+                    .world()
+                    .invariants()
+                    .broken(
+                        "write %s got %s, and %s when it was repeated"
+                            .formatted(sequence, first, response),
+                        null);
+              } else if (failure instanceof KvException why
+                  && why.code() == ErrorCode.SESSION_EXPIRED) {
+                cluster.world().invariants().broken("a session was lost", why);
+              }
+              cluster.after(random.nextInt(MAX_PAUSE_MILLIS), this::next);
+            });
   }
 
   private static Bytes key(long sequence) {

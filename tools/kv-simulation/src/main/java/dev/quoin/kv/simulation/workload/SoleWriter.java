@@ -59,20 +59,18 @@ final class SoleWriter {
     CompletableFuture<?> call =
         value.equals(ABSENT) ? remove(key) : keyspace.put(key, Bytes.utf8(value));
     var unused =
-        call.whenComplete(
-            (done, failure) -> {
-              Set<String> values =
-                  possible.computeIfAbsent(key, it -> new TreeSet<>(Set.of(ABSENT)));
-              if (failure == null) {
-                values.clear();
-              }
-              values.add(value);
-              var unusedPause =
-                  cluster
-                      .world()
-                      .time()
-                      .schedule(this::next, Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)));
-            });
+        call.whenComplete((done, failure) -> {
+          Set<String> values = possible.computeIfAbsent(key, it -> new TreeSet<>(Set.of(ABSENT)));
+          if (failure == null) {
+            values.clear();
+          }
+          values.add(value);
+          var unusedPause =
+              cluster
+                  .world()
+                  .time()
+                  .schedule(this::next, Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)));
+        });
   }
 
   private CompletableFuture<?> remove(Bytes key) {
@@ -99,15 +97,14 @@ final class SoleWriter {
   void check() {
     Map<Bytes, Entry> found =
         cluster.await(keyspace.getAll(possible.keySet(), ReadOptions.of(Consistency.QUORUM)));
-    possible.forEach(
-        (key, values) -> {
-          Entry entry = found.get(key);
-          String value = entry == null ? ABSENT : entry.value().toUtf8();
-          if (!values.contains(value)) {
-            throw new AssertionError(
-                "an earlier write of %s reappeared: found \"%s\" instead of one of %s"
-                    .formatted(key, value, values));
-          }
-        });
+    possible.forEach((key, values) -> {
+      Entry entry = found.get(key);
+      String value = entry == null ? ABSENT : entry.value().toUtf8();
+      if (!values.contains(value)) {
+        throw new AssertionError(
+            "an earlier write of %s reappeared: found \"%s\" instead of one of %s"
+                .formatted(key, value, values));
+      }
+    });
   }
 }

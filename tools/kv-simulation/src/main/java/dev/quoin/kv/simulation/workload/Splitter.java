@@ -62,13 +62,12 @@ public final class Splitter {
     }
     var unused =
         send(Request.Action.SPLIT_POOL, shards)
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure == null) {
-                    disturb(shards);
-                  }
-                  cluster.after(PAUSE_MILLIS, this::next);
-                });
+            .whenComplete((done, failure) -> {
+              if (failure == null) {
+                disturb(shards);
+              }
+              cluster.after(PAUSE_MILLIS, this::next);
+            });
   }
 
   private void disturb(int shards) {

@@ -156,19 +156,17 @@ final class StockClient extends ClientLoop implements TransactionalStore {
   void check() {
     Map<Bytes, Bytes> contents = cluster.contents(KEYSPACE);
     Map<String, String> lists = new HashMap<>();
-    contents.forEach(
-        (key, value) -> {
-          if (key.toUtf8().endsWith(LIST)) {
-            lists.put(key.toUtf8().replace(LIST, ""), value.toUtf8());
-          }
-        });
+    contents.forEach((key, value) -> {
+      if (key.toUtf8().endsWith(LIST)) {
+        lists.put(key.toUtf8().replace(LIST, ""), value.toUtf8());
+      }
+    });
     team.history.check(lists);
-    lists.forEach(
-        (counter, names) ->
-            expect(
-                "counter " + counter,
-                contents.get(utf8(counter)),
-                Codec.int64().encode(replay(counter, names))));
+    lists.forEach((counter, names) ->
+        expect(
+            "counter " + counter,
+            contents.get(utf8(counter)),
+            Codec.int64().encode(replay(counter, names))));
   }
 
   /** Checks the results of the listed transactions, and returns the counter that they leave. */

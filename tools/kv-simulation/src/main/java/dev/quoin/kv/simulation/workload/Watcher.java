@@ -111,15 +111,14 @@ final class Watcher implements Runnable {
         throw new AssertionError("a watch missed " + each);
       }
     }
-    observed.forEach(
-        (key, changes) -> {
-          Bytes last = changes.lastEntry().getValue().orElse(null);
-          if (last == null ? contents.containsKey(key) : !last.equals(contents.get(key))) {
-            throw new AssertionError(
-                "a watch last reported %s as %s, but the store has %s"
-                    .formatted(key, last, contents.get(key)));
-          }
-        });
+    observed.forEach((key, changes) -> {
+      Bytes last = changes.lastEntry().getValue().orElse(null);
+      if (last == null ? contents.containsKey(key) : !last.equals(contents.get(key))) {
+        throw new AssertionError(
+            "a watch last reported %s as %s, but the store has %s"
+                .formatted(key, last, contents.get(key)));
+      }
+    });
   }
 
   private @Nullable Bytes valueOf(Bytes key, Version version) {

@@ -161,13 +161,12 @@ public final class WebShop implements Workload {
     track(
         keyspace(PRODUCTS)
             .get(product(number), ReadOptions.of(Consistency.QUORUM))
-            .thenAccept(
-                found -> {
-                  if (found.isPresent() == (number == POPULAR)) {
-                    String what = "a quorum read of %s found %s".formatted(product(number), found);
-                    cluster.world().invariants().broken(what, null);
-                  }
-                }));
+            .thenAccept(found -> {
+              if (found.isPresent() == (number == POPULAR)) {
+                String what = "a quorum read of %s found %s".formatted(product(number), found);
+                cluster.world().invariants().broken(what, null);
+              }
+            }));
   }
 
   /** Counts a call. Its keyspace reports a failure. */

@@ -85,11 +85,10 @@ class EventualRebuildTest {
         options.engine(
             options
                 .engine()
-                .decorate(
-                    engine -> {
-                      engines.add(new BadBlock(engine));
-                      return engines.get(engines.size() - 1);
-                    }));
+                .decorate(engine -> {
+                  engines.add(new BadBlock(engine));
+                  return engines.get(engines.size() - 1);
+                }));
     ClusterDriver cluster = EventualDrill.start(options, 1, seed);
     cluster.client().keyspace(POOL).put(SHARED, utf8(PRECIOUS), STRONG);
     cluster.run(Duration.ofSeconds(2));

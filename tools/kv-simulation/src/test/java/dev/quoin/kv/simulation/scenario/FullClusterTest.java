@@ -171,13 +171,12 @@ class FullClusterTest {
       assertThat(failure(() -> keyspace.put(utf8("key-1"), VALUE)))
           .hasMessageContaining("the disk of node n3 is full");
       assertThat(keyspace.expire(utf8("key-1"), Expiry.after(Duration.ofHours(1)))).isTrue();
-      kv.transact(
-          transaction -> {
-            for (int i = 0; i < 10; i++) {
-              transaction.delete(keyspace.name(), utf8("key-" + i));
-            }
-            return true;
-          });
+      kv.transact(transaction -> {
+        for (int i = 0; i < 10; i++) {
+          transaction.delete(keyspace.name(), utf8("key-" + i));
+        }
+        return true;
+      });
       assertThat(keyspace.count(KeyRange.all())).isEqualTo(10);
 
       resizeDisk(cluster, "n3", 1L << 30);
@@ -186,15 +185,14 @@ class FullClusterTest {
   }
 
   private static boolean move(Kv kv, String from, boolean checksVersion, String to, int bytes) {
-    return kv.transact(
-        tx -> {
-          if (checksVersion && tx.get(Kv.DEFAULT_KEYSPACE, utf8(from)).isEmpty()) {
-            return false;
-          }
-          tx.delete(Kv.DEFAULT_KEYSPACE, utf8(from));
-          tx.put(Kv.DEFAULT_KEYSPACE, utf8(to), Bytes.copyOf(new byte[bytes]));
-          return true;
-        });
+    return kv.transact(tx -> {
+      if (checksVersion && tx.get(Kv.DEFAULT_KEYSPACE, utf8(from)).isEmpty()) {
+        return false;
+      }
+      tx.delete(Kv.DEFAULT_KEYSPACE, utf8(from));
+      tx.put(Kv.DEFAULT_KEYSPACE, utf8(to), Bytes.copyOf(new byte[bytes]));
+      return true;
+    });
   }
 
   @ParameterizedTest
@@ -273,12 +271,11 @@ class FullClusterTest {
       exceedQuota(cluster, keyspace);
 
       boolean isTaken =
-          kv.transact(
-              tx -> {
-                assertThat(tx.get(keyspace.name(), utf8("k"))).isPresent();
-                tx.delete(keyspace.name(), utf8("k"));
-                return tx.tryDecrement(keyspace.name(), utf8("seats"), 1);
-              });
+          kv.transact(tx -> {
+            assertThat(tx.get(keyspace.name(), utf8("k"))).isPresent();
+            tx.delete(keyspace.name(), utf8("k"));
+            return tx.tryDecrement(keyspace.name(), utf8("seats"), 1);
+          });
 
       assertThat(isTaken).isTrue();
       assertThat(keyspace.get(utf8("seats")).orElseThrow().value()).isEqualTo(utf8("1"));

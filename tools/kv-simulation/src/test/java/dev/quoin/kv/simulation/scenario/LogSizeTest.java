@@ -107,12 +107,11 @@ class LogSizeTest {
         ClusterDriver.start(
             SimulationOptions.defaults()
                 .shards(1)
-                .log(
-                    (directory, platform) ->
-                        MmapLog.open(
-                            MmapLogOptions.at(directory)
-                                .withPlatform(platform)
-                                .withFileBytes(fileBytes))),
+                .log((directory, platform) ->
+                    MmapLog.open(
+                        MmapLogOptions.at(directory)
+                            .withPlatform(platform)
+                            .withFileBytes(fileBytes))),
             new NodeLimits(logBytes, 10_000),
             3,
             Seeds.next("a simulated cluster"));

@@ -41,15 +41,14 @@ class OrdinaryServiceTest {
     int[] puts = new int[1];
     SimulationOptions refusing =
         SimulationOptions.defaults()
-            .door(
-                node ->
-                    (context, request, responder) -> {
-                      if (request instanceof Request.Put && ++puts[0] == 50) {
-                        responder.fail(KvException.notApplied(ErrorCode.NO_SPACE, "full"));
-                      } else {
-                        node.handle(context, request, responder);
-                      }
-                    });
+            .door(node ->
+                (context, request, responder) -> {
+                  if (request instanceof Request.Put && ++puts[0] == 50) {
+                    responder.fail(KvException.notApplied(ErrorCode.NO_SPACE, "full"));
+                  } else {
+                    node.handle(context, request, responder);
+                  }
+                });
 
     assertThatThrownBy(() -> run(refusing, 1))
         .isInstanceOf(AssertionError.class)

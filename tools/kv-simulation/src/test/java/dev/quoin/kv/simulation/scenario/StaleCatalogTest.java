@@ -59,12 +59,11 @@ class StaleCatalogTest {
               .toList();
       List<String> victims =
           map.shards(map.keyspace("prices"), KeyRange.all()).stream()
-              .map(
-                  shard ->
-                      shard.replicas().stream()
-                          .sorted(Comparator.comparing(catalog::contains))
-                          .limit(2)
-                          .toList())
+              .map(shard ->
+                  shard.replicas().stream()
+                      .sorted(Comparator.comparing(catalog::contains))
+                      .limit(2)
+                      .toList())
               .filter(pair -> !catalog.containsAll(pair))
               .findFirst()
               .orElseThrow();

@@ -72,11 +72,10 @@ class AbandonedSnapshotTest {
           });
 
       long closedMillis = node.nowMillis();
-      Awaits.until(
-          () -> {
-            node.advance(STEP);
-            return tryOpen(other);
-          });
+      Awaits.until(() -> {
+        node.advance(STEP);
+        return tryOpen(other);
+      });
       assertThat(node.nowMillis() - closedMillis).isLessThan(LIFETIME.toMillis() / 2);
       assertThat(tryOpen(other)).isFalse();
     }

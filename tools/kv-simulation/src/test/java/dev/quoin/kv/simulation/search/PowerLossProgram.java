@@ -75,11 +75,10 @@ final class PowerLossProgram {
 
   /** Takes the engine, the directory, a seed, and whether to answer before the sync. */
   public static void main(String[] arguments) throws InterruptedException {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          System.getLogger("program").log(System.Logger.Level.ERROR, "a call has failed", failure);
-          Runtime.getRuntime().halt(1);
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+      System.getLogger("program").log(System.Logger.Level.ERROR, "a call has failed", failure);
+      Runtime.getRuntime().halt(1);
+    });
     StorageEngineFactory factory =
         switch (arguments[0]) {
           case "rocks" -> new RocksEngineFactory();
@@ -132,10 +131,8 @@ final class PowerLossProgram {
   private void start(SplittableRandom seeds) {
     keyspace.increment(utf8("n0"), 1);
     Watch watch = keyspace.watch(KeyRange.all());
-    new Thread(
-            () ->
-                watch.forEach(
-                    change -> report(Source.WATCH, change.key(), change.value().orElseThrow())))
+    new Thread(() ->
+        watch.forEach(change -> report(Source.WATCH, change.key(), change.value().orElseThrow())))
         .start();
     for (int i = 0; i < THREADS; i++) {
       SplittableRandom random = seeds.split();
@@ -157,16 +154,15 @@ final class PowerLossProgram {
           report(
               Source.TRANSACTION,
               key,
-              kv.<Long>transact(
-                  tx -> {
-                    long next =
-                        tx.get(KEYSPACE, key)
-                                .map(entry -> Codec.int64().decode(entry.value()))
-                                .orElse(0L)
-                            + 1;
-                    tx.put(KEYSPACE, key, Codec.int64().encode(next));
-                    return next;
-                  }));
+              kv.<Long>transact(tx -> {
+                long next =
+                    tx.get(KEYSPACE, key)
+                            .map(entry -> Codec.int64().decode(entry.value()))
+                            .orElse(0L)
+                        + 1;
+                tx.put(KEYSPACE, key, Codec.int64().encode(next));
+                return next;
+              }));
       case 2 ->
           kv.transact(tx -> tx.get(KEYSPACE, key))
               .ifPresent(entry -> report(Source.ONE_READ, entry));

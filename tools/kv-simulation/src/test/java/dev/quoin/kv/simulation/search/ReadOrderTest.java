@@ -60,15 +60,14 @@ class ReadOrderTest {
     write(kv, 0);
     Workers writer = new Workers();
     AtomicInteger checked = new AtomicInteger();
-    writer.start(
-        () -> {
-          for (int round = 1; round <= ROUNDS; round++) {
-            write(kv, round);
-            while (checked.get() < round) {
-              LockSupport.parkNanos(10_000);
-            }
-          }
-        });
+    writer.start(() -> {
+      for (int round = 1; round <= ROUNDS; round++) {
+        write(kv, round);
+        while (checked.get() < round) {
+          LockSupport.parkNanos(10_000);
+        }
+      }
+    });
     try {
       for (int round = 1; round <= ROUNDS; round++) {
         // Mostly gets, which are quick enough to see a write before it returns.
@@ -92,14 +91,13 @@ class ReadOrderTest {
 
   private static void write(Kv kv, int round) {
     Bytes value = utf8(Integer.toString(round));
-    kv.transact(
-        tx -> {
-          tx.put(NAME, ROUND, value);
-          for (int i = 0; i < ROWS; i++) {
-            tx.delete(NAME, row(round - 1, i));
-            tx.put(NAME, row(round, i), value);
-          }
-          return true;
-        });
+    kv.transact(tx -> {
+      tx.put(NAME, ROUND, value);
+      for (int i = 0; i < ROWS; i++) {
+        tx.delete(NAME, row(round - 1, i));
+        tx.put(NAME, row(round, i), value);
+      }
+      return true;
+    });
   }
 }

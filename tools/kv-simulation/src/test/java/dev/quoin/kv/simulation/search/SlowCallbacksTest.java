@@ -65,10 +65,9 @@ class SlowCallbacksTest {
             keyspace
                 .async()
                 .get(KEY)
-                .thenApply(
-                    entry ->
-                        (caller.equals(Thread.currentThread()) || release.join())
-                            && entry.map(Entry::value).equals(Optional.of(VALUE))));
+                .thenApply(entry ->
+                    (caller.equals(Thread.currentThread()) || release.join())
+                        && entry.map(Entry::value).equals(Optional.of(VALUE))));
       }
       // Blocking calls keep working.
       assertThat(keyspace.get(KEY)).isPresent();
@@ -111,10 +110,9 @@ class SlowCallbacksTest {
         AsyncKeyspace async = keyspace.async();
         calls.add(
             (deletes ? async.getAndDelete(key) : async.getAndPut(key, KEY, Expiry.NEVER))
-                .thenApply(
-                    entry ->
-                        (caller.equals(Thread.currentThread()) || release.join())
-                            && entry.map(Entry::value).equals(Optional.of(VALUE))));
+                .thenApply(entry ->
+                    (caller.equals(Thread.currentThread()) || release.join())
+                        && entry.map(Entry::value).equals(Optional.of(VALUE))));
       }
       // Blocking calls keep working.
       assertThat(keyspace.getAndPut(KEY, KEY, Expiry.NEVER)).isEmpty();

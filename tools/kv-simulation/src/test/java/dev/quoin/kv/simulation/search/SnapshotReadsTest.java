@@ -295,10 +295,8 @@ class SnapshotReadsTest {
       }
 
       assertThat(token).matches("[\\w-]+");
-      wrong.forEach(
-          each ->
-              assertFails(
-                  ErrorCode.INVALID_ARGUMENT, "page token", () -> users.page(scan, 1, each)));
+      wrong.forEach(each ->
+          assertFails(ErrorCode.INVALID_ARGUMENT, "page token", () -> users.page(scan, 1, each)));
       assertFails(ErrorCode.INVALID_ARGUMENT, "limit", () -> users.page(scan.limit(1), 1, null));
       users.delete(utf8("b1"));
       assertThat(users.async().page(scan, 1, token).join()).isEqualTo(users.page(scan, 1, token));

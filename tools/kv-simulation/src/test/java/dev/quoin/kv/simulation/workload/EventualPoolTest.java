@@ -116,13 +116,11 @@ class EventualPoolTest {
         .hasMessageContaining("expected: LOCAL or QUORUM");
     assertThatThrownBy(() -> keyspace.scan(Scan.all().with(QUORUM)))
         .hasMessageContaining("use LOCAL for a scan");
-    assertThatThrownBy(
-            () ->
-                kv.transact(
-                    tx -> {
-                      tx.put(EventualPool.FAST, key, key);
-                      return key;
-                    }))
+    assertThatThrownBy(() ->
+            kv.transact(tx -> {
+              tx.put(EventualPool.FAST, key, key);
+              return key;
+            }))
         .hasMessageContaining("eventual");
   }
 
@@ -223,15 +221,13 @@ class EventualPoolTest {
   /** Returns a node that knows that it no longer holds the eventual shard that it began with. */
   private static Optional<String> leaving(ClusterDriver cluster) {
     return Stream.of("n1", "n2", "n3")
-        .filter(
-            name -> {
-              Cluster node = Objects.requireNonNull(cluster.node(name).cluster());
-              ShardMap map = node.shardMap();
-              return map.pools().get(map.keyspace(EventualPool.FAST).pool()).shards().stream()
-                  .anyMatch(
-                      shard ->
-                          !Members.of(node.catalog(), shard.group()).all().contains(name + "#1"));
-            })
+        .filter(name -> {
+          Cluster node = Objects.requireNonNull(cluster.node(name).cluster());
+          ShardMap map = node.shardMap();
+          return map.pools().get(map.keyspace(EventualPool.FAST).pool()).shards().stream()
+              .anyMatch(
+                  shard -> !Members.of(node.catalog(), shard.group()).all().contains(name + "#1"));
+        })
         .findFirst();
   }
 

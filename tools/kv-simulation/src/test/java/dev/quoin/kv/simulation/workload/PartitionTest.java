@@ -51,12 +51,11 @@ class PartitionTest {
       CompletableFuture<?> call =
           random.nextBoolean() ? keyspace.put(key, Bytes.utf8("v" + calls)) : keyspace.get(key);
       var unused =
-          call.whenComplete(
-              (done, failure) -> {
-                failures += failure == null ? 0 : 1;
-                slowestNanos = Math.max(slowestNanos, cluster.world().time().nanos() - began);
-                var unusedPause = cluster.world().time().schedule(this::next, Duration.ofMillis(5));
-              });
+          call.whenComplete((done, failure) -> {
+            failures += failure == null ? 0 : 1;
+            slowestNanos = Math.max(slowestNanos, cluster.world().time().nanos() - began);
+            var unusedPause = cluster.world().time().schedule(this::next, Duration.ofMillis(5));
+          });
     }
   }
 

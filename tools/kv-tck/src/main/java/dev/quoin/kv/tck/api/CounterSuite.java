@@ -62,14 +62,12 @@ abstract class CounterSuite extends KvSuite {
   @Test
   void seesTheTransactionsOwnWrites() {
     users.put(SEATS, utf8("1"));
-    kv.inTransaction(
-        tx -> {
-          tx.increment(users.name(), SEATS, 2);
-          assertThat(List.of(take(tx, 2), take(tx, 2), take(tx, 1)))
-              .containsExactly(true, false, true);
-          tx.put(users.name(), SEATS, utf8("7"));
-          assertThat(List.of(take(tx, 8), take(tx, 3))).containsExactly(false, true);
-        });
+    kv.inTransaction(tx -> {
+      tx.increment(users.name(), SEATS, 2);
+      assertThat(List.of(take(tx, 2), take(tx, 2), take(tx, 1))).containsExactly(true, false, true);
+      tx.put(users.name(), SEATS, utf8("7"));
+      assertThat(List.of(take(tx, 8), take(tx, 3))).containsExactly(false, true);
+    });
     assertThat(seats()).isEqualTo(4);
   }
 
@@ -96,14 +94,13 @@ abstract class CounterSuite extends KvSuite {
   /** Runs a function that also writes, and changes the counter before its first commit. */
   private boolean racingWith(String value, Function<Transaction, Boolean> work) {
     AtomicBoolean isFirst = new AtomicBoolean(true);
-    return kv.transact(
-        tx -> {
-          boolean result = work.apply(tx);
-          tx.put(users.name(), RECEIPT, utf8(Boolean.toString(result)));
-          if (isFirst.getAndSet(false)) {
-            users.put(SEATS, utf8(value));
-          }
-          return result;
-        });
+    return kv.transact(tx -> {
+      boolean result = work.apply(tx);
+      tx.put(users.name(), RECEIPT, utf8(Boolean.toString(result)));
+      if (isFirst.getAndSet(false)) {
+        users.put(SEATS, utf8(value));
+      }
+      return result;
+    });
   }
 }

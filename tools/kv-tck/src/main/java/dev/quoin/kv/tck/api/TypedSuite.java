@@ -114,12 +114,11 @@ abstract class TypedSuite extends KvSuite {
   @Test
   void scanStreamsFetchPagesLazily() {
     TypedKeyspace<Long, String> rows = users.typed(Codec.orderedInt64(), Codec.utf8());
-    rows.batch(
-        batch -> {
-          for (long i = -50; i < 50; i++) {
-            batch.put(i, "row " + i);
-          }
-        });
+    rows.batch(batch -> {
+      for (long i = -50; i < 50; i++) {
+        batch.put(i, "row " + i);
+      }
+    });
     Scan smallPages = Scan.all().pageBytes(100);
     assertThat(rows.scan(smallPages).next()).isNotNull();
     assertThat(rows.keys(smallPages)).hasSize(100).isSorted();
@@ -213,13 +212,12 @@ abstract class TypedSuite extends KvSuite {
     List<CompletableFuture<Void>> counters = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       counters.add(
-          CompletableFuture.runAsync(
-              () -> {
-                for (int n = 0; n < 100; n++) {
-                  map.merge("visits", 1L, Long::sum);
-                  map.compute("last", (key, value) -> value == null ? 1L : null);
-                }
-              }));
+          CompletableFuture.runAsync(() -> {
+            for (int n = 0; n < 100; n++) {
+              map.merge("visits", 1L, Long::sum);
+              map.compute("last", (key, value) -> value == null ? 1L : null);
+            }
+          }));
     }
     counters.forEach(CompletableFuture::join);
     assertThat(map).isEqualTo(Map.of("visits", 400L));

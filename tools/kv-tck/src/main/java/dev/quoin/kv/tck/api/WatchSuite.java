@@ -186,12 +186,11 @@ abstract class WatchSuite extends KvSuite {
     try (Watch watch = users.watch(KeyRange.all())) {
       for (int writer = 0; writer < writers; writer++) {
         Bytes key = utf8("w" + writer % 2);
-        threads.execute(
-            () -> {
-              for (int i = 0; i < writes; i++) {
-                users.increment(key, 1);
-              }
-            });
+        threads.execute(() -> {
+          for (int i = 0; i < writes; i++) {
+            users.increment(key, 1);
+          }
+        });
       }
       Map<Bytes, Long> last = new HashMap<>();
       for (int i = 0; i < writers * writes; i++) {

@@ -249,17 +249,15 @@ public abstract class ConsensusTck {
       Consensus loop = leader.consensus;
       List<String> ran = new CopyOnWriteArrayList<>();
       leader.holdSyncs();
-      loop.execute(
-          () -> {
-            loop.execute(() -> ran.add("second"));
-            ran.add("first");
-          });
+      loop.execute(() -> {
+        loop.execute(() -> ran.add("second"));
+        ran.add("first");
+      });
       group.until(() -> ran.size() == 2);
-      loop.beforeSync(
-          () -> {
-            leader.storage.saveIdentity(leader.id, true);
-            loop.whenDurable(() -> ran.add("durable"));
-          });
+      loop.beforeSync(() -> {
+        leader.storage.saveIdentity(leader.id, true);
+        loop.whenDurable(() -> ran.add("durable"));
+      });
       group.until(() -> leader.isSyncHeld || ran.size() == 3);
 
       assertThat(ran).containsExactly("first", "second");

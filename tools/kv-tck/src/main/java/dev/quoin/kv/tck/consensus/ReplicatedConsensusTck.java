@@ -172,11 +172,10 @@ public abstract class ReplicatedConsensusTck extends ConsensusTck {
       IntStream.range(0, 5).forEach(i -> group.commit("missed"));
       long index = group.commit("two");
       for (TestMember member : group.othersThan(absent)) {
-        group.until(
-            () -> {
-              member.group.compact(index, List.of(absent.id));
-              return member.storage.firstIndex() > absent.storage.lastIndex() + 2;
-            });
+        group.until(() -> {
+          member.group.compact(index, List.of(absent.id));
+          return member.storage.firstIndex() > absent.storage.lastIndex() + 2;
+        });
       }
       group.heal();
       group.until(() -> absent.machine.wasAskedForState);
@@ -198,10 +197,8 @@ public abstract class ReplicatedConsensusTck extends ConsensusTck {
       awaitEverywhere(group, group.commit("two"));
       assertThat(added.group.role()).isEqualTo(ReplicaStatus.Role.LEARNER);
       assertThat(added.group.membership().voters()).doesNotContain(added.id);
-      group.until(
-          () ->
-              group.onLeader(it -> it.group.progress()).matchIndexes().getOrDefault(added.id, 0L)
-                  > 0);
+      group.until(() ->
+          group.onLeader(it -> it.group.progress()).matchIndexes().getOrDefault(added.id, 0L) > 0);
 
       group.onLeader(leader -> leader.group.addVoter(added.id));
       group.onLeader(leader -> leader.group.addVoter(added.id));

@@ -117,26 +117,24 @@ final class TestGroup implements AutoCloseable {
   /** Waits for a leader that is not isolated. */
   TestMember leader() {
     AtomicReference<@Nullable TestMember> found = new AtomicReference<>();
-    until(
-        () ->
-            members().stream()
-                .filter(member -> member.leads() && !isolated.contains(member.id))
-                .max(Comparator.comparingInt(member -> member.group.term()))
-                .map(member -> found.compareAndSet(null, member))
-                .isPresent());
+    until(() ->
+        members().stream()
+            .filter(member -> member.leads() && !isolated.contains(member.id))
+            .max(Comparator.comparingInt(member -> member.group.term()))
+            .map(member -> found.compareAndSet(null, member))
+            .isPresent());
     return Objects.requireNonNull(found.get());
   }
 
   /** Calls the leader until a call succeeds, because a busy machine may cause an election. */
   <T> T onLeader(Function<TestMember, CompletableFuture<T>> call) {
     AtomicReference<CompletableFuture<T>> last = new AtomicReference<>();
-    until(
-        () -> {
-          CompletableFuture<T> attempt = call.apply(leader());
-          last.set(attempt);
-          until(attempt::isDone);
-          return !attempt.isCompletedExceptionally();
-        });
+    until(() -> {
+      CompletableFuture<T> attempt = call.apply(leader());
+      last.set(attempt);
+      until(attempt::isDone);
+      return !attempt.isCompletedExceptionally();
+    });
     return Objects.requireNonNull(last.get()).join();
   }
 

@@ -41,14 +41,13 @@ public final class CrashableFiles implements FileStore {
   /** An atomic change of directory entries. A null inode removes the entry. */
   private record NameChange(Map<Path, @Nullable Inode> names) {
     void applyTo(Map<Path, Inode> target) {
-      names.forEach(
-          (name, inode) -> {
-            if (inode == null) {
-              target.remove(name);
-            } else {
-              target.put(name, inode);
-            }
-          });
+      names.forEach((name, inode) -> {
+        if (inode == null) {
+          target.remove(name);
+        } else {
+          target.put(name, inode);
+        }
+      });
     }
 
     boolean touches(Path directory) {
@@ -181,12 +180,11 @@ public final class CrashableFiles implements FileStore {
   private CrashableFiles successor(Map<Path, Inode> survivors, Recovery recovery) {
     CrashableFiles next = new CrashableFiles();
     Map<Inode, Inode> copies = new HashMap<>();
-    survivors.forEach(
-        (name, inode) -> {
-          Inode copy = copies.computeIfAbsent(inode, recovery::of);
-          next.names.put(name, copy);
-          next.durableNames.put(name, copy);
-        });
+    survivors.forEach((name, inode) -> {
+      Inode copy = copies.computeIfAbsent(inode, recovery::of);
+      next.names.put(name, copy);
+      next.durableNames.put(name, copy);
+    });
     next.directories.addAll(directories);
     return next;
   }
@@ -297,12 +295,11 @@ public final class CrashableFiles implements FileStore {
     begin();
     move(names, from, to);
     move(durableNames, from, to);
-    pending.replaceAll(
-        change -> {
-          Map<Path, @Nullable Inode> moved = new HashMap<>(change.names);
-          move(moved, from, to);
-          return new NameChange(moved);
-        });
+    pending.replaceAll(change -> {
+      Map<Path, @Nullable Inode> moved = new HashMap<>(change.names);
+      move(moved, from, to);
+      return new NameChange(moved);
+    });
     for (Path directory : List.copyOf(directories)) {
       if (directory.startsWith(from)) {
         directories.remove(directory);

@@ -45,12 +45,11 @@ final class TransactionOrder {
       transactions
           .get(i)
           .read()
-          .forEach(
-              (list, text) ->
-                  addRead(
-                      reader,
-                      TransactionHistory.names(text).size(),
-                      lists.getOrDefault(list, List.of())));
+          .forEach((list, text) ->
+              addRead(
+                  reader,
+                  TransactionHistory.names(text).size(),
+                  lists.getOrDefault(list, List.of())));
     }
     addTimes();
   }

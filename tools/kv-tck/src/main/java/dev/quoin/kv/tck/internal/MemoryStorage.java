@@ -123,11 +123,10 @@ public final class MemoryStorage implements GroupStorage {
     check(
         newTerm > term || (newTerm == term && (vote == null || vote.equals(newVote))),
         "a term does not decrease, and its vote does not change");
-    write(
-        it -> {
-          it.term = newTerm;
-          it.vote = newVote;
-        });
+    write(it -> {
+      it.term = newTerm;
+      it.vote = newVote;
+    });
   }
 
   @Override
@@ -175,14 +174,13 @@ public final class MemoryStorage implements GroupStorage {
   @Override
   public synchronized void saveSnapshot(GroupSnapshot next) {
     check(next.index() > snapshotIndex(), "a snapshot is later than the last");
-    write(
-        it -> {
-          LoggedEntry last = it.entries.get(next.index());
-          if (last == null || last.term() != next.term()) {
-            it.entries.headMap(next.index(), true).clear();
-          }
-          it.snapshot = next;
-        });
+    write(it -> {
+      LoggedEntry last = it.entries.get(next.index());
+      if (last == null || last.term() != next.term()) {
+        it.entries.headMap(next.index(), true).clear();
+      }
+      it.snapshot = next;
+    });
   }
 
   @Override

@@ -91,11 +91,10 @@ final class Contents {
   /** Returns the changes that rebuild these contents from an empty engine. */
   List<Change> asChanges() {
     List<Change> changes = new ArrayList<>();
-    numbers.forEach(
-        (name, number) -> {
-          changes.add(Change.make(number, name));
-          existing(number).forEach((key, value) -> changes.add(Change.put(number, key, value)));
-        });
+    numbers.forEach((name, number) -> {
+      changes.add(Change.make(number, name));
+      existing(number).forEach((key, value) -> changes.add(Change.put(number, key, value)));
+    });
     return changes;
   }
 

@@ -145,14 +145,13 @@ final class LoopbackCall implements Call, Responder {
   /** Schedules the handler's {@code onReady} callback, if any. */
   private void wake(@Nullable Runnable ready) {
     if (ready != null) {
-      connection.towardsNode(
-          () -> {
-            try {
-              ready.run();
-            } catch (RuntimeException | Error e) {
-              failWith(e);
-            }
-          });
+      connection.towardsNode(() -> {
+        try {
+          ready.run();
+        } catch (RuntimeException | Error e) {
+          failWith(e);
+        }
+      });
     }
   }
 
@@ -242,18 +241,17 @@ final class LoopbackCall implements Call, Responder {
   }
 
   private void notifyListener(Runnable what) {
-    connection.towardsCaller(
-        () -> {
-          if (listenerFailed) {
-            return;
-          }
-          try {
-            what.run();
-          } catch (RuntimeException | Error e) {
-            listenerFailed = true;
-            LOG.log(System.Logger.Level.WARNING, "a call's listener threw an exception", e);
-            cancel();
-          }
-        });
+    connection.towardsCaller(() -> {
+      if (listenerFailed) {
+        return;
+      }
+      try {
+        what.run();
+      } catch (RuntimeException | Error e) {
+        listenerFailed = true;
+        LOG.log(System.Logger.Level.WARNING, "a call's listener threw an exception", e);
+        cancel();
+      }
+    });
   }
 }

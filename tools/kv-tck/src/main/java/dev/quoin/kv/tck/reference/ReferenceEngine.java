@@ -124,30 +124,28 @@ public final class ReferenceEngine implements StorageEngine {
       throw invalid(
           "table name: '%s' (expected: 1 to 64 characters of A-Z a-z 0-9 . _ -)".formatted(name));
     }
-    return inside(
-        () -> {
-          int number;
-          long sequence = journal.appended();
-          synchronized (lock) {
-            Integer known = contents.number(name);
-            number = known != null ? known : ++tables;
-            if (known == null) {
-              sequence = applyLocked(List.of(Change.make(number, name)));
-            }
-          }
-          journal.sync(sequence);
-          return new ReferenceTable(this, name, number);
-        });
+    return inside(() -> {
+      int number;
+      long sequence = journal.appended();
+      synchronized (lock) {
+        Integer known = contents.number(name);
+        number = known != null ? known : ++tables;
+        if (known == null) {
+          sequence = applyLocked(List.of(Change.make(number, name)));
+        }
+      }
+      journal.sync(sequence);
+      return new ReferenceTable(this, name, number);
+    });
   }
 
   @Override
   public Set<String> tableNames() {
-    return inside(
-        () -> {
-          synchronized (lock) {
-            return contents.names();
-          }
-        });
+    return inside(() -> {
+      synchronized (lock) {
+        return contents.names();
+      }
+    });
   }
 
   @Override
@@ -180,18 +178,17 @@ public final class ReferenceEngine implements StorageEngine {
   }
 
   private void apply(List<Change> changes, Durability durability) {
-    inside(
-        () -> {
-          long sequence;
-          synchronized (lock) {
-            changes.forEach(change -> contents.table(change.table()));
-            sequence = changes.isEmpty() ? journal.appended() : applyLocked(changes);
-          }
-          if (durability == Durability.SYNC) {
-            journal.sync(sequence);
-          }
-          return sequence;
-        });
+    inside(() -> {
+      long sequence;
+      synchronized (lock) {
+        changes.forEach(change -> contents.table(change.table()));
+        sequence = changes.isEmpty() ? journal.appended() : applyLocked(changes);
+      }
+      if (durability == Durability.SYNC) {
+        journal.sync(sequence);
+      }
+      return sequence;
+    });
   }
 
   private long applyLocked(List<Change> changes) {
@@ -202,11 +199,10 @@ public final class ReferenceEngine implements StorageEngine {
 
   @Override
   public void sync() {
-    inside(
-        () -> {
-          journal.sync(journal.appended());
-          return true;
-        });
+    inside(() -> {
+      journal.sync(journal.appended());
+      return true;
+    });
   }
 
   @Override
@@ -233,52 +229,48 @@ public final class ReferenceEngine implements StorageEngine {
   }
 
   private Contents frozen() {
-    return inside(
-        () -> {
-          synchronized (lock) {
-            return contents.freeze();
-          }
-        });
+    return inside(() -> {
+      synchronized (lock) {
+        return contents.freeze();
+      }
+    });
   }
 
   @Override
   public void checkpoint(Path target) {
-    inside(
-        () -> {
-          Path parent = target.toAbsolutePath().getParent();
-          if (files.exists(target) || parent == null || !files.exists(parent)) {
-            throw invalid(
-                "cannot create checkpoint " + target + "; it must not exist, and its parent must");
-          }
-          try {
-            files.createDirectories(target);
-            Journal.create(files, target, frozen().asChanges());
-            EngineDirectory.mark(files, target, NAME, FORMAT);
-          } catch (IOException e) {
-            throw ioError("cannot write checkpoint " + target, e);
-          }
-          return true;
-        });
+    inside(() -> {
+      Path parent = target.toAbsolutePath().getParent();
+      if (files.exists(target) || parent == null || !files.exists(parent)) {
+        throw invalid(
+            "cannot create checkpoint " + target + "; it must not exist, and its parent must");
+      }
+      try {
+        files.createDirectories(target);
+        Journal.create(files, target, frozen().asChanges());
+        EngineDirectory.mark(files, target, NAME, FORMAT);
+      } catch (IOException e) {
+        throw ioError("cannot write checkpoint " + target, e);
+      }
+      return true;
+    });
   }
 
   @Override
   public void compact() {
-    inside(
-        () -> {
-          journal.rewrite(lock, contents::asChanges);
-          return true;
-        });
+    inside(() -> {
+      journal.rewrite(lock, contents::asChanges);
+      return true;
+    });
   }
 
   @Override
   public void verify() {
-    inside(
-        () -> {
-          synchronized (lock) {
-            journal.verify();
-          }
-          return true;
-        });
+    inside(() -> {
+      synchronized (lock) {
+        journal.verify();
+      }
+      return true;
+    });
   }
 
   @Override
@@ -293,15 +285,14 @@ public final class ReferenceEngine implements StorageEngine {
 
   @Override
   public EngineStatistics statistics() {
-    return inside(
-        () -> {
-          synchronized (lock) {
-            long live = contents.liveBytes();
-            long disk = journal.bytes();
-            return new EngineStatistics(
-                contents.entryCount(), live, disk, live, Math.max(0, disk - live), Map.of());
-          }
-        });
+    return inside(() -> {
+      synchronized (lock) {
+        long live = contents.liveBytes();
+        long disk = journal.bytes();
+        return new EngineStatistics(
+            contents.entryCount(), live, disk, live, Math.max(0, disk - live), Map.of());
+      }
+    });
   }
 
   @Override

@@ -167,9 +167,8 @@ abstract class HistorySuite extends ReplicationSuite {
           () ->
               workers.hasFailed()
                   || written.entrySet().stream()
-                      .allMatch(
-                          each ->
-                              each.getValue().get() >= before.getOrDefault(each.getKey(), 0) + 3));
+                      .allMatch(each ->
+                          each.getValue().get() >= before.getOrDefault(each.getKey(), 0) + 3));
     }
 
     @Override

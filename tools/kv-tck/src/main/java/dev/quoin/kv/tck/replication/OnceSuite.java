@@ -62,20 +62,19 @@ abstract class OnceSuite extends ReplicationSuite {
     for (int i = 0; i < CLIENTS; i++) {
       Keyspace keyspace = connect();
       int client = i;
-      clients.start(
-          () -> {
-            for (int number = 0; !ended.get() && !clients.hasFailed(); number++) {
-              Bytes key = key(client + "-" + number);
-              try {
-                assertThat(keyspace.putIfAbsent(key, Bytes.EMPTY))
-                    .as("result of the only putIfAbsent of %s", key)
-                    .isPresent();
-                writes.incrementAndGet();
-              } catch (KvException e) {
-                assertAllowedError(e);
-              }
-            }
-          });
+      clients.start(() -> {
+        for (int number = 0; !ended.get() && !clients.hasFailed(); number++) {
+          Bytes key = key(client + "-" + number);
+          try {
+            assertThat(keyspace.putIfAbsent(key, Bytes.EMPTY))
+                .as("result of the only putIfAbsent of %s", key)
+                .isPresent();
+            writes.incrementAndGet();
+          } catch (KvException e) {
+            assertAllowedError(e);
+          }
+        }
+      });
     }
     injectFaults(clients);
   }
@@ -92,29 +91,28 @@ abstract class OnceSuite extends ReplicationSuite {
     for (int i = 0; i < CLIENTS; i++) {
       Keyspace keyspace = connect();
       int client = i;
-      clients.start(
-          () -> {
-            for (int number = 0; !ended.get() && !clients.hasFailed(); number++) {
-              String attempt = client + "-" + number;
-              try {
-                Entry entry = keyspace.get(key).orElseThrow();
-                Count count = Count.of(entry);
-                seen.add(count.attempt);
-                Bytes next = new Count(count.value + 1, attempt).toBytes();
-                if (keyspace.compareAndSet(key, entry.version(), next).isPresent()) {
-                  acknowledged.add(attempt);
-                  writes.incrementAndGet();
-                } else {
-                  notApplied.add(attempt);
-                }
-              } catch (KvException e) {
-                assertAllowedError(e);
-                if (e.outcome() == Outcome.NOT_APPLIED) {
-                  notApplied.add(attempt);
-                }
-              }
+      clients.start(() -> {
+        for (int number = 0; !ended.get() && !clients.hasFailed(); number++) {
+          String attempt = client + "-" + number;
+          try {
+            Entry entry = keyspace.get(key).orElseThrow();
+            Count count = Count.of(entry);
+            seen.add(count.attempt);
+            Bytes next = new Count(count.value + 1, attempt).toBytes();
+            if (keyspace.compareAndSet(key, entry.version(), next).isPresent()) {
+              acknowledged.add(attempt);
+              writes.incrementAndGet();
+            } else {
+              notApplied.add(attempt);
             }
-          });
+          } catch (KvException e) {
+            assertAllowedError(e);
+            if (e.outcome() == Outcome.NOT_APPLIED) {
+              notApplied.add(attempt);
+            }
+          }
+        }
+      });
     }
     injectFaults(clients);
     Keyspace keyspace = connect();

@@ -60,20 +60,18 @@ abstract class RouteSuite extends ReplicationSuite {
     AtomicInteger read = new AtomicInteger();
     Workers clients = new Workers();
     Keyspace writer = connect();
-    clients.start(
-        () -> {
-          for (int i = 0; !ended.get() && !clients.hasFailed(); i++) {
-            call(written, () -> writer.batch(batch(keys, Bytes.utf8("v" + written))));
-          }
-        });
+    clients.start(() -> {
+      for (int i = 0; !ended.get() && !clients.hasFailed(); i++) {
+        call(written, () -> writer.batch(batch(keys, Bytes.utf8("v" + written))));
+      }
+    });
     for (String node : store.nodes()) {
       Keyspace reader = connect(node);
-      clients.start(
-          () -> {
-            while (!ended.get() && !clients.hasFailed()) {
-              LEVELS.forEach(level -> call(read, () -> assertAtomicReads(reader, keys, level)));
-            }
-          });
+      clients.start(() -> {
+        while (!ended.get() && !clients.hasFailed()) {
+          LEVELS.forEach(level -> call(read, () -> assertAtomicReads(reader, keys, level)));
+        }
+      });
     }
     SplittableRandom random = new SplittableRandom(Seeds.next("batches"));
     try {

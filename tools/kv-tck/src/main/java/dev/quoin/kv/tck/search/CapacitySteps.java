@@ -51,19 +51,18 @@ final class CapacitySteps {
 
   /** Waits until every keyspace fits its capacity, and removes the victims from the model. */
   static void awaitEvictions(Run run) {
-    run.model.capacities.forEach(
-        (name, capacity) -> {
-          List<Stored> all =
-              run.model.entries.values().stream()
-                  .filter(it -> it.id().keyspace().equals(name) && it.end().lease() == null)
-                  .toList();
-          if (!fits(all, capacity)) {
-            run.await(
-                () -> name + " to shrink to " + capacity,
-                () -> fits(survivors(run, name, all), capacity));
-            evict(run, all, survivors(run, name, all), capacity);
-          }
-        });
+    run.model.capacities.forEach((name, capacity) -> {
+      List<Stored> all =
+          run.model.entries.values().stream()
+              .filter(it -> it.id().keyspace().equals(name) && it.end().lease() == null)
+              .toList();
+      if (!fits(all, capacity)) {
+        run.await(
+            () -> name + " to shrink to " + capacity,
+            () -> fits(survivors(run, name, all), capacity));
+        evict(run, all, survivors(run, name, all), capacity);
+      }
+    });
   }
 
   private static boolean fits(List<Stored> entries, Capacity capacity) {

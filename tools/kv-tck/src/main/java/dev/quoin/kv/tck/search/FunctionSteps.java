@@ -125,11 +125,10 @@ final class FunctionSteps {
           return results;
         };
     Supplier<Object> result =
-        replay(
-            () ->
-                isAsync
-                    ? run.stack.await(run.kv().transactAsync(function))
-                    : run.kv().transact(function));
+        replay(() ->
+            isAsync
+                ? run.stack.await(run.kv().transactAsync(function))
+                : run.kv().transact(function));
     run.check(draft -> calls.stream().map(call -> call.onModel.apply(run, draft)).toList(), result);
   }
 

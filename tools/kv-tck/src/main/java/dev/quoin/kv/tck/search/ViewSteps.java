@@ -86,11 +86,10 @@ final class ViewSteps {
               draft -> Collections.nCopies(2, RangeSteps.scan(draft, name, scan, true)),
               () ->
                   run.kv()
-                      .transact(
-                          tx ->
-                              List.of(
-                                  all(size, token -> typed.in(tx).page(scan, size, token)),
-                                  typed.in(tx).stream(scan).toList())));
+                      .transact(tx ->
+                          List.of(
+                              all(size, token -> typed.in(tx).page(scan, size, token)),
+                              typed.in(tx).stream(scan).toList())));
         });
   }
 

@@ -54,13 +54,12 @@ final class WatchCheck implements AutoCloseable {
     this.range = range;
     this.options = options;
     this.isTyped = isTyped;
-    run.model.history.forEach(
-        (id, events) -> {
-          int end = events.size();
-          // The store may not have noticed the last expiry yet.
-          positions.put(
-              id, end > 0 && events.get(end - 1).isExpiry ? Set.of(end - 1, end) : Set.of(end));
-        });
+    run.model.history.forEach((id, events) -> {
+      int end = events.size();
+      // The store may not have noticed the last expiry yet.
+      positions.put(
+          id, end > 0 && events.get(end - 1).isExpiry ? Set.of(end - 1, end) : Set.of(end));
+    });
     this.source = open(options);
   }
 
@@ -139,15 +138,12 @@ final class WatchCheck implements AutoCloseable {
   private List<Id> due() {
     return run.model.history.keySet().stream()
         .filter(id -> id.isIn(keyspace, range))
-        .filter(
-            id ->
-                positions(id).stream()
-                    .allMatch(
-                        at ->
-                            run.model.events(id).stream()
-                                .skip(at)
-                                .anyMatch(
-                                    it -> !it.isOptional && it.dueMillis <= run.model.nowMillis())))
+        .filter(id ->
+            positions(id).stream()
+                .allMatch(at ->
+                    run.model.events(id).stream()
+                        .skip(at)
+                        .anyMatch(it -> !it.isOptional && it.dueMillis <= run.model.nowMillis())))
         .toList();
   }
 

@@ -54,11 +54,10 @@ final class WatchSteps {
     Map<WatchCheck, String> tokens = new LinkedHashMap<>();
     run.watches.values().forEach(watch -> tokens.put(watch, watch.pause(false)));
     restart.run();
-    tokens.forEach(
-        (watch, token) -> {
-          watch.allowLostHistory();
-          watch.resume(token);
-        });
+    tokens.forEach((watch, token) -> {
+      watch.allowLostHistory();
+      watch.resume(token);
+    });
     run.watches.values().removeIf(WatchCheck::hasEnded);
   }
 }

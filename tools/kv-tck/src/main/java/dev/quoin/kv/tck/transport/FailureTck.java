@@ -63,16 +63,14 @@ abstract class FailureTck extends TransportSuite {
   void aHandlerThatThrowsFailsThatCallOnly() throws Exception {
     CallProbe before = call(read(0));
     TestNode.Arrival waiting = node.next();
-    node.handleWith(
-        (context, request, responder) -> {
-          throw new IllegalStateException("thrown by the test");
-        });
+    node.handleWith((context, request, responder) -> {
+      throw new IllegalStateException("thrown by the test");
+    });
     assertFailed(call(read(1)).failure(), ErrorCode.INTERNAL, Outcome.NOT_APPLIED);
     assertFailed(call(write(1)).failure(), ErrorCode.INTERNAL, Outcome.IN_DOUBT);
-    node.handleWith(
-        (context, request, responder) -> {
-          throw new AssertionError("thrown by the test");
-        });
+    node.handleWith((context, request, responder) -> {
+      throw new AssertionError("thrown by the test");
+    });
     assertFailed(call(write(2)).failure(), ErrorCode.INTERNAL, Outcome.IN_DOUBT);
     waiting.answer(TestNode.echoOf(read(0)));
     assertThat(before.answer()).isEqualTo(TestNode.echoOf(read(0)));
@@ -81,11 +79,10 @@ abstract class FailureTck extends TransportSuite {
 
   @Test
   void aHandlerThatThrowsAfterRespondingDoesNotFailTheCall() throws Exception {
-    node.handleWith(
-        (context, request, responder) -> {
-          TestNode.echo(context, request, responder);
-          throw new IllegalStateException("thrown by the test");
-        });
+    node.handleWith((context, request, responder) -> {
+      TestNode.echo(context, request, responder);
+      throw new IllegalStateException("thrown by the test");
+    });
     assertThat(call(write(1)).answer()).isEqualTo(TestNode.echoOf(write(1)));
     assertUsable(connection);
   }
@@ -94,21 +91,19 @@ abstract class FailureTck extends TransportSuite {
   void responsesSentAfterACallHasEndedNeverReachTheClient() throws Exception {
     KvException failure = KvException.notApplied(ErrorCode.NOT_FOUND, "first failure");
     Response first = TestNode.echoOf(read(1));
-    node.handleWith(
-        (context, request, responder) -> {
-          responder.answer(first, true);
-          responder.answer(Response.Found.NOTHING, true);
-          responder.fail(failure);
-          responder.answer(Response.Found.NOTHING, false);
-        });
+    node.handleWith((context, request, responder) -> {
+      responder.answer(first, true);
+      responder.answer(Response.Found.NOTHING, true);
+      responder.fail(failure);
+      responder.answer(Response.Found.NOTHING, false);
+    });
     CallProbe answered = call(read(1));
     assertThat(answered.answer()).isEqualTo(first);
-    node.handleWith(
-        (context, request, responder) -> {
-          responder.fail(failure);
-          responder.answer(first, true);
-          responder.fail(KvException.notApplied(ErrorCode.INTERNAL, "late failure"));
-        });
+    node.handleWith((context, request, responder) -> {
+      responder.fail(failure);
+      responder.answer(first, true);
+      responder.fail(KvException.notApplied(ErrorCode.INTERNAL, "late failure"));
+    });
     CallProbe failed = call(read(1));
     assertFailed(failed.failure(), ErrorCode.NOT_FOUND, Outcome.NOT_APPLIED);
     assertUsable(connection);
@@ -119,10 +114,9 @@ abstract class FailureTck extends TransportSuite {
 
   @Test
   void anErrorResponseIsDeliveredToTheFailureCallback() throws Exception {
-    node.handleWith(
-        (context, request, responder) ->
-            responder.answer(
-                new Response.Failed(ErrorCode.NO_SPACE, Outcome.NOT_APPLIED, "full"), true));
+    node.handleWith((context, request, responder) ->
+        responder.answer(
+            new Response.Failed(ErrorCode.NO_SPACE, Outcome.NOT_APPLIED, "full"), true));
     KvException failure = call(write(1)).failure();
     assertFailed(failure, ErrorCode.NO_SPACE, Outcome.NOT_APPLIED);
     assertThat(failure).hasMessage("full");
@@ -148,9 +142,8 @@ abstract class FailureTck extends TransportSuite {
     node.echoes();
     connection.call(within(LONG), read(1), broken);
     connection.call(within(LONG), write(1), broken).cancel();
-    node.handleWith(
-        (context, request, responder) ->
-            responder.fail(KvException.notApplied(ErrorCode.NOT_FOUND, "gone")));
+    node.handleWith((context, request, responder) ->
+        responder.fail(KvException.notApplied(ErrorCode.NOT_FOUND, "gone")));
     connection.call(within(LONG), read(2), broken);
     assertFailed(call(read(3)).failure(), ErrorCode.NOT_FOUND, Outcome.NOT_APPLIED);
     waiting.answer(TestNode.echoOf(read(0)));

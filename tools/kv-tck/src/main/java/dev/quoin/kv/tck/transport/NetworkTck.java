@@ -141,17 +141,16 @@ abstract class NetworkTck extends TransportSuite {
     BlockingQueue<PageSource> sources = new LinkedBlockingQueue<>();
     BlockingQueue<TestNode.Arrival> scans = new LinkedBlockingQueue<>();
     Bytes page = UnsafeBytes.wrap(new byte[PAGE_BYTES]);
-    node.handleWith(
-        (context, request, responder) -> {
-          if (RequestType.of(request) == RequestType.SCAN) {
-            PageSource source = new PageSource(responder, 2_048, page);
-            sources.add(source);
-            scans.add(new TestNode.Arrival(context, request, responder));
-            source.start();
-          } else {
-            TestNode.echo(context, request, responder);
-          }
-        });
+    node.handleWith((context, request, responder) -> {
+      if (RequestType.of(request) == RequestType.SCAN) {
+        PageSource source = new PageSource(responder, 2_048, page);
+        sources.add(source);
+        scans.add(new TestNode.Arrival(context, request, responder));
+        source.start();
+      } else {
+        TestNode.echo(context, request, responder);
+      }
+    });
     way.towardsCaller().hold();
     CallProbe probe = newProbe();
     proxied.call(within(LONG), scan(), probe).request(Integer.MAX_VALUE);

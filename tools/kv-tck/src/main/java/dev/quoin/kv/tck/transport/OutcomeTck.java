@@ -41,41 +41,39 @@ abstract class OutcomeTck extends TransportSuite {
 
   @BeforeEach
   void recordHandledWrites() {
-    node.handleWith(
-        (context, request, responder) -> {
-          if (RequestType.of(request) == RequestType.PUT) {
-            handled.add(numberOf(request));
-            if (numberOf(request) == WITHHELD) {
-              withheldAnswer.complete(() -> TestNode.echo(context, request, responder));
-              return;
-            }
-          }
-          TestNode.echo(context, request, responder);
-        });
+    node.handleWith((context, request, responder) -> {
+      if (RequestType.of(request) == RequestType.PUT) {
+        handled.add(numberOf(request));
+        if (numberOf(request) == WITHHELD) {
+          withheldAnswer.complete(() -> TestNode.echo(context, request, responder));
+          return;
+        }
+      }
+      TestNode.echo(context, request, responder);
+    });
   }
 
   /** Starts threads that pipeline writes until the connection closes or the test stops them. */
   private Workers writers(Connection on, Duration time, boolean cancelSome) {
     Workers workers = new Workers();
     for (int i = 0; i < THREADS; i++) {
-      workers.start(
-          () -> {
-            for (int n = 0; !stopped && n < 200_000; n++) {
-              long number = numbers.incrementAndGet();
-              CallProbe probe = newProbe();
-              calls.put(number, probe);
-              Call call = on.call(within(time), write(number), probe);
-              if (cancelSome && n % 3 == 0) {
-                call.cancel();
-              }
-              if (on.callsUnderWay() > 100) {
-                probe.awaitEnd();
-              }
-              if (!on.isOpen()) {
-                return;
-              }
-            }
-          });
+      workers.start(() -> {
+        for (int n = 0; !stopped && n < 200_000; n++) {
+          long number = numbers.incrementAndGet();
+          CallProbe probe = newProbe();
+          calls.put(number, probe);
+          Call call = on.call(within(time), write(number), probe);
+          if (cancelSome && n % 3 == 0) {
+            call.cancel();
+          }
+          if (on.callsUnderWay() > 100) {
+            probe.awaitEnd();
+          }
+          if (!on.isOpen()) {
+            return;
+          }
+        }
+      });
     }
     return workers;
   }

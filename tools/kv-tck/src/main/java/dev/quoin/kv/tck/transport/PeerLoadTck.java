@@ -78,12 +78,11 @@ abstract class PeerLoadTck extends PeerSuite {
     PeerLink heartbeats = connected();
     PeerLink bulk = connected();
     Workers workers = new Workers();
-    workers.start(
-        () -> {
-          for (int i = 0; i < 500; i++) {
-            sendWithRetries(bulk, 9, BULK);
-          }
-        });
+    workers.start(() -> {
+      for (int i = 0; i < 500; i++) {
+        sendWithRetries(bulk, 9, BULK);
+      }
+    });
     int bulkReceived = 0;
     for (int beat = 0; beat < 100; beat++) {
       assertThat(heartbeats.send(1, key(beat))).as("send() accepted the heartbeat").isTrue();
@@ -105,12 +104,11 @@ abstract class PeerLoadTck extends PeerSuite {
     CountDownLatch stuck = new CountDownLatch(1);
     closing(stuck::countDown);
     CountDownLatch blocked = new CountDownLatch(1);
-    node.handleWith(
-        (context, request, responder) -> {
-          blocked.countDown();
-          await(stuck);
-          TestNode.echo(context, request, responder);
-        });
+    node.handleWith((context, request, responder) -> {
+      blocked.countDown();
+      await(stuck);
+      TestNode.echo(context, request, responder);
+    });
     // Connect first, because a blocked transport thread also delays new connections.
     List<Connection> connections = new ArrayList<>();
     for (int i = 0; i < 16; i++) {
@@ -133,12 +131,11 @@ abstract class PeerLoadTck extends PeerSuite {
     Workers workers = new Workers();
     for (int thread = 0; thread < 4; thread++) {
       int group = thread;
-      workers.start(
-          () -> {
-            for (int i = 0; i < 1_000; i++) {
-              sendWithRetries(link, group, key(i));
-            }
-          });
+      workers.start(() -> {
+        for (int i = 0; i < 1_000; i++) {
+          sendWithRetries(link, group, key(i));
+        }
+      });
     }
     long[] seen = new long[4];
     for (int i = 0; i < 4_000; i++) {

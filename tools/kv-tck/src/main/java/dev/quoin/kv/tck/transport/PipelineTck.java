@@ -42,12 +42,11 @@ abstract class PipelineTck extends TransportSuite {
     Workers workers = new Workers();
     for (int i = 0; i < threads; i++) {
       int thread = i;
-      workers.start(
-          () -> {
-            for (int n = 0; n < MANY; n++) {
-              call(read(thread * (long) MANY + n));
-            }
-          });
+      workers.start(() -> {
+        for (int n = 0; n < MANY; n++) {
+          call(read(thread * (long) MANY + n));
+        }
+      });
     }
     Map<Long, Long> last = new HashMap<>();
     for (int i = 0; i < threads * MANY; i++) {
@@ -102,15 +101,14 @@ abstract class PipelineTck extends TransportSuite {
     Workers workers = new Workers();
     for (int i = 0; i < 8; i++) {
       int thread = i;
-      workers.start(
-          () -> {
-            for (int n = 0; n < 300; n++) {
-              Request request = n % 2 == 0 ? read(thread * 1_000L + n) : write(n);
-              Response answer =
-                  call(connections.get(n % connections.size()), within(LONG), request).answer();
-              assertThat(answer).isEqualTo(TestNode.echoOf(request));
-            }
-          });
+      workers.start(() -> {
+        for (int n = 0; n < 300; n++) {
+          Request request = n % 2 == 0 ? read(thread * 1_000L + n) : write(n);
+          Response answer =
+              call(connections.get(n % connections.size()), within(LONG), request).answer();
+          assertThat(answer).isEqualTo(TestNode.echoOf(request));
+        }
+      });
     }
     workers.join();
   }
@@ -118,9 +116,8 @@ abstract class PipelineTck extends TransportSuite {
   @Test
   void responsesMayBeSentFromAnyThread() throws Exception {
     Workers workers = new Workers();
-    node.handleWith(
-        (context, request, responder) ->
-            workers.start(() -> TestNode.echo(context, request, responder)));
+    node.handleWith((context, request, responder) ->
+        workers.start(() -> TestNode.echo(context, request, responder)));
     List<CallProbe> calls = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       calls.add(call(write(i)));

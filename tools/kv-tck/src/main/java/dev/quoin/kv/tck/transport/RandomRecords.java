@@ -155,11 +155,10 @@ final class RandomRecords {
     String keyspace = text();
     return new Request.WriteAll(
         keyspace,
-        list(
-            () ->
-                random.nextBoolean()
-                    ? new Request.Put(keyspace, bytes(), bytes(), PutOptions.ALWAYS)
-                    : new Request.Delete(keyspace, bytes(), DeleteOptions.ALWAYS)));
+        list(() ->
+            random.nextBoolean()
+                ? new Request.Put(keyspace, bytes(), bytes(), PutOptions.ALWAYS)
+                : new Request.Delete(keyspace, bytes(), DeleteOptions.ALWAYS)));
   }
 
   private Edit lease() {

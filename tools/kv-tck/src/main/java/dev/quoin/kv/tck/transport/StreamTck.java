@@ -37,28 +37,26 @@ abstract class StreamTck extends TransportSuite {
 
   /** Makes the server respond to scans with this many pages, and echo other requests. */
   private void servePages(int pages, Bytes value) {
-    node.handleWith(
-        (context, request, responder) -> {
-          if (RequestType.of(request) == RequestType.SCAN) {
-            PageSource source = new PageSource(responder, pages, value);
-            sources.add(source);
-            source.start();
-          } else {
-            TestNode.echo(context, request, responder);
-          }
-        });
+    node.handleWith((context, request, responder) -> {
+      if (RequestType.of(request) == RequestType.SCAN) {
+        PageSource source = new PageSource(responder, pages, value);
+        sources.add(source);
+        source.start();
+      } else {
+        TestNode.echo(context, request, responder);
+      }
+    });
   }
 
   /** Makes the server queue scans for the test, and echo other requests. */
   private void queueScans() {
-    node.handleWith(
-        (context, request, responder) -> {
-          if (RequestType.of(request) == RequestType.SCAN) {
-            node.keep(context, request, responder);
-          } else {
-            TestNode.echo(context, request, responder);
-          }
-        });
+    node.handleWith((context, request, responder) -> {
+      if (RequestType.of(request) == RequestType.SCAN) {
+        node.keep(context, request, responder);
+      } else {
+        TestNode.echo(context, request, responder);
+      }
+    });
   }
 
   private PageSource source() throws InterruptedException {
@@ -223,12 +221,11 @@ abstract class StreamTck extends TransportSuite {
   private void assertWokenBy(Runnable end) throws Exception {
     Responder responder = node.next().responder();
     AtomicBoolean wokenByCancellation = new AtomicBoolean();
-    responder.onReady(
-        () -> {
-          if (responder.isCancelled() && !responder.isReady()) {
-            wokenByCancellation.set(true);
-          }
-        });
+    responder.onReady(() -> {
+      if (responder.isCancelled() && !responder.isReady()) {
+        wokenByCancellation.set(true);
+      }
+    });
     responder.answer(PageSource.page(1, true, Bytes.EMPTY), false);
     assertThat(responder.isReady()).as("isReady() without client demand").isFalse();
     end.run();
@@ -254,9 +251,8 @@ abstract class StreamTck extends TransportSuite {
 
   @Test
   void aStreamMayFailBeforeItsFirstResponse() throws Exception {
-    node.handleWith(
-        (context, request, responder) ->
-            responder.fail(KvException.notApplied(ErrorCode.NOT_FOUND, "no such keyspace")));
+    node.handleWith((context, request, responder) ->
+        responder.fail(KvException.notApplied(ErrorCode.NOT_FOUND, "no such keyspace")));
     assertFailed(call(scan()).failure(), ErrorCode.NOT_FOUND, Outcome.NOT_APPLIED);
     assertUsable(connection);
   }

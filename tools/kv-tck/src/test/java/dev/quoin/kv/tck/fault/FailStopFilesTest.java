@@ -63,12 +63,11 @@ class FailStopFilesTest {
     SpaceReserve reserve = new SpaceReserve(disk, HOME, bytes);
     assertThat(reserve.isWhole()).isTrue();
     int[] failures = {3};
-    reserve.run(
-        () -> {
-          if (failures[0]-- > 0) {
-            throw new DiskFullException("full");
-          }
-        });
+    reserve.run(() -> {
+      if (failures[0]-- > 0) {
+        throw new DiskFullException("full");
+      }
+    });
     assertThat(reserve.isWhole()).isFalse();
     assertThat(disk.size(HOME.resolve(SpaceReserve.NAME))).isEqualTo(13 << 12);
     disk.limitSpace(bytes);

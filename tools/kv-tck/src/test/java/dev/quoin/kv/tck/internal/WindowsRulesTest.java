@@ -75,11 +75,10 @@ class WindowsRulesTest {
   void truncatingAMappedFileWaitsForTheReadInProgress() throws Exception {
     MappedFile mapped = MappedFile.of(file, 4, false);
     FutureTask<Long> truncation =
-        new FutureTask<>(
-            () -> {
-              mapped.truncate(file, 2);
-              return file.size();
-            });
+        new FutureTask<>(() -> {
+          mapped.truncate(file, 2);
+          return file.size();
+        });
     Thread truncating = new Thread(truncation);
 
     ByteBuffer view = mapped.beginRead();

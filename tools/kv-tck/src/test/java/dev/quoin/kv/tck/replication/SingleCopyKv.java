@@ -121,11 +121,10 @@ final class SingleCopyKv implements Kv {
 
     @Override
     public Version put(Bytes key, Bytes value, PutOptions options) {
-      return write(
-          context -> {
-            check(context, key, options.mustBeAbsent(), options.expectedVersion());
-            return put(context, key, value);
-          });
+      return write(context -> {
+        check(context, key, options.mustBeAbsent(), options.expectedVersion());
+        return put(context, key, value);
+      });
     }
 
     private static void check(
@@ -166,21 +165,19 @@ final class SingleCopyKv implements Kv {
 
     @Override
     public boolean delete(Bytes key, DeleteOptions options) {
-      return write(
-          context -> {
-            check(context, key, false, options.expectedVersion());
-            return context.entries().remove(key) != null;
-          });
+      return write(context -> {
+        check(context, key, false, options.expectedVersion());
+        return context.entries().remove(key) != null;
+      });
     }
 
     @Override
     public long deleteRange(KeyRange range) {
-      return write(
-          context -> {
-            long before = context.entries().size();
-            context.entries().keySet().removeIf(range::contains);
-            return before - context.entries().size();
-          });
+      return write(context -> {
+        long before = context.entries().size();
+        context.entries().keySet().removeIf(range::contains);
+        return before - context.entries().size();
+      });
     }
 
     @Override
@@ -190,20 +187,19 @@ final class SingleCopyKv implements Kv {
           RouteRule.tag().checkOneRoute(name, batch.writes().get(0).key(), each.key());
         }
       }
-      return write(
-          context -> {
-            for (Batch.Write each : batch.writes()) {
-              if (each instanceof Batch.Put put) {
-                put(context, put.key(), put.value());
-              } else {
-                context.entries().remove(each.key());
-              }
-              if (store.defect == Defect.DIRTY_BATCHES) {
-                store.yieldLock();
-              }
-            }
-            return context.version();
-          });
+      return write(context -> {
+        for (Batch.Write each : batch.writes()) {
+          if (each instanceof Batch.Put put) {
+            put(context, put.key(), put.value());
+          } else {
+            context.entries().remove(each.key());
+          }
+          if (store.defect == Defect.DIRTY_BATCHES) {
+            store.yieldLock();
+          }
+        }
+        return context.version();
+      });
     }
 
     @Override

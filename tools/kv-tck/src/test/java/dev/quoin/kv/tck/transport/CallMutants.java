@@ -154,12 +154,11 @@ final class CallMutants {
                 new Forwarding.ServerResponder(inner) {
                   @Override
                   public void onReady(Runnable task) {
-                    inner.onReady(
-                        () -> {
-                          if (!inner.isCancelled()) {
-                            task.run();
-                          }
-                        });
+                    inner.onReady(() -> {
+                      if (!inner.isCancelled()) {
+                        task.run();
+                      }
+                    });
                   }
                 }),
         WireMutant.responder(

@@ -58,15 +58,14 @@ record Budgets(Map<String, Cost> rows) {
   /** Fails with the budgeted and the measured line of each cost that does not match its budget. */
   void check(Map<String, Cost> measured) {
     List<String> violations = new ArrayList<>();
-    measured.forEach(
-        (row, cost) -> {
-          Cost budget = rows.get(row);
-          if (budget == null || !matches(row, cost, budget)) {
-            violations.add(
-                "%n  budget: %s%nmeasured: %s"
-                    .formatted(budget == null ? "none" : line(row, budget), line(row, cost)));
-          }
-        });
+    measured.forEach((row, cost) -> {
+      Cost budget = rows.get(row);
+      if (budget == null || !matches(row, cost, budget)) {
+        violations.add(
+            "%n  budget: %s%nmeasured: %s"
+                .formatted(budget == null ? "none" : line(row, budget), line(row, cost)));
+      }
+    });
     if (!violations.isEmpty()) {
       throw new AssertionError(
           "Costs differ from tools/kv-testkit/budgets.txt. If the change is intended, copy the measured"

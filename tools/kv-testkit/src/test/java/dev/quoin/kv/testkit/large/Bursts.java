@@ -120,11 +120,10 @@ record Bursts(World world, Kv kv, Journal journal) {
     for (int key : keys) {
       calls.add(
           call.apply(key)
-              .thenAccept(
-                  result -> {
-                    LockSupport.parkNanos(CONTINUATION.toNanos());
-                    check.accept(key, result);
-                  }));
+              .thenAccept(result -> {
+                LockSupport.parkNanos(CONTINUATION.toNanos());
+                check.accept(key, result);
+              }));
     }
     calls.forEach(CompletableFuture::join);
   }

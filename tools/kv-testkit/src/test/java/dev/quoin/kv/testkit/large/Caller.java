@@ -152,13 +152,12 @@ final class Caller {
       Span all = choose.own(table);
       read(table, "scan everything", false, () -> scan(table, all, Scan.all(), in(table)::scan));
     }
-    counters.forEach(
-        (key, sum) ->
-            assertThat(
-                    kv.keyspace(TransactionCalls.COUNTERS)
-                        .get(key)
-                        .map(entry -> entry.value().toUtf8()))
-                .contains(sum.toString()));
+    counters.forEach((key, sum) ->
+        assertThat(
+                kv.keyspace(TransactionCalls.COUNTERS)
+                    .get(key)
+                    .map(entry -> entry.value().toUtf8()))
+            .contains(sum.toString()));
   }
 
   int[] keysToGet(Table table) {

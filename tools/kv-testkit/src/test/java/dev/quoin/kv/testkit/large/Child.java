@@ -78,13 +78,12 @@ final class Child implements AutoCloseable {
     var unused =
         process
             .onExit()
-            .thenRun(
-                () -> {
-                  if (!isExitExpected) {
-                    run.completeExceptionally(
-                        new AssertionError(name + " stopped with status " + process.exitValue()));
-                  }
-                });
+            .thenRun(() -> {
+              if (!isExitExpected) {
+                run.completeExceptionally(
+                    new AssertionError(name + " stopped with status " + process.exitValue()));
+              }
+            });
   }
 
   /** Fails if the log has an error that does not crash the JVM, such as one for direct memory. */

@@ -83,11 +83,10 @@ record Choices(
     int first = random.nextInt(span.size());
     int step = oneIn(2) ? 0 : table.size;
     return IntStream.range(0, count(table))
-        .map(
-            i ->
-                span.from()
-                    + (first + i) % span.size()
-                    + i / span.size() % (Integer.MAX_VALUE / table.size) * step)
+        .map(i ->
+            span.from()
+                + (first + i) % span.size()
+                + i / span.size() % (Integer.MAX_VALUE / table.size) * step)
         .toArray();
   }
 

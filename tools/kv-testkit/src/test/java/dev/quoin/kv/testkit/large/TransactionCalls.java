@@ -153,20 +153,18 @@ record TransactionCalls(Caller caller, Choices choose, Map<Bytes, Long> counters
         () -> {
           caller
               .kv()
-              .transact(
-                  transaction -> {
-                    caller.check(table, keys, transaction.getAll(table.name, table.keys(keys)));
-                    caller.scan(table, span, scan, page -> transaction.scan(table.name, page));
-                    writes.forEach(
-                        (key, value) -> {
-                          if (value == ABSENT) {
-                            transaction.delete(table.name, table.key(key));
-                          } else {
-                            transaction.put(table.name, table.key(key), choose.bytes(value));
-                          }
-                        });
-                    return true;
-                  });
+              .transact(transaction -> {
+                caller.check(table, keys, transaction.getAll(table.name, table.keys(keys)));
+                caller.scan(table, span, scan, page -> transaction.scan(table.name, page));
+                writes.forEach((key, value) -> {
+                  if (value == ABSENT) {
+                    transaction.delete(table.name, table.key(key));
+                  } else {
+                    transaction.put(table.name, table.key(key), choose.bytes(value));
+                  }
+                });
+                return true;
+              });
           draft.commit();
         });
   }

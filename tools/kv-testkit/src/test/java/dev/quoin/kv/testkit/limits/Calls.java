@@ -70,12 +70,11 @@ final class Calls {
     List<Callable<Integer>> tasks = new ArrayList<>();
     for (int i = 0; i < callers; i++) {
       int caller = i;
-      tasks.add(
-          () -> {
-            start.await();
-            Awaits.until("the store to admit a call", () -> isAdmitted(() -> call.accept(caller)));
-            return caller;
-          });
+      tasks.add(() -> {
+        start.await();
+        Awaits.until("the store to admit a call", () -> isAdmitted(() -> call.accept(caller)));
+        return caller;
+      });
     }
     try {
       for (Future<Integer> result : threads.invokeAll(tasks)) {

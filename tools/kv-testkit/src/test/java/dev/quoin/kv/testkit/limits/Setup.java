@@ -27,9 +27,8 @@ record Setup(Kind kind, StorageEngineFactory engine, int nodes) {
   /** Returns every kind of store on every engine, with at most one node. */
   static Stream<Setup> unreplicated() {
     return Stream.of(Kind.values())
-        .flatMap(
-            kind ->
-                engines().map(engine -> new Setup(kind, engine, kind == Kind.EMBEDDED ? 0 : 1)));
+        .flatMap(kind ->
+            engines().map(engine -> new Setup(kind, engine, kind == Kind.EMBEDDED ? 0 : 1)));
   }
 
   /** Adds clusters of three nodes. One engine suffices, since peer messages do not depend on it. */

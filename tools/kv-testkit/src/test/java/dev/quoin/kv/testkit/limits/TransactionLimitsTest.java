@@ -134,17 +134,16 @@ final class TransactionLimitsTest {
       calls.add(
           client
               .commit(request, TIMEOUT)
-              .handle(
-                  (response, failure) -> {
-                    if (failure != null) {
-                      assertThat(Futures.unwrap(failure))
-                          .hasFieldOrPropertyWithValue("code", ErrorCode.OVERLOADED);
-                      return false;
-                    }
-                    assertThat(((Response.Found) response.responses().get(0)).entry().value())
-                        .isEqualTo(value);
-                    return true;
-                  }));
+              .handle((response, failure) -> {
+                if (failure != null) {
+                  assertThat(Futures.unwrap(failure))
+                      .hasFieldOrPropertyWithValue("code", ErrorCode.OVERLOADED);
+                  return false;
+                }
+                assertThat(((Response.Found) response.responses().get(0)).entry().value())
+                    .isEqualTo(value);
+                return true;
+              }));
     }
     assertThat(calls.stream().map(CompletableFuture::join)).contains(true);
   }

@@ -108,21 +108,20 @@ final class AntiEntropySession {
   void begin() {
     var unused =
         CompletableFuture.supplyAsync(() -> Repair.sums(replica), context.diskExecutor())
-            .thenCompose(
-                localSums ->
-                    context
-                        .calls()
-                        .compare(
-                            name(),
-                            replica.group(),
-                            config.epoch(),
-                            new Progress(
-                                ContentDigest.total(localSums),
-                                peer.fetchedUntil,
-                                peer.deletedUntil,
-                                knownRevision()),
-                            deadline())
-                        .thenCompose(response -> onComparison(localSums, response)))
+            .thenCompose(localSums ->
+                context
+                    .calls()
+                    .compare(
+                        name(),
+                        replica.group(),
+                        config.epoch(),
+                        new Progress(
+                            ContentDigest.total(localSums),
+                            peer.fetchedUntil,
+                            peer.deletedUntil,
+                            knownRevision()),
+                        deadline())
+                    .thenCompose(response -> onComparison(localSums, response)))
             .whenComplete((complete, failure) -> finish(failure == null && complete, failure));
   }
 
@@ -191,20 +190,19 @@ final class AntiEntropySession {
     return CompletableFuture.supplyAsync(
             () -> Repair.read(replica, pages -> pages.summary(from, buckets, salt, now, scope)),
             context.diskExecutor())
-        .thenCompose(
-            summary ->
-                context
-                    .calls()
-                    .missing(
-                        name(),
-                        replica.group(),
-                        config.epoch(),
-                        summary,
-                        buckets,
-                        salt,
-                        pageBytes,
-                        deadline())
-                    .thenCompose(page -> storePage(summary, page)));
+        .thenCompose(summary ->
+            context
+                .calls()
+                .missing(
+                    name(),
+                    replica.group(),
+                    config.epoch(),
+                    summary,
+                    buckets,
+                    salt,
+                    pageBytes,
+                    deadline())
+                .thenCompose(page -> storePage(summary, page)));
   }
 
   private CompletableFuture<Void> storePage(Summary summary, Page page) {
@@ -226,16 +224,15 @@ final class AntiEntropySession {
     return new PeerWriteFilter(replica, context.stamps(), context.diskExecutor())
         .storeFetched(page.cells())
         .whenComplete((hasFit, failure) -> resizePages(failure == null && hasFit))
-        .thenCompose(
-            hasFit -> {
-              isWhole &= hasFit;
-              // If the page has filled the replica, the next one is requested with a narrower
-              // scope. Otherwise it would be rejected like this one, so the session ends.
-              return hasFit || replica.isFull()
-                  ? paced
-                  : CompletableFuture.<Void>failedFuture(
-                      KvException.notApplied(ErrorCode.NO_SPACE, "a page of writes did not fit"));
-            })
+        .thenCompose(hasFit -> {
+          isWhole &= hasFit;
+          // If the page has filled the replica, the next one is requested with a narrower
+          // scope. Otherwise it would be rejected like this one, so the session ends.
+          return hasFit || replica.isFull()
+              ? paced
+              : CompletableFuture.<Void>failedFuture(
+                  KvException.notApplied(ErrorCode.NO_SPACE, "a page of writes did not fit"));
+        })
         .thenCompose(done -> next == null ? CompletableFuture.completedFuture(null) : fetch(next));
   }
 

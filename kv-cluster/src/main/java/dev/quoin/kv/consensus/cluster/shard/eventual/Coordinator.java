@@ -175,14 +175,12 @@ public final class Coordinator {
       }
     }
     return stored
-        .exceptionallyCompose(
-            failure ->
-                deletions.deleteWhereHeld(own, cells, failure, deadlineNanos).thenApply(done -> 0L))
-        .thenApply(
-            winner ->
-                reportsLoss && winner != 0
-                    ? new Applied(winner, new Result.ConditionFailed(new Version(winner, 0)))
-                    : applied(change, stamp));
+        .exceptionallyCompose(failure ->
+            deletions.deleteWhereHeld(own, cells, failure, deadlineNanos).thenApply(done -> 0L))
+        .thenApply(winner ->
+            reportsLoss && winner != 0
+                ? new Applied(winner, new Result.ConditionFailed(new Version(winner, 0)))
+                : applied(change, stamp));
   }
 
   private static Applied applied(CommandEffect change, ValueHeader stamp) {
@@ -193,20 +191,18 @@ public final class Coordinator {
       EventualReplica own, CommandEffect change, EventualWrite write, long deadlineNanos) {
     MembersAtEpoch config = own.configuration();
     return find(own, config, change.keyspace(), change.keys(), ReadMeter.NONE, deadlineNanos)
-        .thenCompose(
-            found -> {
-              found.values().forEach(this::observe);
-              Cell newest = newest(found, change.keys().size()).get(0);
-              CommandEffect corrected = change.withExistence(newest != null && isUnexpired(newest));
-              ValueHeader stamp = stamp(write);
-              List<Cell> cells = change.cells().apply(stamp);
-              own.checkSize(cells);
-              return storeOrDelete(
-                      own, config, cells, PeerWriteFilter.Source.QUORUM, Set.of(), deadlineNanos)
-                  .thenApply(done -> applied(corrected, stamp))
-                  .exceptionallyCompose(
-                      failure -> CompletableFuture.failedFuture(asInDoubt(failure)));
-            });
+        .thenCompose(found -> {
+          found.values().forEach(this::observe);
+          Cell newest = newest(found, change.keys().size()).get(0);
+          CommandEffect corrected = change.withExistence(newest != null && isUnexpired(newest));
+          ValueHeader stamp = stamp(write);
+          List<Cell> cells = change.cells().apply(stamp);
+          own.checkSize(cells);
+          return storeOrDelete(
+                  own, config, cells, PeerWriteFilter.Source.QUORUM, Set.of(), deadlineNanos)
+              .thenApply(done -> applied(corrected, stamp))
+              .exceptionallyCompose(failure -> CompletableFuture.failedFuture(asInDoubt(failure)));
+        });
   }
 
   private boolean isUnexpired(Cell cell) {
@@ -316,17 +312,16 @@ public final class Coordinator {
     if (!call.isCompletedExceptionally() || PendingWrites.bytes(cells) < LARGE_WRITE_BYTES) {
       return call;
     }
-    return call.exceptionallyCompose(
-        failure ->
-            CompletableFuture.failedFuture(
-                Futures.unwrap(failure) instanceof KvException why
-                        && why.code() == ErrorCode.UNAVAILABLE
-                    ? new KvException(
-                        ErrorCode.OVERLOADED,
-                        why.outcome(),
-                        "the link to another replica is full; retry later",
-                        why)
-                    : failure));
+    return call.exceptionallyCompose(failure ->
+        CompletableFuture.failedFuture(
+            Futures.unwrap(failure) instanceof KvException why
+                    && why.code() == ErrorCode.UNAVAILABLE
+                ? new KvException(
+                    ErrorCode.OVERLOADED,
+                    why.outcome(),
+                    "the link to another replica is full; retry later",
+                    why)
+                : failure));
   }
 
   /** Executes a query on this replica (LOCAL) or on the newest version in a quorum (QUORUM). */
@@ -339,11 +334,10 @@ public final class Coordinator {
     List<Bytes> keys = query.keys();
     if (consistency == Consistency.LOCAL || consistency == Consistency.EVENTUAL) {
       return readLocal(own, query, deadlineNanos)
-          .exceptionallyCompose(
-              failure ->
-                  keys != null && isDamaged(failure)
-                      ? repairDamaged(own, query, keys, deadlineNanos)
-                      : CompletableFuture.failedFuture(failure));
+          .exceptionallyCompose(failure ->
+              keys != null && isDamaged(failure)
+                  ? repairDamaged(own, query, keys, deadlineNanos)
+                  : CompletableFuture.failedFuture(failure));
     }
     if (keys == null || consistency != Consistency.QUORUM) {
       return CompletableFuture.failedFuture(
@@ -386,17 +380,16 @@ public final class Coordinator {
   private CompletableFuture<ReadResult> repairDamaged(
       EventualReplica own, Query query, List<Bytes> keys, long deadlineNanos) {
     return find(own, own.configuration(), query.keyspace(), keys, query.meter(), deadlineNanos)
-        .thenCompose(
-            found -> {
-              List<@Nullable Cell> newest = newest(found, keys.size());
-              List<Cell> cells = present(newest);
-              CompletableFuture<?> stored =
-                  cells.isEmpty()
-                      ? CompletableFuture.completedFuture(null)
-                      : filter(own).store(cells, PeerWriteFilter.Source.READ_REPAIR);
-              // The scrub reports an entry that could not be repaired.
-              return stored.handle((done, failure) -> new ReadResult(0, toResponse(query, newest)));
-            });
+        .thenCompose(found -> {
+          List<@Nullable Cell> newest = newest(found, keys.size());
+          List<Cell> cells = present(newest);
+          CompletableFuture<?> stored =
+              cells.isEmpty()
+                  ? CompletableFuture.completedFuture(null)
+                  : filter(own).store(cells, PeerWriteFilter.Source.READ_REPAIR);
+          // The scrub reports an entry that could not be repaired.
+          return stored.handle((done, failure) -> new ReadResult(0, toResponse(query, newest)));
+        });
   }
 
   private static List<Cell> present(List<@Nullable Cell> cells) {
@@ -442,15 +435,14 @@ public final class Coordinator {
             holders,
             deadlineNanos)
         .thenApply(done -> newest)
-        .exceptionallyCompose(
-            failure ->
-                CompletableFuture.failedFuture(
-                    PeerWriteFilter.isNoSpace(failure)
-                        ? KvException.notApplied(
-                            ErrorCode.NO_SPACE,
-                            "a quorum read must first copy the newest value to a full replica; make room, or read with LOCAL",
-                            failure)
-                        : failure));
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                PeerWriteFilter.isNoSpace(failure)
+                    ? KvException.notApplied(
+                        ErrorCode.NO_SPACE,
+                        "a quorum read must first copy the newest value to a full replica; make room, or read with LOCAL",
+                        failure)
+                    : failure));
   }
 
   private Response toResponse(Query query, List<@Nullable Cell> newest) {

@@ -56,15 +56,14 @@ record DeleteCoordinator(
                   deadlineNanos));
     }
     return allOf(all)
-        .exceptionally(
-            again -> {
-              Throwable why = Futures.unwrap(again);
-              throw new KvException(
-                  why instanceof KvException known ? known.code() : ErrorCode.INTERNAL,
-                  Outcome.IN_DOUBT,
-                  "not every replica could delete: " + why.getMessage(),
-                  why);
-            });
+        .exceptionally(again -> {
+          Throwable why = Futures.unwrap(again);
+          throw new KvException(
+              why instanceof KvException known ? known.code() : ErrorCode.INTERNAL,
+              Outcome.IN_DOUBT,
+              "not every replica could delete: " + why.getMessage(),
+              why);
+        });
   }
 
   static CompletableFuture<Void> allOf(List<? extends CompletableFuture<?>> futures) {

@@ -124,22 +124,21 @@ public final class EventualCalls {
     request.list(keys, request::bytes);
     return calls
         .call(node, Kind.FIND, request.finish(), deadlineNanos)
-        .thenApply(
-            response -> {
-              BinaryReader in = new BinaryReader(response, "quorum read response");
-              in.format(FORMAT);
-              List<@Nullable Cell> found = new ArrayList<>(keys.size());
-              for (Bytes key : keys) {
-                Bytes stored = in.optional("entry", PeerCalls.MAX_BYTES);
-                Cell cell = stored == null ? null : new Cell(keyspace, key, stored);
-                if (cell != null) {
-                  cell.header();
-                }
-                found.add(cell);
-              }
-              in.end();
-              return found;
-            });
+        .thenApply(response -> {
+          BinaryReader in = new BinaryReader(response, "quorum read response");
+          in.format(FORMAT);
+          List<@Nullable Cell> found = new ArrayList<>(keys.size());
+          for (Bytes key : keys) {
+            Bytes stored = in.optional("entry", PeerCalls.MAX_BYTES);
+            Cell cell = stored == null ? null : new Cell(keyspace, key, stored);
+            if (cell != null) {
+              cell.header();
+            }
+            found.add(cell);
+          }
+          in.end();
+          return found;
+        });
   }
 
   /**
@@ -153,9 +152,8 @@ public final class EventualCalls {
     writes.forEach((group, cells) -> CellCodec.write(cells, request.number(group)));
     return calls
         .call(node, Kind.PUSH_WRITES, request.finish(), deadlineNanos)
-        .thenApply(
-            response ->
-                new BinaryReader(response, "push response").list("groups", BinaryReader::number));
+        .thenApply(response ->
+            new BinaryReader(response, "push response").list("groups", BinaryReader::number));
   }
 
   /** Compares digests with another replica. */
@@ -170,23 +168,22 @@ public final class EventualCalls {
             .finish();
     return calls
         .call(node, Kind.COMPARE, request, deadlineNanos)
-        .thenApply(
-            response -> {
-              BinaryReader in = new BinaryReader(response, "comparison");
-              in.format(FORMAT);
-              long peerEpoch = in.number();
-              long time = in.number();
-              Bytes sums = in.optional("sums", MAX_SUMS_BYTES);
-              long[] remote = sums == null ? null : longs(sums);
-              return new Comparison(
-                  peerEpoch,
-                  time,
-                  remote,
-                  in.number(),
-                  in.number(),
-                  in.flag("full"),
-                  in.flag("refilling"));
-            });
+        .thenApply(response -> {
+          BinaryReader in = new BinaryReader(response, "comparison");
+          in.format(FORMAT);
+          long peerEpoch = in.number();
+          long time = in.number();
+          Bytes sums = in.optional("sums", MAX_SUMS_BYTES);
+          long[] remote = sums == null ? null : longs(sums);
+          return new Comparison(
+              peerEpoch,
+              time,
+              remote,
+              in.number(),
+              in.number(),
+              in.flag("full"),
+              in.flag("refilling"));
+        });
   }
 
   /** Fetches a page of the writes that another replica has and {@code summary} does not list. */
@@ -206,15 +203,14 @@ public final class EventualCalls {
     request.number(salt).number(pageBytes).number(SCOPES.indexOf(summary.scope()));
     return calls
         .call(node, Kind.MISSING, request.finish(), deadlineNanos)
-        .thenApply(
-            response -> {
-              BinaryReader in = new BinaryReader(response, "anti-entropy page");
-              in.format(FORMAT);
-              Position next = in.flag("more") ? position(in) : null;
-              List<Cell> cells = CellCodec.read(in);
-              in.end();
-              return new Page(cells, next);
-            });
+        .thenApply(response -> {
+          BinaryReader in = new BinaryReader(response, "anti-entropy page");
+          in.format(FORMAT);
+          Position next = in.flag("more") ? position(in) : null;
+          List<Cell> cells = CellCodec.read(in);
+          in.end();
+          return new Page(cells, next);
+        });
   }
 
   private static void position(Position position, BinaryWriter out) {

@@ -479,11 +479,10 @@ public final class EventualReplica implements AutoCloseable {
     log.append(index, TERM, KIND, CellCodec.encode(cells));
     parts
         .consensus()
-        .whenDurable(
-            () -> {
-              durable.add(new Logged(index, writes));
-              merging.run();
-            });
+        .whenDurable(() -> {
+          durable.add(new Logged(index, writes));
+          merging.run();
+        });
   }
 
   /** Makes the durable writes visible by merging them into the engine, on an apply thread. */
@@ -628,11 +627,10 @@ public final class EventualReplica implements AutoCloseable {
     CompletableFuture<Void> done = new CompletableFuture<>();
     parts
         .consensus()
-        .execute(
-            () -> {
-              task.run();
-              done.complete(null);
-            });
+        .execute(() -> {
+          task.run();
+          done.complete(null);
+        });
     parts.consensus().await(done);
   }
 

@@ -68,11 +68,10 @@ record PeerWriteFilter(EventualReplica replica, Stamps stamps, Executor diskExec
       return replica.store(cells);
     }
     Priority priority = source == Source.READ_REPAIR ? Priority.READ_REPAIR : Priority.DATA;
-    return onDisk(
-        () -> {
-          List<Cell> needed = sift(cells, source, completeUntil);
-          return needed.isEmpty() ? storeAll(needed) : replica.store(needed, priority);
-        });
+    return onDisk(() -> {
+      List<Cell> needed = sift(cells, source, completeUntil);
+      return needed.isEmpty() ? storeAll(needed) : replica.store(needed, priority);
+    });
   }
 
   private List<Cell> sift(List<Cell> cells, Source source, long completeUntil) {
@@ -156,11 +155,10 @@ record PeerWriteFilter(EventualReplica replica, Stamps stamps, Executor diskExec
     CompletableFuture<Boolean> stored = whole.thenApply(done -> true);
     for (Scope scope : List.of(Scope.HELD_KEYS, Scope.DELETIONS)) {
       stored =
-          stored.exceptionallyCompose(
-              failure ->
-                  isNoSpace(failure)
-                      ? onDisk(() -> storeAll(within(scope, cells)).thenApply(done -> false))
-                      : CompletableFuture.failedFuture(failure));
+          stored.exceptionallyCompose(failure ->
+              isNoSpace(failure)
+                  ? onDisk(() -> storeAll(within(scope, cells)).thenApply(done -> false))
+                  : CompletableFuture.failedFuture(failure));
     }
     return stored;
   }

@@ -100,10 +100,9 @@ final class PendingWrites {
   void fail(KvException why) {
     all.values().stream()
         .sorted(Comparator.comparingLong(Write::number))
-        .forEach(
-            write -> {
-              write.memory().close();
-              write.done().completeExceptionally(why);
-            });
+        .forEach(write -> {
+          write.memory().close();
+          write.done().completeExceptionally(why);
+        });
   }
 }

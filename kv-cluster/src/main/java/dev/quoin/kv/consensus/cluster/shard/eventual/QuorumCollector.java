@@ -44,11 +44,9 @@ final class QuorumCollector<T> {
     if (calls.isEmpty()) {
       collector.fail();
     }
-    calls.forEach(
-        (id, call) -> {
-          var unused =
-              call.whenComplete((response, why) -> collector.onResponse(id, response, why));
-        });
+    calls.forEach((id, call) -> {
+      var unused = call.whenComplete((response, why) -> collector.onResponse(id, response, why));
+    });
     return collector.majority;
   }
 

@@ -192,9 +192,8 @@ final class RangeDeleteStep {
    */
   private CompletableFuture<Void> store(List<Cell> cells) {
     return own.store(cells)
-        .thenCompose(
-            stored ->
-                DeleteCoordinator.allOf(peers.stream().map(node -> offer(node, cells)).toList()))
+        .thenCompose(stored ->
+            DeleteCoordinator.allOf(peers.stream().map(node -> offer(node, cells)).toList()))
         .exceptionallyCompose(
             failure -> context.deleteWhereHeld(own, cells, failure, deadlineNanos));
   }
@@ -208,17 +207,16 @@ final class RangeDeleteStep {
     long deadline = peerDeadline();
     return calls
         .store(node, own.group(), config.epoch(), cells, PeerWriteFilter.Source.QUORUM, deadline)
-        .exceptionallyCompose(
-            failure ->
-                PeerWriteFilter.isNoSpace(failure)
-                    ? calls.store(
-                        node,
-                        own.group(),
-                        config.epoch(),
-                        cells,
-                        PeerWriteFilter.Source.DELETION,
-                        deadline)
-                    : CompletableFuture.failedFuture(failure))
+        .exceptionallyCompose(failure ->
+            PeerWriteFilter.isNoSpace(failure)
+                ? calls.store(
+                    node,
+                    own.group(),
+                    config.epoch(),
+                    cells,
+                    PeerWriteFilter.Source.DELETION,
+                    deadline)
+                : CompletableFuture.failedFuture(failure))
         .handle((done, failure) -> failure == null);
   }
 }

@@ -183,13 +183,11 @@ public final class Rebuild {
 
   private void advanceRefill(EventualReplica replica, Members members) {
     if (meetEveryMajority(members, id -> context.repair().hasSynced(group, List.of(id), 0))) {
-      run(
-          () -> {
-            replica.files().deletePredecessors(true);
-            replica.endRefilling();
-            LOG.log(
-                System.Logger.Level.INFO, "the replica of eventual group {0} is rebuilt", group);
-          });
+      run(() -> {
+        replica.files().deletePredecessors(true);
+        replica.endRefilling();
+        LOG.log(System.Logger.Level.INFO, "the replica of eventual group {0} is rebuilt", group);
+      });
     } else if (members.before().equals(List.of(context.others().self()))) {
       // A shard recovery has removed all other members, so there is nothing to refill from. The
       // damaged files stay, because they may hold the only copy of some writes.
@@ -220,22 +218,21 @@ public final class Rebuild {
     }
     platform
         .scheduler()
-        .executeBlocking(
-            () -> {
-              try {
-                step.run();
-              } catch (KvException e) {
-                backOff();
-                LOG.log(
-                    System.Logger.Level.WARNING,
-                    "the rebuild of eventual group " + group + " failed and will be retried",
-                    e);
-              } catch (RuntimeException e) {
-                context.parts().listener().failed(e);
-              } finally {
-                done.complete(null);
-              }
-            });
+        .executeBlocking(() -> {
+          try {
+            step.run();
+          } catch (KvException e) {
+            backOff();
+            LOG.log(
+                System.Logger.Level.WARNING,
+                "the rebuild of eventual group " + group + " failed and will be retried",
+                e);
+          } catch (RuntimeException e) {
+            context.parts().listener().failed(e);
+          } finally {
+            done.complete(null);
+          }
+        });
   }
 
   private void replace(@Nullable EventualReplica damaged, String target) {

@@ -157,11 +157,10 @@ public final class Repair {
   public boolean hasSynced(long group, Collection<String> ids, long epoch) {
     RepairState state = state(group);
     return ids.stream()
-        .allMatch(
-            id -> {
-              PeerState peer = state.peers.get(id);
-              return peer != null && peer.syncedNanos != 0 && peer.epoch >= epoch;
-            });
+        .allMatch(id -> {
+          PeerState peer = state.peers.get(id);
+          return peer != null && peer.syncedNanos != 0 && peer.epoch >= epoch;
+        });
   }
 
   /**
@@ -219,15 +218,14 @@ public final class Repair {
     }
     state(replica.group())
         .peers
-        .forEach(
-            (id, peer) -> {
-              if (node.equals(Members.name(id))) {
-                peer.replicatedUntil = Math.max(peer.replicatedUntil, progress.fetchedUntil());
-                peer.deletesReplicatedUntil =
-                    Math.max(peer.deletesReplicatedUntil, progress.deletedUntil());
-                replica.unreplicated().synced(progress.fetchedUntil());
-              }
-            });
+        .forEach((id, peer) -> {
+          if (node.equals(Members.name(id))) {
+            peer.replicatedUntil = Math.max(peer.replicatedUntil, progress.fetchedUntil());
+            peer.deletesReplicatedUntil =
+                Math.max(peer.deletesReplicatedUntil, progress.deletedUntil());
+            replica.unreplicated().synced(progress.fetchedUntil());
+          }
+        });
   }
 
   /** Starts the sessions that are due. Should be called on each tick of the node. */

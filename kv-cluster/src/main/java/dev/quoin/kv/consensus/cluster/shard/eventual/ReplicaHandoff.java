@@ -79,17 +79,16 @@ public final class ReplicaHandoff {
     return CompletableFuture.supplyAsync(
             () -> Repair.read(replica, pages -> pages.since(since, from, HandoffTarget.PAGE_BYTES)),
             platform.scheduler()::execute)
-        .thenCompose(
-            page ->
-                target
-                    .send(
-                        page.cells(),
-                        replicatedUntil,
-                        PeerWriteFilter.Source.HANDOFF,
-                        calls,
-                        stamps,
-                        platform.clock())
-                    .thenRun(() -> next = page.next()))
+        .thenCompose(page ->
+            target
+                .send(
+                    page.cells(),
+                    replicatedUntil,
+                    PeerWriteFilter.Source.HANDOFF,
+                    calls,
+                    stamps,
+                    platform.clock())
+                .thenRun(() -> next = page.next()))
         .thenCompose(done -> send(target));
   }
 }

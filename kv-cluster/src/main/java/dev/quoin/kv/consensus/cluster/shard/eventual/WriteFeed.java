@@ -71,18 +71,17 @@ public final class WriteFeed {
       var unused =
           calls
               .push(node, next, clock.nanos() + TIMEOUT.toNanos())
-              .whenComplete(
-                  (accepted, failure) -> {
-                    for (Write write : failure == null ? sent : List.<Write>of()) {
-                      if (accepted.contains(write.group())) {
-                        write.push().settle();
-                      }
-                    }
-                    isBusy = false;
-                    if (bytes.get() >= MESSAGE_BYTES) {
-                      sending.run();
-                    }
-                  });
+              .whenComplete((accepted, failure) -> {
+                for (Write write : failure == null ? sent : List.<Write>of()) {
+                  if (accepted.contains(write.group())) {
+                    write.push().settle();
+                  }
+                }
+                isBusy = false;
+                if (bytes.get() >= MESSAGE_BYTES) {
+                  sending.run();
+                }
+              });
     }
   }
 

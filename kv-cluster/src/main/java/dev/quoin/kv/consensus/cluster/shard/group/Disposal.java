@@ -49,11 +49,10 @@ public record Disposal(NodeId self, Supplier<CatalogState> catalog, PeerHealth p
   private long healthy(CatalogState.Group group, long minEpoch, LongPredicate isHealthyHere) {
     return group.replicas().stream()
         .map(NodeId::new)
-        .filter(
-            node ->
-                node.equals(self)
-                    ? isHealthyHere.test(group.number())
-                    : peers.of(node, group.number(), minEpoch) == ReplicaHealth.HEALTHY)
+        .filter(node ->
+            node.equals(self)
+                ? isHealthyHere.test(group.number())
+                : peers.of(node, group.number(), minEpoch) == ReplicaHealth.HEALTHY)
         .count();
   }
 }

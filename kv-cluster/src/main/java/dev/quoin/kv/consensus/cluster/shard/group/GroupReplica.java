@@ -256,11 +256,10 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
         member
             .consensus()
             .propose(payload, pending)
-            .whenComplete(
-                (result, failure) -> {
-                  parts.diskSpace().release(bytes);
-                  proposed(pending, failure);
-                });
+            .whenComplete((result, failure) -> {
+              parts.diskSpace().release(bytes);
+              proposed(pending, failure);
+            });
   }
 
   private KvException tooLarge(int bytes) {

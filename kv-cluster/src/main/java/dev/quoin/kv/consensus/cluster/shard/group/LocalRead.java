@@ -75,9 +75,8 @@ record LocalRead(
    */
   CompletableFuture<ReadResult> sequential(CompletableFuture<Long> ready) {
     return read(ready, null)
-        .exceptionallyCompose(
-            failure ->
-                overcome(failure, ready, false, millis -> time.tryToReach(millis, deadlineNanos)));
+        .exceptionallyCompose(failure ->
+            overcome(failure, ready, false, millis -> time.tryToReach(millis, deadlineNanos)));
   }
 
   /** Waits for locked keys. {@code ready} must come from {@link Replica#linearizable}. */
@@ -93,21 +92,19 @@ record LocalRead(
       boolean isLinearizable,
       LongFunction<CompletableFuture<Long>> logTime) {
     return repeat(first, null, logTime)
-        .exceptionallyCompose(
-            failure -> {
-              if (!isLockConflict(failure)) {
-                return CompletableFuture.failedFuture(failure);
-              }
-              LockWait wait = new LockWait(this, ready.join(), isLinearizable);
-              return retry(wait, ready, logTime)
-                  .whenComplete((result, last) -> wait.admitTransactions())
-                  .exceptionallyCompose(
-                      last ->
-                          query instanceof CompoundQuery && isLockConflict(last)
-                              ? CompletableFuture.completedFuture(
-                                  new ReadResult(ready.join(), CompoundQuery.LOCKED))
-                              : CompletableFuture.failedFuture(last));
-            });
+        .exceptionallyCompose(failure -> {
+          if (!isLockConflict(failure)) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          LockWait wait = new LockWait(this, ready.join(), isLinearizable);
+          return retry(wait, ready, logTime)
+              .whenComplete((result, last) -> wait.admitTransactions())
+              .exceptionallyCompose(last ->
+                  query instanceof CompoundQuery && isLockConflict(last)
+                      ? CompletableFuture.completedFuture(
+                          new ReadResult(ready.join(), CompoundQuery.LOCKED))
+                      : CompletableFuture.failedFuture(last));
+        });
   }
 
   /**
@@ -117,17 +114,15 @@ record LocalRead(
       LockWait wait, CompletableFuture<Long> ready, LongFunction<CompletableFuture<Long>> logTime) {
     return read(ready, wait)
         .exceptionallyCompose(failure -> repeat(failure, wait, logTime))
-        .exceptionallyCompose(
-            failure -> {
-              if (ready.isCompletedExceptionally()) {
-                return CompletableFuture.failedFuture(replica.lockConflict());
-              }
-              CompletableFuture<Long> next =
-                  isLockConflict(failure) ? wait.after(ready.join()) : null;
-              return next == null
-                  ? CompletableFuture.failedFuture(failure)
-                  : retry(wait, next, logTime);
-            });
+        .exceptionallyCompose(failure -> {
+          if (ready.isCompletedExceptionally()) {
+            return CompletableFuture.failedFuture(replica.lockConflict());
+          }
+          CompletableFuture<Long> next = isLockConflict(failure) ? wait.after(ready.join()) : null;
+          return next == null
+              ? CompletableFuture.failedFuture(failure)
+              : retry(wait, next, logTime);
+        });
   }
 
   private CompletableFuture<ReadResult> read(

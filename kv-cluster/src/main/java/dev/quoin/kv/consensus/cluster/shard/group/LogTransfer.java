@@ -74,12 +74,11 @@ final class LogTransfer {
           var unused =
               CompletableFuture.completedFuture(step)
                   .thenCompose(Supplier::get)
-                  .whenComplete(
-                      (result, failure) -> {
-                        if (failure != null) {
-                          done.completeExceptionally(failure);
-                        }
-                      });
+                  .whenComplete((result, failure) -> {
+                    if (failure != null) {
+                      done.completeExceptionally(failure);
+                    }
+                  });
         },
         delay);
   }
@@ -103,29 +102,27 @@ final class LogTransfer {
       return done;
     }
     return request(peer, isIntact ? replica.appliedIndex() + 1 : 0, PAGE_BYTES)
-        .thenCompose(
-            page -> {
-              if (page.commands().isEmpty()) {
-                beginCollecting(peer, page.first());
-                done.complete(false);
-                return CompletableFuture.completedFuture(null);
-              }
-              return apply(page).thenRun(() -> step(done, Duration.ZERO, () -> fetch(peer, done)));
-            });
+        .thenCompose(page -> {
+          if (page.commands().isEmpty()) {
+            beginCollecting(peer, page.first());
+            done.complete(false);
+            return CompletableFuture.completedFuture(null);
+          }
+          return apply(page).thenRun(() -> step(done, Duration.ZERO, () -> fetch(peer, done)));
+        });
   }
 
   private CompletableFuture<Void> apply(LogPage page) {
     return replica
         .applyFetched(page.first(), page.commands())
-        .thenRun(
-            () -> {
-              if (replica.appliedIndex() + 1 < page.next()) {
-                throw KvException.notApplied(
-                    ErrorCode.UNAVAILABLE,
-                    "the replica cannot apply the entries from %s on after entry %s"
-                        .formatted(page.first(), replica.appliedIndex()));
-              }
-            });
+        .thenRun(() -> {
+          if (replica.appliedIndex() + 1 < page.next()) {
+            throw KvException.notApplied(
+                ErrorCode.UNAVAILABLE,
+                "the replica cannot apply the entries from %s on after entry %s"
+                    .formatted(page.first(), replica.appliedIndex()));
+          }
+        });
   }
 
   private synchronized void beginCollecting(String peer, long from) {
@@ -162,14 +159,12 @@ final class LogTransfer {
                   scheduler.schedule(() -> collect(peer, page.next(), into), pause);
                 },
                 scheduler::execute)
-            .whenComplete(
-                (added, failure) -> {
-                  if (failure != null) {
-                    LOG.log(
-                        System.Logger.Level.DEBUG, "collecting entries will be retried", failure);
-                    scheduler.schedule(() -> collect(peer, from, into), POLL);
-                  }
-                });
+            .whenComplete((added, failure) -> {
+              if (failure != null) {
+                LOG.log(System.Logger.Level.DEBUG, "collecting entries will be retried", failure);
+                scheduler.schedule(() -> collect(peer, from, into), POLL);
+              }
+            });
   }
 
   private synchronized @Nullable EntrySpool spool() {

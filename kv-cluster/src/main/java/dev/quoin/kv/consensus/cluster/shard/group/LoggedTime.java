@@ -62,19 +62,18 @@ final class LoggedTime {
     long deadline = parts.platform().clock().nanos() + TIMEOUT.toNanos();
     return submit(deadline)
         .thenCompose(applied -> replica.sequential(applied.index(), deadline))
-        .exceptionally(
-            failure -> {
-              Throwable why = Futures.unwrap(failure);
-              if (why instanceof KvException known && known.code() == ErrorCode.NO_SPACE) {
-                // Reads continue while the log is full, and expiries wait like other writes.
-                return replica.appliedIndex();
-              }
-              throw KvException.notApplied(
-                  ErrorCode.UNAVAILABLE,
-                  "group %s cannot confirm that an entry has expired: %s"
-                      .formatted(member.id(), why.getMessage()),
-                  why);
-            });
+        .exceptionally(failure -> {
+          Throwable why = Futures.unwrap(failure);
+          if (why instanceof KvException known && known.code() == ErrorCode.NO_SPACE) {
+            // Reads continue while the log is full, and expiries wait like other writes.
+            return replica.appliedIndex();
+          }
+          throw KvException.notApplied(
+              ErrorCode.UNAVAILABLE,
+              "group %s cannot confirm that an entry has expired: %s"
+                  .formatted(member.id(), why.getMessage()),
+              why);
+        });
   }
 
   private CompletableFuture<Applied> submit(long deadlineNanos) {

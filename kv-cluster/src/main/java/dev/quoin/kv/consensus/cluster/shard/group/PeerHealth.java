@@ -40,10 +40,8 @@ public final class PeerHealth {
     if (!returned.equals(live.keySet())) {
       returned =
           live.keySet().stream()
-              .filter(
-                  node ->
-                      returned.contains(node)
-                          || !Objects.requireNonNull(live.get(node)).isCatchingUp())
+              .filter(node ->
+                  returned.contains(node) || !Objects.requireNonNull(live.get(node)).isCatchingUp())
               .collect(Collectors.toUnmodifiableSet());
     }
   }

@@ -73,14 +73,13 @@ final class ReplicaReads {
       CompletableFuture<Long> future, Function<Throwable, KvException> why) {
     CompletableFuture<Long> mapped = new CompletableFuture<>();
     var unused =
-        future.whenComplete(
-            (index, failure) -> {
-              if (failure == null) {
-                mapped.complete(index);
-              } else {
-                mapped.completeExceptionally(why.apply(failure));
-              }
-            });
+        future.whenComplete((index, failure) -> {
+          if (failure == null) {
+            mapped.complete(index);
+          } else {
+            mapped.completeExceptionally(why.apply(failure));
+          }
+        });
     return mapped;
   }
 
@@ -97,11 +96,10 @@ final class ReplicaReads {
     return parts
         .rounds()
         .confirm(member)
-        .thenCompose(
-            index ->
-                index == ReadRounds.UNCONFIRMED
-                    ? runRaftRound()
-                    : CompletableFuture.completedFuture(index));
+        .thenCompose(index ->
+            index == ReadRounds.UNCONFIRMED
+                ? runRaftRound()
+                : CompletableFuture.completedFuture(index));
   }
 
   private CompletableFuture<Long> runRaftRound() {
@@ -173,10 +171,9 @@ final class ReplicaReads {
       Query.ReadChanges query, Executor executor, long deadlineNanos) {
     return CompletableFuture.completedFuture(query)
         .thenComposeAsync(queued -> changesUnlessLate(queued, deadlineNanos), executor)
-        .thenApply(
-            part ->
-                new ReadResult(
-                    1, new Response.Changes(query.keyspace(), List.of(ResponseBudget.fit(part)))));
+        .thenApply(part ->
+            new ReadResult(
+                1, new Response.Changes(query.keyspace(), List.of(ResponseBudget.fit(part)))));
   }
 
   /** Skips a poll that its watch has already repeated, so that the queue cannot keep growing. */

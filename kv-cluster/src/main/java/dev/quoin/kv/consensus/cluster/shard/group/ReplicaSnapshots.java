@@ -94,16 +94,15 @@ final class ReplicaSnapshots implements AutoCloseable {
           }
         };
     return read.apply(attempt)
-        .thenApply(
-            result -> {
-              if (result.response().equals(CompoundQuery.LOCKED)) {
-                return result;
-              }
-              // If this request is a copy, the snapshot of the first one stays.
-              held.add(take.id(), attempts.remove(), take.lifetimeMillis());
-              SnapshotQuery.Opened opened = new SnapshotQuery.Opened(node, held.timeOf(take.id()));
-              return new ReadResult(result.index(), opened.toResponse());
-            })
+        .thenApply(result -> {
+          if (result.response().equals(CompoundQuery.LOCKED)) {
+            return result;
+          }
+          // If this request is a copy, the snapshot of the first one stays.
+          held.add(take.id(), attempts.remove(), take.lifetimeMillis());
+          SnapshotQuery.Opened opened = new SnapshotQuery.Opened(node, held.timeOf(take.id()));
+          return new ReadResult(result.index(), opened.toResponse());
+        })
         .whenComplete((result, failure) -> closeAll(attempts));
   }
 
@@ -141,15 +140,14 @@ final class ReplicaSnapshots implements AutoCloseable {
       throw HeldSnapshots.gone();
     }
     // The replica records damage that the read finds.
-    return replica.read(
-        machine ->
-            held.read(
-                read,
-                () -> {
-                  if (deadlineNanos - parts.platform().clock().nanos() <= 0) {
-                    throw KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "the read timed out");
-                  }
-                }));
+    return replica.read(machine ->
+        held.read(
+            read,
+            () -> {
+              if (deadlineNanos - parts.platform().clock().nanos() <= 0) {
+                throw KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "the read timed out");
+              }
+            }));
   }
 
   @Override

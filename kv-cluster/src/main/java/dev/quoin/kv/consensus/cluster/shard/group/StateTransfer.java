@@ -222,26 +222,24 @@ final class StateTransfer {
     var unused =
         entries
             .catchUp(peer)
-            .thenCompose(
-                hasCaughtUp -> {
-                  if (hasCaughtUp) {
-                    succeeded(peer);
-                    inFlight.set(false);
-                    return CompletableFuture.completedFuture(null);
-                  }
-                  return parts
-                      .peers()
-                      .provenance(peer, spec.number())
-                      .thenAcceptAsync(
-                          known -> copy(index, peer, known.origin(peer)), scheduler::execute);
-                })
-            .whenComplete(
-                (begun, failure) -> {
-                  if (failure != null) {
-                    failed(peer, failure);
-                    pause(PAUSE);
-                  }
-                });
+            .thenCompose(hasCaughtUp -> {
+              if (hasCaughtUp) {
+                succeeded(peer);
+                inFlight.set(false);
+                return CompletableFuture.completedFuture(null);
+              }
+              return parts
+                  .peers()
+                  .provenance(peer, spec.number())
+                  .thenAcceptAsync(
+                      known -> copy(index, peer, known.origin(peer)), scheduler::execute);
+            })
+            .whenComplete((begun, failure) -> {
+              if (failure != null) {
+                failed(peer, failure);
+                pause(PAUSE);
+              }
+            });
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // the callback does not throw
@@ -270,16 +268,14 @@ final class StateTransfer {
           failures.get() < MAX_FAILURES ? System.Logger.Level.INFO : System.Logger.Level.DEBUG,
           "copying group %s from node %s".formatted(spec.number(), peer));
       (replica.damage().cause() == null ? attempt.begin() : attempt.beginFullCopy())
-          .thenApply(
-              applied -> {
-                engine.markIncomingAsCopy(origin);
-                return applied;
-              })
-          .whenComplete(
-              (applied, failure) -> {
-                parts.admission().releaseCopy(indexBytes);
-                ended(attempt, peer, applied, failure);
-              });
+          .thenApply(applied -> {
+            engine.markIncomingAsCopy(origin);
+            return applied;
+          })
+          .whenComplete((applied, failure) -> {
+            parts.admission().releaseCopy(indexBytes);
+            ended(attempt, peer, applied, failure);
+          });
     } else {
       parts.admission().releaseCopy(indexBytes);
     }

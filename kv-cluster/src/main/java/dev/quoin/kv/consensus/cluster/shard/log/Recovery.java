@@ -92,13 +92,12 @@ final class Recovery {
   private GroupLog toGroupLog(long group, ReplayedGroup replayed) {
     GroupState state = replayed.state;
     EntryIndex entryIndex = new EntryIndex(state.base() + 1);
-    replayed.entries.forEach(
-        (index, location) -> {
-          if (index != entryIndex.next()) {
-            throw missingEntry(group, entryIndex.next(), "the next entry found is " + index);
-          }
-          entryIndex.add(location.position(), location.term(), location.bytes());
-        });
+    replayed.entries.forEach((index, location) -> {
+      if (index != entryIndex.next()) {
+        throw missingEntry(group, entryIndex.next(), "the next entry found is " + index);
+      }
+      entryIndex.add(location.position(), location.term(), location.bytes());
+    });
     if (entryIndex.next() <= state.snapshot().index()) {
       throw missingEntry(
           group, entryIndex.next(), "the snapshot index is " + state.snapshot().index());

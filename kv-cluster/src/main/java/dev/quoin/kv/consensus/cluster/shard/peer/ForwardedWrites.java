@@ -123,14 +123,13 @@ final class ForwardedWrites {
     var unused =
         alone
             .apply(write)
-            .whenComplete(
-                (applied, failure) -> {
-                  if (failure == null) {
-                    write.result.complete(applied);
-                  } else {
-                    write.result.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((applied, failure) -> {
+              if (failure == null) {
+                write.result.complete(applied);
+              } else {
+                write.result.completeExceptionally(failure);
+              }
+            });
   }
 
   private void send(Call call) {
@@ -150,16 +149,15 @@ final class ForwardedWrites {
     var unused =
         calls
             .call(node, Kind.SUBMIT_MANY, out.finish(), now + longestNanos)
-            .whenComplete(
-                (response, failure) -> {
-                  if (failure == null) {
-                    Burst.run(() -> complete(writes, response));
-                  } else if (((KvException) failure).outcome() == Outcome.NOT_APPLIED) {
-                    writes.forEach(this::sendAlone);
-                  } else {
-                    writes.forEach(write -> write.result.completeExceptionally(failure));
-                  }
-                });
+            .whenComplete((response, failure) -> {
+              if (failure == null) {
+                Burst.run(() -> complete(writes, response));
+              } else if (((KvException) failure).outcome() == Outcome.NOT_APPLIED) {
+                writes.forEach(this::sendAlone);
+              } else {
+                writes.forEach(write -> write.result.completeExceptionally(failure));
+              }
+            });
   }
 
   private void complete(List<Write> writes, Bytes response) {

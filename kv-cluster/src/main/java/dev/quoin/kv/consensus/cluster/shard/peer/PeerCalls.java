@@ -304,12 +304,11 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
   }
 
   private void failCalls(Predicate<Call> which, ErrorCode code, String why) {
-    calls.forEach(
-        (id, call) -> {
-          if (which.test(call) && calls.remove(id, call)) {
-            call.fail(code, Outcome.IN_DOUBT, why);
-          }
-        });
+    calls.forEach((id, call) -> {
+      if (which.test(call) && calls.remove(id, call)) {
+        call.fail(code, Outcome.IN_DOUBT, why);
+      }
+    });
   }
 
   @Override
@@ -392,11 +391,10 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
       reply(node, request.id(), null, KvException.notApplied(ErrorCode.OVERLOADED, why));
     } else {
       invoke(service, node, request.payload())
-          .whenComplete(
-              (response, failure) -> {
-                serving.decrementAndGet();
-                reply(node, request.id(), response, failure);
-              });
+          .whenComplete((response, failure) -> {
+            serving.decrementAndGet();
+            reply(node, request.id(), response, failure);
+          });
     }
   }
 

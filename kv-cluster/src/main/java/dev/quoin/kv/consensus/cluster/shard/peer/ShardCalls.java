@@ -314,23 +314,22 @@ public final class ShardCalls implements GroupPeers {
     var unused =
         calls
             .call(node, kind, request, deadlineNanos)
-            .whenComplete(
-                (response, failure) -> {
-                  try {
-                    if (failure == null) {
-                      future.complete(decode.apply(response));
-                    } else {
-                      future.completeExceptionally(atWorst(worst, (KvException) failure));
-                    }
-                  } catch (KvException e) {
-                    future.completeExceptionally(
-                        new KvException(
-                            e.code(),
-                            worst,
-                            "cannot decode the response from node " + node + ": " + e,
-                            e));
-                  }
-                });
+            .whenComplete((response, failure) -> {
+              try {
+                if (failure == null) {
+                  future.complete(decode.apply(response));
+                } else {
+                  future.completeExceptionally(atWorst(worst, (KvException) failure));
+                }
+              } catch (KvException e) {
+                future.completeExceptionally(
+                    new KvException(
+                        e.code(),
+                        worst,
+                        "cannot decode the response from node " + node + ": " + e,
+                        e));
+              }
+            });
     return future;
   }
 

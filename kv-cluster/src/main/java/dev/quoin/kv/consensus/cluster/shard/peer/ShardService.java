@@ -137,11 +137,10 @@ public final class ShardService {
             request.consistency(),
             request.seen(),
             request.deadline(now))
-        .thenApply(
-            result -> {
-              meter.collected(result.response());
-              return ReadResultCodec.encode(result);
-            });
+        .thenApply(result -> {
+          meter.collected(result.response());
+          return ReadResultCodec.encode(result);
+        });
   }
 
   private Bytes standings(Bytes input) {
@@ -159,24 +158,22 @@ public final class ShardService {
         new BinaryReader(input, "reads")
             .list("reads", in -> ShardRequest.decode(in.bytes("read", PeerCalls.MAX_BYTES)));
     List<CompletableFuture<Optional<Bytes>>> results = new ArrayList<>();
-    Burst.run(
-        () -> {
-          for (ShardRequest request : requests) {
-            LocalShard shard = shards.apply(request.group());
-            results.add(
-                shard == null
-                    ? CompletableFuture.completedFuture(Optional.empty())
-                    : read(shard, request, tally, now)
-                        .handle((result, failure) -> Optional.ofNullable(result)));
-          }
-        });
+    Burst.run(() -> {
+      for (ShardRequest request : requests) {
+        LocalShard shard = shards.apply(request.group());
+        results.add(
+            shard == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : read(shard, request, tally, now)
+                    .handle((result, failure) -> Optional.ofNullable(result)));
+      }
+    });
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-        .thenApply(
-            all -> {
-              BinaryWriter out = new BinaryWriter();
-              results.forEach(result -> out.optional(result.join().orElse(null)));
-              return out.finish();
-            });
+        .thenApply(all -> {
+          BinaryWriter out = new BinaryWriter();
+          results.forEach(result -> out.optional(result.join().orElse(null)));
+          return out.finish();
+        });
   }
 
   private static Submission traced(Bytes input) {

@@ -175,34 +175,31 @@ final class Applier {
 
   /** Implements {@link Replica#replace}. */
   CompletableFuture<Void> replace(long index, Supplier<KeyspaceStateMachine> other) {
-    return betweenBatches(
-        () -> {
-          if (applied < index || (applied == index && damage.cause() != null)) {
-            adopt(other);
-          }
-        });
+    return betweenBatches(() -> {
+      if (applied < index || (applied == index && damage.cause() != null)) {
+        adopt(other);
+      }
+    });
   }
 
   /** Implements {@link Replica#applyFetched}. */
   CompletableFuture<Void> applyFetched(long first, List<Bytes> commands) {
-    return betweenBatches(
-        () -> {
-          KeyspaceStateMachine target = machine;
-          // One at a time and past the queue, which would look for a remainder in the local log.
-          for (long index = applied + 1;
-              index == applied + 1 && index >= first && index - first < commands.size();
-              index++) {
-            if (target != null && !isStalled() && !damage.pausesApplying()) {
-              Bytes command = commands.get((int) (index - first));
-              apply(
-                  target, List.of(new Committed(index, command.isEmpty() ? null : command, null)));
-              stalled.takeFrom(Long.MAX_VALUE);
-              queue.advanceTo(applied);
-            }
-          }
-          // The consensus waits for these entries to be durable.
-          syncs.run();
-        });
+    return betweenBatches(() -> {
+      KeyspaceStateMachine target = machine;
+      // One at a time and past the queue, which would look for a remainder in the local log.
+      for (long index = applied + 1;
+          index == applied + 1 && index >= first && index - first < commands.size();
+          index++) {
+        if (target != null && !isStalled() && !damage.pausesApplying()) {
+          Bytes command = commands.get((int) (index - first));
+          apply(target, List.of(new Committed(index, command.isEmpty() ? null : command, null)));
+          stalled.takeFrom(Long.MAX_VALUE);
+          queue.advanceTo(applied);
+        }
+      }
+      // The consensus waits for these entries to be durable.
+      syncs.run();
+    });
   }
 
   /** Implements {@link Replica#freezeAt}. */
@@ -217,11 +214,10 @@ final class Applier {
 
   /** Implements {@link Replica#abandon}. */
   CompletableFuture<Void> abandon(KvException why, Runnable release) {
-    return betweenBatches(
-        () -> {
-          loseState(why);
-          release.run();
-        });
+    return betweenBatches(() -> {
+      loseState(why);
+      release.run();
+    });
   }
 
   /** Stops using the state until it is replaced. Only for turns, or before the first. */
@@ -232,17 +228,16 @@ final class Applier {
 
   private CompletableFuture<Void> betweenBatches(Runnable task) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    exclusive.add(
-        () -> {
-          synchronized (engineLock) {
-            if (stopped) {
-              return;
-            }
-            task.run();
-          }
-          waiters.reached(applied);
-          done.complete(null);
-        });
+    exclusive.add(() -> {
+      synchronized (engineLock) {
+        if (stopped) {
+          return;
+        }
+        task.run();
+      }
+      waiters.reached(applied);
+      done.complete(null);
+    });
     turns.run();
     return done;
   }

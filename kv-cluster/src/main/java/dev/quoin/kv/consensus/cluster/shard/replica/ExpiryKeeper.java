@@ -110,12 +110,11 @@ final class ExpiryKeeper {
     boolean hasMoreStale = stale.hasWork();
     inFlight = CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new));
     var unused =
-        inFlight.thenRun(
-            () -> {
-              if (hasMoreDue || hasMoreStale) {
-                rounds.request();
-              }
-            });
+        inFlight.thenRun(() -> {
+          if (hasMoreDue || hasMoreStale) {
+            rounds.request();
+          }
+        });
   }
 
   /** Rescans the recent past if {@code looksBack}, because records may have been written late. */
@@ -136,10 +135,9 @@ final class ExpiryKeeper {
     for (int i = 0; i < commands; i++) {
       results.add(
           submit(new Command.RemoveExpired(first))
-              .thenAccept(
-                  applied ->
-                      hasMoreDue =
-                          applied.result() instanceof Result.Deleted deleted && deleted.more()));
+              .thenAccept(applied ->
+                  hasMoreDue =
+                      applied.result() instanceof Result.Deleted deleted && deleted.more()));
     }
   }
 

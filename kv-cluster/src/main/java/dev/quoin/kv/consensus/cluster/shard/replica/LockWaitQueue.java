@@ -111,9 +111,8 @@ final class LockWaitQueue {
   CompletableFuture<Applied> submit(Submission submission, long deadlineNanos) {
     Command command = untraced(submission);
     if (command instanceof Command.Resolve resolve) {
-      failMatching(
-          each ->
-              each.command instanceof Command.Prepare prepare && prepare.id().equals(resolve.id()));
+      failMatching(each ->
+          each.command instanceof Command.Prepare prepare && prepare.id().equals(resolve.id()));
       CompletableFuture<Applied> resolved = submitter.apply(submission, deadlineNanos);
       if (!isEmpty) {
         flush.run();
@@ -133,16 +132,15 @@ final class LockWaitQueue {
     long before = released;
     CancellableResult result = new CancellableResult(submitter.apply(submission, deadlineNanos));
     var unused =
-        result.submitted.whenComplete(
-            (applied, failure) -> {
-              if (failure == null) {
-                result.complete(applied);
-              } else if (isLockConflict(failure)) {
-                await(new Waiter(submission, deadlineNanos, result), before);
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
+        result.submitted.whenComplete((applied, failure) -> {
+          if (failure == null) {
+            result.complete(applied);
+          } else if (isLockConflict(failure)) {
+            await(new Waiter(submission, deadlineNanos, result), before);
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
     return result;
   }
 

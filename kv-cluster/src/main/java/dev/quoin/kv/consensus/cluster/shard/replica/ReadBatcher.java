@@ -95,16 +95,15 @@ final class ReadBatcher {
     long began = clock.nanos();
     source
         .acquire()
-        .whenComplete(
-            (index, failure) -> {
-              synchronized (this) {
-                round = false;
-                inFlight = List.of();
-              }
-              listener.readRound(reads.size(), clock.nanos() - began);
-              Burst.atEnd(turns);
-              serve(reads, index, failure);
-            });
+        .whenComplete((index, failure) -> {
+          synchronized (this) {
+            round = false;
+            inFlight = List.of();
+          }
+          listener.readRound(reads.size(), clock.nanos() - began);
+          Burst.atEnd(turns);
+          serve(reads, index, failure);
+        });
   }
 
   private void serve(List<Read> reads, @Nullable Long index, @Nullable Throwable failure) {

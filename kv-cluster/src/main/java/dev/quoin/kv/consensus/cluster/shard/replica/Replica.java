@@ -236,14 +236,13 @@ public final class Replica implements AutoCloseable {
     readAtNanos = clock.nanos();
     CompletableFuture<T> result = new CompletableFuture<>();
     var unused =
-        ready.whenComplete(
-            (index, failure) -> {
-              if (failure == null) {
-                executor.execute(() -> complete(result, read));
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
+        ready.whenComplete((index, failure) -> {
+          if (failure == null) {
+            executor.execute(() -> complete(result, read));
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
     return result;
   }
 

@@ -106,13 +106,12 @@ final class SessionKeeper {
     Submission expire = Submission.of(new Command.ExpireSessions(idleSince));
     proposals
         .submit(expire, clock.nanos() + TIMEOUT.toNanos())
-        .whenComplete(
-            (applied, failure) -> {
-              ended.accept(
-                  applied != null
-                      && applied.result() instanceof Result.Deleted deleted
-                      && deleted.more());
-              inFlight.set(false);
-            });
+        .whenComplete((applied, failure) -> {
+          ended.accept(
+              applied != null
+                  && applied.result() instanceof Result.Deleted deleted
+                  && deleted.more());
+          inFlight.set(false);
+        });
   }
 }

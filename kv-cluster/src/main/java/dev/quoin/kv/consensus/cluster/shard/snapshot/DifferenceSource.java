@@ -190,10 +190,9 @@ final class DifferenceSource {
    */
   void tick(long keepNanos) {
     long now = platform.clock().nanos();
-    closeMatching(
-        state ->
-            now - state.usedAtNanos
-                >= (state.isFinished ? Math.min(keepNanos, FINISHED_NANOS) : keepNanos));
+    closeMatching(state ->
+        now - state.usedAtNanos
+            >= (state.isFinished ? Math.min(keepNanos, FINISHED_NANOS) : keepNanos));
   }
 
   synchronized boolean isOpen() {
@@ -208,13 +207,12 @@ final class DifferenceSource {
   private synchronized void closeMatching(Predicate<OpenSnapshot> which) {
     snapshots
         .values()
-        .removeIf(
-            open -> {
-              boolean matches = which.test(open);
-              if (matches) {
-                open.state.close();
-              }
-              return matches;
-            });
+        .removeIf(open -> {
+          boolean matches = which.test(open);
+          if (matches) {
+            open.state.close();
+          }
+          return matches;
+        });
   }
 }

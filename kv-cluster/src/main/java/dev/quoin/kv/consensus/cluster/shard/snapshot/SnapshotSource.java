@@ -161,13 +161,11 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
   public CompletableFuture<Difference> compare(long index) {
     return async(() -> checkApplied(index))
         .thenCompose(applied -> structure.passed())
-        .thenCompose(
-            passed ->
-                async(
-                    () -> {
-                      checkApplied(index);
-                      return differences.open();
-                    }));
+        .thenCompose(passed ->
+            async(() -> {
+              checkApplied(index);
+              return differences.open();
+            }));
   }
 
   @Override
@@ -183,14 +181,13 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
     CompletableFuture<T> read = new CompletableFuture<>();
     platform
         .scheduler()
-        .execute(
-            () -> {
-              try {
-                read.complete(reading.read());
-              } catch (RuntimeException | IOException e) {
-                read.completeExceptionally(known(e));
-              }
-            });
+        .execute(() -> {
+          try {
+            read.complete(reading.read());
+          } catch (RuntimeException | IOException e) {
+            read.completeExceptionally(known(e));
+          }
+        });
     return read;
   }
 

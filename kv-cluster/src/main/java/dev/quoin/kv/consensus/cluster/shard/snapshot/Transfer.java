@@ -100,20 +100,19 @@ abstract class Transfer {
       Supplier<CompletableFuture<T>> request, PartHandler<T> handler, int attempts) {
     request
         .get()
-        .whenComplete(
-            (part, failure) -> {
-              if (failure == null) {
-                run(() -> handler.take(part));
-              } else if (attempts > 1
-                  && Futures.unwrap(failure) instanceof KvException e
-                  && e.isRetryable()) {
-                parts
-                    .scheduler()
-                    .schedule(() -> step(() -> send(request, handler, attempts - 1)), PAUSE);
-              } else {
-                parts.scheduler().execute(() -> fail(Futures.unwrap(failure)));
-              }
-            });
+        .whenComplete((part, failure) -> {
+          if (failure == null) {
+            run(() -> handler.take(part));
+          } else if (attempts > 1
+              && Futures.unwrap(failure) instanceof KvException e
+              && e.isRetryable()) {
+            parts
+                .scheduler()
+                .schedule(() -> step(() -> send(request, handler, attempts - 1)), PAUSE);
+          } else {
+            parts.scheduler().execute(() -> fail(Futures.unwrap(failure)));
+          }
+        });
   }
 
   private void run(Step step) {

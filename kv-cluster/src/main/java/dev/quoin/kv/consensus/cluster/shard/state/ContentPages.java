@@ -248,12 +248,11 @@ public final class ContentPages implements AutoCloseable {
     // A damaged cell counts as absent, so that another replica sends it again.
     TableReader cells =
         TableReader.of(engine, reader)
-            .reporting(
-                unreadable -> {
-                  if (unreadable.key() == null) {
-                    throw unreadable.cause();
-                  }
-                });
+            .reporting(unreadable -> {
+              if (unreadable.key() == null) {
+                throw unreadable.cause();
+              }
+            });
     return cells.read(
             table,
             from.key(),

@@ -142,12 +142,11 @@ final class PreparedTransactions {
       return Map.of();
     }
     Map<TransactionId, Decision> result = new TreeMap<>();
-    decisions.forEach(
-        (id, decision) -> {
-          if (decision.time() != 0 && decision.time() < hybridTime) {
-            result.put(id, decision);
-          }
-        });
+    decisions.forEach((id, decision) -> {
+      if (decision.time() != 0 && decision.time() < hybridTime) {
+        result.put(id, decision);
+      }
+    });
     return result;
   }
 

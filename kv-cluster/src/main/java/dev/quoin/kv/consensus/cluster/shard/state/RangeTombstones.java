@@ -119,12 +119,11 @@ final class RangeTombstones {
         .takeWhile(each -> each.getValue().stamp().index() < before)
         .filter(each -> !late.holds(each.getValue().stamp().index()))
         .limit(limit)
-        .map(
-            each -> {
-              long time = each.getValue().stamp().index() + 1;
-              ValueHeader stamp = new ValueHeader(time, 0, time, ValueHeader.NEVER);
-              return Cell.removal(RangeTombstone.KEYSPACE, each.getKey(), stamp);
-            })
+        .map(each -> {
+          long time = each.getValue().stamp().index() + 1;
+          ValueHeader stamp = new ValueHeader(time, 0, time, ValueHeader.NEVER);
+          return Cell.removal(RangeTombstone.KEYSPACE, each.getKey(), stamp);
+        })
         .toList();
   }
 }

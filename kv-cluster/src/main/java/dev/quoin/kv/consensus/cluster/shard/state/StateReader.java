@@ -39,11 +39,10 @@ record StateReader(StorageEngine engine, Tables tables, PreparedTransactions tra
       return readFrom(reader, query, appliedTime, now, checkDeadline);
     }
     // The engine may be ahead of appliedTime, and hold a write that depends on an expiry since.
-    return engine.readConsistently(
-        state -> {
-          long stateTime = timeOf(state);
-          return readFrom(reader.in(state, Long.MAX_VALUE), query, stateTime, now, checkDeadline);
-        });
+    return engine.readConsistently(state -> {
+      long stateTime = timeOf(state);
+      return readFrom(reader.in(state, Long.MAX_VALUE), query, stateTime, now, checkDeadline);
+    });
   }
 
   private Reading readFrom(
@@ -60,21 +59,19 @@ record StateReader(StorageEngine engine, Tables tables, PreparedTransactions tra
 
   private Reading transact(ReadOnlyTransaction query, long now, Runnable checkDeadline) {
     Sources sources = sourcesOf(query);
-    return engine.readConsistently(
-        state -> {
-          if (sources.absent.stream().anyMatch(tables.open()::contains)) {
-            return OVERTAKEN;
-          }
-          List<Held> locks = transactions.visible();
-          AppliedRecord applied = AppliedRecord.read(state, tables.meta());
-          long stateTime = applied.timestamp();
-          long[] latest = {0};
-          Map<Integer, KeyspaceReader> readers =
-              sources.in(state, endMillis -> latest[0] = Math.max(latest[0], endMillis));
-          Response response =
-              query.executeOn(readers::get, Math.max(now, stateTime), checkDeadline);
-          return reading(query, response, latest[0], stateTime, locks).at(applied.index());
-        });
+    return engine.readConsistently(state -> {
+      if (sources.absent.stream().anyMatch(tables.open()::contains)) {
+        return OVERTAKEN;
+      }
+      List<Held> locks = transactions.visible();
+      AppliedRecord applied = AppliedRecord.read(state, tables.meta());
+      long stateTime = applied.timestamp();
+      long[] latest = {0};
+      Map<Integer, KeyspaceReader> readers =
+          sources.in(state, endMillis -> latest[0] = Math.max(latest[0], endMillis));
+      Response response = query.executeOn(readers::get, Math.max(now, stateTime), checkDeadline);
+      return reading(query, response, latest[0], stateTime, locks).at(applied.index());
+    });
   }
 
   /** Implements {@link KeyspaceStateMachine#take}. */

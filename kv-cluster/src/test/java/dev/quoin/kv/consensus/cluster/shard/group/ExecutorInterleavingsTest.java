@@ -44,11 +44,10 @@ class ExecutorInterleavingsTest {
           Run run = new Run(limit);
           Runnable call = subject.apply(run);
           for (int i = 0; i < CALLERS; i++) {
-            run.execute(
-                () -> {
-                  run.unserved.incrementAndGet();
-                  call.run();
-                });
+            run.execute(() -> {
+              run.unserved.incrementAndGet();
+              call.run();
+            });
           }
           run.check();
         });

@@ -22,21 +22,19 @@ class ReadQueueTest {
   }
 
   private void get(Duration time) {
-    queue.execute(
-        () -> {
-          events.add("get");
-          clock.advance(time);
-          Burst.atEnd(flush);
-        });
+    queue.execute(() -> {
+      events.add("get");
+      clock.advance(time);
+      Burst.atEnd(flush);
+    });
   }
 
   @Test
   void responsesOfQuickGetsLeaveTogether() throws Exception {
-    Burst.run(
-        () -> {
-          get(Duration.ZERO);
-          get(Duration.ZERO);
-        });
+    Burst.run(() -> {
+      get(Duration.ZERO);
+      get(Duration.ZERO);
+    });
 
     Awaits.until(() -> events.size() == 3);
     assertThat(events).containsExactly("get", "get", "flush");
@@ -44,11 +42,10 @@ class ReadQueueTest {
 
   @Test
   void responseOfASlowGetLeavesBeforeTheNextGetRuns() throws Exception {
-    Burst.run(
-        () -> {
-          get(Duration.ofMillis(1));
-          get(Duration.ZERO);
-        });
+    Burst.run(() -> {
+      get(Duration.ofMillis(1));
+      get(Duration.ZERO);
+    });
 
     Awaits.until(() -> events.size() == 4);
     assertThat(events).containsExactly("get", "flush", "get", "flush");

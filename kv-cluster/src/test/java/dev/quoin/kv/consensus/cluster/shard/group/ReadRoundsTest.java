@@ -49,10 +49,9 @@ class ReadRoundsTest implements GroupPeers {
     TestNode.MEMBERS.forEach(
         id -> new TestNode(id, directory.resolve(id.name()), network, nodes, 10_000).connect());
     List<GroupMember> members = nodes.values().stream().map(node -> node.replica.member()).toList();
-    Awaits.until(
-        () ->
-            members.stream().allMatch(member -> member.leader() != null)
-                && members.stream().anyMatch(member -> member.standing().commitIndex() > 0));
+    Awaits.until(() ->
+        members.stream().allMatch(member -> member.leader() != null)
+            && members.stream().anyMatch(member -> member.standing().commitIndex() > 0));
     leader = members.stream().filter(GroupMember::leads).findFirst().orElseThrow();
     follower = members.stream().filter(member -> !member.leads()).findFirst().orElseThrow();
     leading = leader.standing();

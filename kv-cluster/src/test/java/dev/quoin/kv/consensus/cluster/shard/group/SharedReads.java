@@ -30,9 +30,8 @@ public final class SharedReads implements GroupPeers {
   public CompletableFuture<OptionalLong> confirm() {
     return rounds
         .confirm(member)
-        .thenApply(
-            index ->
-                index == ReadRounds.UNCONFIRMED ? OptionalLong.empty() : OptionalLong.of(index));
+        .thenApply(index ->
+            index == ReadRounds.UNCONFIRMED ? OptionalLong.empty() : OptionalLong.of(index));
   }
 
   public Standing standing() {

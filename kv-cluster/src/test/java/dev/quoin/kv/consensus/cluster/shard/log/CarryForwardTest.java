@@ -95,12 +95,11 @@ class CarryForwardTest extends SharedLogFixture {
     group(1).saveSnapshotMetadata(snapshot(200, 1));
     group(1).appliedDurably(200);
     long first = store.physical.firstPosition();
-    files.probe(
-        (operation, file) -> {
-          if (operation == FileOperation.WRITE && file.toString().endsWith("FIRST.new")) {
-            throw new DiskFullException("another program has taken the block");
-          }
-        });
+    files.probe((operation, file) -> {
+      if (operation == FileOperation.WRITE && file.toString().endsWith("FIRST.new")) {
+        throw new DiskFullException("another program has taken the block");
+      }
+    });
 
     store.compactFully();
     assertThat(store.physical.firstPosition()).isEqualTo(first);
@@ -138,20 +137,19 @@ class CarryForwardTest extends SharedLogFixture {
     CountDownLatch reading = new CountDownLatch(1);
     GroupLog read = group(1);
     Thread reader =
-        new Thread(
-            () -> {
-              try {
-                while (!done.get()) {
-                  for (long index = 1; index <= 5; index++) {
-                    assertThat(read.entry(index).data()).isEqualTo(data(index));
-                  }
-                  reading.countDown();
-                }
-              } catch (Throwable e) {
-                failure.set(e);
-                reading.countDown();
+        new Thread(() -> {
+          try {
+            while (!done.get()) {
+              for (long index = 1; index <= 5; index++) {
+                assertThat(read.entry(index).data()).isEqualTo(data(index));
               }
-            });
+              reading.countDown();
+            }
+          } catch (Throwable e) {
+            failure.set(e);
+            reading.countDown();
+          }
+        });
     reader.start();
     reading.await();
     long first = store.physical.firstPosition();
@@ -177,18 +175,17 @@ class CarryForwardTest extends SharedLogFixture {
     AtomicBoolean done = new AtomicBoolean();
     AtomicReference<Throwable> failure = new AtomicReference<>();
     Thread writer =
-        new Thread(
-            () -> {
-              try {
-                for (int step = 0; step < 6000; step++) {
-                  model.draw(random).on(store.log);
-                }
-              } catch (Throwable e) {
-                failure.set(e);
-              } finally {
-                done.set(true);
-              }
-            });
+        new Thread(() -> {
+          try {
+            for (int step = 0; step < 6000; step++) {
+              model.draw(random).on(store.log);
+            }
+          } catch (Throwable e) {
+            failure.set(e);
+          } finally {
+            done.set(true);
+          }
+        });
     writer.start();
     long first = store.physical.firstPosition();
     while (!done.get()) {
@@ -222,11 +219,10 @@ class CarryForwardTest extends SharedLogFixture {
     append(log.group(2), 1, 1, 200);
     log.group(2).saveSnapshotMetadata(snapshot(200, 1));
     log.group(2).appliedDurably(200);
-    duringRead.set(
-        () -> {
-          log.group(1).truncateFrom(1);
-          log.group(1).append(1, 2, 1, utf8("another"));
-        });
+    duringRead.set(() -> {
+      log.group(1).truncateFrom(1);
+      log.group(1).append(1, 2, 1, utf8("another"));
+    });
     while (log.compact()) {
       // Each call performs one step.
     }

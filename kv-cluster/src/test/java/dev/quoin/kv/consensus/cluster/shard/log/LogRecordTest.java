@@ -54,12 +54,11 @@ class LogRecordTest {
   @Test
   void logRecordsEncodeToGoldenBytesAndBack() {
     goldens()
-        .forEach(
-            (golden, record) -> {
-              Bytes bytes = Bytes.copyOf(encode(record));
-              assertThat(HexFormat.of().formatHex(bytes.toByteArray())).isEqualTo(golden);
-              assertThat(LogRecord.decode(bytes)).isEqualTo(record);
-            });
+        .forEach((golden, record) -> {
+          Bytes bytes = Bytes.copyOf(encode(record));
+          assertThat(HexFormat.of().formatHex(bytes.toByteArray())).isEqualTo(golden);
+          assertThat(LogRecord.decode(bytes)).isEqualTo(record);
+        });
   }
 
   @Test

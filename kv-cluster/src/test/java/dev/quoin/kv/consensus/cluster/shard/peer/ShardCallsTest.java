@@ -158,11 +158,9 @@ class ShardCallsTest {
 
   private List<CompletableFuture<Applied>> submitTogether(long... groups) {
     List<CompletableFuture<Applied>> results = new ArrayList<>();
-    Burst.run(
-        () ->
-            LongStream.of(groups)
-                .forEach(
-                    group -> results.add(calls.submit("b", group, PUT, soon + results.size()))));
+    Burst.run(() ->
+        LongStream.of(groups)
+            .forEach(group -> results.add(calls.submit("b", group, PUT, soon + results.size()))));
     pair.time.run();
     return results;
   }
@@ -202,12 +200,11 @@ class ShardCallsTest {
   void stalledWriteDelaysNoWriteWithAnotherGroupOrAnEarlierDeadline() {
     List<CompletableFuture<Applied>> results = new ArrayList<>();
     long later = soon + Duration.ofMinutes(1).toNanos();
-    Burst.run(
-        () -> {
-          results.add(calls.submit("b", GROUP + 1, PUT, later));
-          results.add(calls.submit("b", GROUP, PUT, soon));
-          results.add(calls.submit("b", GROUP, PUT, later));
-        });
+    Burst.run(() -> {
+      results.add(calls.submit("b", GROUP + 1, PUT, later));
+      results.add(calls.submit("b", GROUP, PUT, soon));
+      results.add(calls.submit("b", GROUP, PUT, later));
+    });
     pair.time.run();
     assertFailed(results.get(0), ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
 

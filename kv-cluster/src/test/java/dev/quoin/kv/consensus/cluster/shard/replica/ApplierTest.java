@@ -315,20 +315,18 @@ class ApplierTest {
     StorageEngine old = engine;
     engine = open("f");
     StorageEngine fresh = engine;
-    assertThatThrownBy(
-            () ->
-                group.replica.read(
-                    machine -> {
-                      var unused =
-                          group.replica.replace(
-                              2,
-                              () -> {
-                                old.close();
-                                return KeyspaceStateMachine.open(fresh, Durability.BUFFERED);
-                              });
-                      group.settle();
-                      return machine.get(1, Bytes.utf8("a"));
-                    }))
+    assertThatThrownBy(() ->
+            group.replica.read(machine -> {
+              var unused =
+                  group.replica.replace(
+                      2,
+                      () -> {
+                        old.close();
+                        return KeyspaceStateMachine.open(fresh, Durability.BUFFERED);
+                      });
+              group.settle();
+              return machine.get(1, Bytes.utf8("a"));
+            }))
         .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.isRetryable()).isTrue());
   }
 

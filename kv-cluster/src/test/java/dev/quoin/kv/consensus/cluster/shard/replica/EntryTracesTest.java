@@ -17,11 +17,10 @@ import org.junit.jupiter.api.Test;
 final class EntryTracesTest {
   private final List<String> begun = new ArrayList<>();
   private final EntryTraces traces =
-      new EntryTraces(
-          (kind, name, parent) -> {
-            begun.add(name + " " + parent);
-            return Span.NONE;
-          });
+      new EntryTraces((kind, name, parent) -> {
+        begun.add(name + " " + parent);
+        return Span.NONE;
+      });
 
   private static LogEntry entry(long timestamp) {
     return new LogEntry(3, timestamp, List.of());

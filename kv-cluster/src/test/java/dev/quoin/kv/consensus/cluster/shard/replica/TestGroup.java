@@ -72,12 +72,11 @@ final class TestGroup implements ReplicaListener {
   }
 
   private void executeOnSharedThread(Runnable task) {
-    scheduler.execute(
-        () -> {
-          isOnSharedThread = true;
-          task.run();
-          isOnSharedThread = false;
-        });
+    scheduler.execute(() -> {
+      isOnSharedThread = true;
+      task.run();
+      isOnSharedThread = false;
+    });
   }
 
   static TestGroup of(StorageEngine engine, ReplicaOptions options) {
@@ -178,14 +177,13 @@ final class TestGroup implements ReplicaListener {
     CompletableFuture<Result> result = new CompletableFuture<>();
     CompletableFuture<Applied> applied = replica.submit(submission, clock.nanos() + 1_000_000_000L);
     var unused =
-        applied.whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                result.complete(done.result());
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
+        applied.whenComplete((done, failure) -> {
+          if (failure == null) {
+            result.complete(done.result());
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
     return result;
   }
 
@@ -195,11 +193,10 @@ final class TestGroup implements ReplicaListener {
   }
 
   @Nullable String value(String key) {
-    return replica.read(
-        machine -> {
-          var entry = machine.get(1, Bytes.utf8(key));
-          return entry == null ? null : entry.value().toUtf8();
-        });
+    return replica.read(machine -> {
+      var entry = machine.get(1, Bytes.utf8(key));
+      return entry == null ? null : entry.value().toUtf8();
+    });
   }
 
   static Operation put(String key, String value) {

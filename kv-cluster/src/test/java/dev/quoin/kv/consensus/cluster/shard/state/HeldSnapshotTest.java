@@ -62,14 +62,12 @@ final class HeldSnapshotTest {
             true,
             () -> HybridLogicalClock.at(takenMillis))) {
       return Stream.of("leased", "timed")
-          .filter(
-              key -> {
-                Query get = new Query.Get(KEYSPACE, utf8(key));
-                var found =
-                    (Response.Found)
-                        snapshot.read(get, HybridLogicalClock.at(latestMillis), () -> {});
-                return found.entry() != null;
-              })
+          .filter(key -> {
+            Query get = new Query.Get(KEYSPACE, utf8(key));
+            var found =
+                (Response.Found) snapshot.read(get, HybridLogicalClock.at(latestMillis), () -> {});
+            return found.entry() != null;
+          })
           .toList();
     }
   }

@@ -203,20 +203,19 @@ class QueriesTest {
     List<Bytes> keys = List.of(utf8("a"), utf8("b"));
     AtomicBoolean stop = new AtomicBoolean();
     Thread writer =
-        new Thread(
-            () -> {
-              while (!stop.get()) {
-                Bytes value = utf8("v" + index);
-                apply(
-                    new BatchOperation(
-                        KEYSPACE,
-                        Batch.builder()
-                            .put(keys.get(0), value)
-                            .put(keys.get(1), value)
-                            .build()
-                            .writes()));
-              }
-            });
+        new Thread(() -> {
+          while (!stop.get()) {
+            Bytes value = utf8("v" + index);
+            apply(
+                new BatchOperation(
+                    KEYSPACE,
+                    Batch.builder()
+                        .put(keys.get(0), value)
+                        .put(keys.get(1), value)
+                        .build()
+                        .writes()));
+          }
+        });
     apply(
         new BatchOperation(
             KEYSPACE, Batch.builder().put(keys.get(0), keys.get(0)).build().writes()));

@@ -1,4 +1,5 @@
 package dev.quoin.kv.spring.upgrade;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -92,11 +93,10 @@ public final class Library {
   public static void main(String[] arguments) throws IOException {
     // The web server would keep the process alive after a failure.
     Thread.currentThread()
-        .setUncaughtExceptionHandler(
-            (thread, failure) -> {
-              System.getLogger("library").log(System.Logger.Level.ERROR, "failed", failure);
-              System.exit(1);
-            });
+        .setUncaughtExceptionHandler((thread, failure) -> {
+          System.getLogger("library").log(System.Logger.Level.ERROR, "failed", failure);
+          System.exit(1);
+        });
     Library library = new Library(SpringApplication.run(Configuration.class, arguments));
     var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = in.readLine(); line != null; line = in.readLine()) {

@@ -49,11 +49,10 @@ public final class LocalCluster implements AutoCloseable {
     this.data = data;
     this.log = log;
     this.killer =
-        new Thread(
-            () -> {
-              end();
-              remove(data);
-            });
+        new Thread(() -> {
+          end();
+          remove(data);
+        });
     Runtime.getRuntime().addShutdownHook(killer);
   }
 

@@ -45,20 +45,16 @@ public final class Recovery {
       Map<Long, Long> committed = new HashMap<>();
       statuses
           .values()
-          .forEach(
-              node ->
-                  node.ifPresent(
-                      all ->
-                          all.forEach(
-                              each ->
-                                  committed.merge(each.group(), each.commitIndex(), Math::max))));
+          .forEach(node ->
+              node.ifPresent(all ->
+                  all.forEach(
+                      each -> committed.merge(each.group(), each.commitIndex(), Math::max))));
       int copies = Math.min(REPLICAS, statuses.size());
       return admin.map().pools().values().stream()
           .flatMap(pool -> pool.shards().stream())
-          .allMatch(
-              shard ->
-                  shard.replicas().size() == copies
-                      && isRecovered(shard, statuses, committed.getOrDefault(shard.group(), 0L)));
+          .allMatch(shard ->
+              shard.replicas().size() == copies
+                  && isRecovered(shard, statuses, committed.getOrDefault(shard.group(), 0L)));
     } catch (KvException e) {
       return false; // The cluster cannot serve admin requests yet.
     }
@@ -68,15 +64,13 @@ public final class Recovery {
       ShardMap.Shard shard, Map<String, Optional<List<ReplicaStatus>>> statuses, long committed) {
     return shard.leader() != null
         && shard.replicas().stream()
-            .allMatch(
-                node ->
-                    statuses.getOrDefault(node, Optional.empty()).stream()
-                        .flatMap(List::stream)
-                        .anyMatch(
-                            replica ->
-                                replica.group() == shard.group()
-                                    && replica.role() != ReplicaStatus.Role.LEARNER
-                                    && !replica.catchingUp()
-                                    && replica.appliedIndex() >= committed - MAX_LAG_ENTRIES));
+            .allMatch(node ->
+                statuses.getOrDefault(node, Optional.empty()).stream()
+                    .flatMap(List::stream)
+                    .anyMatch(replica ->
+                        replica.group() == shard.group()
+                            && replica.role() != ReplicaStatus.Role.LEARNER
+                            && !replica.catchingUp()
+                            && replica.appliedIndex() >= committed - MAX_LAG_ENTRIES));
   }
 }

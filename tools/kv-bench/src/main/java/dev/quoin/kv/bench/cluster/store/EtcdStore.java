@@ -59,12 +59,9 @@ public final class EtcdStore extends Store implements AutoCloseable {
     return operation == Operation.GET
         ? store
             .get(keys[key])
-            .thenAccept(
-                response ->
-                    payload.check(
-                        response.getKvs().isEmpty()
-                            ? -1
-                            : response.getKvs().get(0).getValue().size()))
+            .thenAccept(response ->
+                payload.check(
+                    response.getKvs().isEmpty() ? -1 : response.getKvs().get(0).getValue().size()))
         : store.put(keys[key], values[key]);
   }
 

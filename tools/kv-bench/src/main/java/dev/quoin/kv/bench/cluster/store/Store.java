@@ -60,18 +60,17 @@ public abstract class Store implements LoadTarget, Caller {
   public void call(int key, Callback callback) {
     var unused =
         call(Operation.SET, key)
-            .whenComplete(
-                (response, failure) -> {
-                  Throwable cause = cause(failure);
-                  if (cause == null) {
-                    callback.accepted();
-                  } else if (cause instanceof KvException known
-                      && known.code() == ErrorCode.OVERLOADED) {
-                    callback.refused();
-                  } else {
-                    callback.failed(cause.toString());
-                  }
-                });
+            .whenComplete((response, failure) -> {
+              Throwable cause = cause(failure);
+              if (cause == null) {
+                callback.accepted();
+              } else if (cause instanceof KvException known
+                  && known.code() == ErrorCode.OVERLOADED) {
+                callback.refused();
+              } else {
+                callback.failed(cause.toString());
+              }
+            });
   }
 
   @Override

@@ -75,11 +75,10 @@ final class HotKey {
 
   private boolean commit() {
     try {
-      kv.transact(
-          tx -> {
-            step.count(tx, key);
-            return key;
-          });
+      kv.transact(tx -> {
+        step.count(tx, key);
+        return key;
+      });
       committed.incrementAndGet();
       return true;
     } catch (KvException e) {

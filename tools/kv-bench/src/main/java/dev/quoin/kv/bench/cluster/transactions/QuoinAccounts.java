@@ -35,11 +35,10 @@ record QuoinAccounts(List<Kv> stores, boolean readsBalances) implements Transfer
   public boolean transfer(int client, int from, int to, long amount) {
     return stores
         .get(client % stores.size())
-        .transact(
-            tx ->
-                readsBalances
-                    ? byReading(tx, key(from), key(to), amount)
-                    : byDecrementing(tx, key(from), key(to), amount));
+        .transact(tx ->
+            readsBalances
+                ? byReading(tx, key(from), key(to), amount)
+                : byDecrementing(tx, key(from), key(to), amount));
   }
 
   private static boolean byReading(Transaction tx, Bytes from, Bytes to, long amount) {

@@ -93,12 +93,11 @@ public record CallDeadlines(World world) {
   private void reportFailure(String what, Kind kind, CompletableFuture<?> call) {
     long began = world.time().nanos();
     var unused =
-        call.whenComplete(
-            (result, failure) -> {
-              if (failure != null && Futures.unwrap(failure) instanceof KvException cause) {
-                world.callFailed(new CallFailures.Failure(what, kind, began, cause));
-              }
-            });
+        call.whenComplete((result, failure) -> {
+          if (failure != null && Futures.unwrap(failure) instanceof KvException cause) {
+            world.callFailed(new CallFailures.Failure(what, kind, began, cause));
+          }
+        });
   }
 
   private Scheduler.Cancellable alarm(String what, Duration timeout) {

@@ -90,15 +90,14 @@ public final class ClusterDriver implements AutoCloseable {
         founders.put("n" + i, peer);
       }
     }
-    peers.forEach(
-        (name, peer) -> {
-          Endpoint endpoint = new Endpoint(World.HOST, peer.port() + 1);
-          world.name(endpoint, name);
-          nodes.put(
-              name,
-              new SimulatedNode(
-                  name, peer, endpoint, options, limits, layout.apply(name), world, founders));
-        });
+    peers.forEach((name, peer) -> {
+      Endpoint endpoint = new Endpoint(World.HOST, peer.port() + 1);
+      world.name(endpoint, name);
+      nodes.put(
+          name,
+          new SimulatedNode(
+              name, peer, endpoint, options, limits, layout.apply(name), world, founders));
+    });
   }
 
   public static ClusterDriver start(SimulationOptions options, long seed) {
@@ -161,13 +160,12 @@ public final class ClusterDriver implements AutoCloseable {
   }
 
   private void checkReplicas() {
-    nodes.forEach(
-        (name, node) -> {
-          Cluster cluster = node.cluster();
-          if (cluster != null) {
-            world.invariants().checkReplicas(name, cluster.replicas(), node.isPaused());
-          }
-        });
+    nodes.forEach((name, node) -> {
+      Cluster cluster = node.cluster();
+      if (cluster != null) {
+        world.invariants().checkReplicas(name, cluster.replicas(), node.isPaused());
+      }
+    });
     var unused = world.time().schedule(this::checkReplicas, CHECK_INTERVAL);
   }
 

@@ -138,17 +138,16 @@ final class SimulatedClientTransport implements ClientTransport {
           return;
         }
         long timeoutNanos = context.remainingNanos(world.time().nanos());
-        holdUntilHealed(
-            () -> {
-              if (!ended && connection.isOpen()) {
-                sent = connection.call(context, request, this);
-                return;
-              }
-              abandon(ErrorCode.UNAVAILABLE);
-              world
-                  .clientFaults()
-                  .delay(() -> deliverLate(timeoutNanos), world.links().retransmissionDelay());
-            });
+        holdUntilHealed(() -> {
+          if (!ended && connection.isOpen()) {
+            sent = connection.call(context, request, this);
+            return;
+          }
+          abandon(ErrorCode.UNAVAILABLE);
+          world
+              .clientFaults()
+              .delay(() -> deliverLate(timeoutNanos), world.links().retransmissionDelay());
+        });
       }
 
       /** Delivers the request with its full timeout, because timeouts are sent as durations. */
@@ -156,12 +155,9 @@ final class SimulatedClientTransport implements ClientTransport {
         var unused =
             delegate
                 .connect(endpoint(), CONNECT_TIMEOUT)
-                .thenAccept(
-                    orphan ->
-                        orphan.call(
-                            context.withDeadline(world.time().nanos() + timeoutNanos),
-                            request,
-                            this));
+                .thenAccept(orphan ->
+                    orphan.call(
+                        context.withDeadline(world.time().nanos() + timeoutNanos), request, this));
       }
 
       private void holdUntilHealed(Runnable then) {
@@ -173,12 +169,11 @@ final class SimulatedClientTransport implements ClientTransport {
                 .schedule(() -> abandon(ErrorCode.DEADLINE_EXCEEDED), Duration.ofNanos(remaining));
         world
             .links()
-            .onHeal(
-                () -> {
-                  timeout.cancel();
-                  stuck.remove(this);
-                  then.run();
-                });
+            .onHeal(() -> {
+              timeout.cancel();
+              stuck.remove(this);
+              then.run();
+            });
       }
 
       void abandon(ErrorCode code) {

@@ -122,9 +122,8 @@ public final class SimulatedLogins implements UnaryOperator<RequestHandler> {
                     0,
                     RequestContext.NO_STAMP,
                     false))
-        .handle(
-            (response, failure) ->
-                Optional.ofNullable((KvException) failure).map(KvException::code));
+        .handle((response, failure) ->
+            Optional.ofNullable((KvException) failure).map(KvException::code));
   }
 
   public static Bytes key(String user) {
@@ -150,30 +149,27 @@ public final class SimulatedLogins implements UnaryOperator<RequestHandler> {
 
   @Override
   public RequestHandler apply(RequestHandler node) {
-    return door.apply(
-        (context, request, responder) -> {
-          String user = Objects.requireNonNullElse(context.principal(), userFor(request));
-          CompletableFuture<Identity> login = node.identify(new Credentials(user, user), "");
-          // An export must stay on its thread.
-          SimulatedThread thread =
-              request instanceof Request.Export ? SimulatedThread.current() : null;
-          if (thread != null && !login.isDone() && !thread.tryAwait(login)) {
-            return;
-          }
-          if (login.isDone() && !login.isCompletedExceptionally()) {
-            node.handle(context, request, as(login.join(), responder));
-            return;
-          }
-          var unused =
-              login.whenComplete(
-                  (who, failure) -> {
-                    if (who == null) {
-                      responder.fail((KvException) failure);
-                    } else {
-                      node.handle(context, request, as(who, responder));
-                    }
-                  });
-        });
+    return door.apply((context, request, responder) -> {
+      String user = Objects.requireNonNullElse(context.principal(), userFor(request));
+      CompletableFuture<Identity> login = node.identify(new Credentials(user, user), "");
+      // An export must stay on its thread.
+      SimulatedThread thread = request instanceof Request.Export ? SimulatedThread.current() : null;
+      if (thread != null && !login.isDone() && !thread.tryAwait(login)) {
+        return;
+      }
+      if (login.isDone() && !login.isCompletedExceptionally()) {
+        node.handle(context, request, as(login.join(), responder));
+        return;
+      }
+      var unused =
+          login.whenComplete((who, failure) -> {
+            if (who == null) {
+              responder.fail((KvException) failure);
+            } else {
+              node.handle(context, request, as(who, responder));
+            }
+          });
+    });
   }
 
   private String userFor(Request request) {

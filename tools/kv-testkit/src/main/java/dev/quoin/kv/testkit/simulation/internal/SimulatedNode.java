@@ -400,20 +400,18 @@ public final class SimulatedNode {
     Running now = running();
     long deadline = deadline(timeout);
     CompletableFuture<Object> changed = new CompletableFuture<>();
-    now.process.run(
-        () -> {
-          var unused =
-              now.cluster
-                  .change(command, deadline)
-                  .whenComplete(
-                      (done, failure) -> {
-                        if (failure == null) {
-                          changed.complete(done);
-                        } else {
-                          changed.completeExceptionally(failure);
-                        }
-                      });
-        });
+    now.process.run(() -> {
+      var unused =
+          now.cluster
+              .change(command, deadline)
+              .whenComplete((done, failure) -> {
+                if (failure == null) {
+                  changed.complete(done);
+                } else {
+                  changed.completeExceptionally(failure);
+                }
+              });
+    });
     return changed;
   }
 
