@@ -21,13 +21,16 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Calendar;
 import java.util.Collection;
+import java.util.GregorianCalendar;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,9 @@ public final class CanonicalForm {
 
   private static final Set<Class<?>> TEXTUAL =
       Set.of(String.class, Long.class, Integer.class, Boolean.class, UUID.class);
+
+  /** The class of the zones that the JDK provides, whose rules follow from their IDs. */
+  private static final Class<?> JDK_ZONE = TimeZone.getTimeZone("UTC").getClass();
 
   /** What a form does with a field in which an object stores its hash code. */
   private enum Hashes {
@@ -153,6 +159,12 @@ public final class CanonicalForm {
       return join("optional", each(optional.stream().toList()));
     } else if (object instanceof Record record) {
       return join(record.getClass().getName(), each(components(record)));
+    } else if (object.getClass() == JDK_ZONE) {
+      // Its fields hold the zone's transitions, of which each JDK lists another number.
+      TimeZone zone = (TimeZone) object;
+      return join("zone", each(List.of(zone.getID(), zone.getRawOffset())));
+    } else if (object instanceof Calendar calendar && object.getClass().getClassLoader() == null) {
+      return join(calendar.getClass().getName(), each(logicalFields(calendar)));
     }
     // A stored hash code is omitted only where it may be unstable. Other keys keep the form that
     // earlier releases gave them, and a hash that identifies something still counts.
@@ -211,6 +223,21 @@ public final class CanonicalForm {
     StringBuilder form = new StringBuilder(kind);
     parts.forEach(part -> form.append(' ').append(part.length()).append(':').append(part));
     return form.toString();
+  }
+
+  /** Returns what {@code equals} compares. The other fields are caches, and differ between JDKs. */
+  @SuppressWarnings("JavaUtilDate") // Calendar has no other type for it.
+  private static List<Object> logicalFields(Calendar calendar) {
+    // Reading the time changes a calendar, and fails if a strict one has an invalid date.
+    Calendar copy = (Calendar) calendar.clone();
+    copy.setLenient(true);
+    return List.of(
+        copy.getTimeInMillis(),
+        copy.getTimeZone(),
+        calendar.isLenient(),
+        copy.getFirstDayOfWeek(),
+        copy.getMinimalDaysInFirstWeek(),
+        copy instanceof GregorianCalendar gregorian ? gregorian.getGregorianChange().getTime() : 0);
   }
 
   private static List<@Nullable Object> components(Record record) throws IOException {

@@ -4,17 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.Serializable;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Calendar;
+import java.util.Date;
+import java.util.GregorianCalendar;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SimpleTimeZone;
+import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -39,6 +47,42 @@ final class ObjectKeysTest {
         .isEqualTo(
             ObjectKeys.of(
                 new HashSet<>(List.of(new Pair(Arrays.asList(0), new TreeSet<>(List.of(1, 2)))))));
+  }
+
+  @Test
+  void calendarsAndTimeZonesHaveTheSameKeyExactlyIfTheyAreEqual() {
+    TimeZone berlin = TimeZone.getTimeZone("Europe/Berlin");
+    TimeZone shifted = TimeZone.getTimeZone("Europe/Berlin");
+    shifted.setRawOffset(0);
+    List<Object> keys =
+        List.of(
+            berlin,
+            shifted,
+            TimeZone.getTimeZone("Europe/Paris"),
+            new SimpleTimeZone(berlin.getRawOffset(), berlin.getID()),
+            calendar(_ -> {}),
+            calendar(it -> it.set(Calendar.YEAR, 1970)),
+            calendar(it -> it.add(Calendar.MILLISECOND, 1)),
+            calendar(it -> it.setTimeZone(berlin)),
+            calendar(it -> it.setLenient(false)),
+            calendar(it -> it.setFirstDayOfWeek(Calendar.FRIDAY)),
+            calendar(it -> it.setMinimalDaysInFirstWeek(7)),
+            calendar(it -> it.setGregorianChange(Date.from(Instant.EPOCH))));
+
+    for (Object first : keys) {
+      for (Object second : keys) {
+        assertThat(ObjectKeys.of(first).equals(ObjectKeys.of(second)))
+            .as("%s and %s", first, second)
+            .isEqualTo(first.equals(second) && second.equals(first));
+      }
+    }
+  }
+
+  private static Calendar calendar(Consumer<GregorianCalendar> change) {
+    GregorianCalendar calendar = new GregorianCalendar(TimeZone.getTimeZone("UTC"), Locale.US);
+    calendar.setTimeInMillis(0);
+    change.accept(calendar);
+    return calendar;
   }
 
   @Test
